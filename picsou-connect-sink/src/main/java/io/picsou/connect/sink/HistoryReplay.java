@@ -34,6 +34,9 @@ final class HistoryReplay {
    */
   static final Duration LINGER = Duration.ofMillis(200);
 
+  /** An excursion that has taken so long waits no more, or a slow receiver holds up the others. */
+  private static final Duration STAY = Duration.ofSeconds(1);
+
   /** The most that one excursion reads of what is wanted. */
   static final long BUDGET_BYTES = 16L << 20;
 
@@ -285,7 +288,8 @@ final class HistoryReplay {
       run.clear();
       runBytes = 0;
     }
-    if (next > log.last() || budget <= 0 || sender.awaitHistoryWanted(LINGER) != next) {
+    Duration linger = nowNanos - startedNanos < STAY.toNanos() ? LINGER : Duration.ZERO;
+    if (next > log.last() || budget <= 0 || sender.awaitHistoryWanted(linger) != next) {
       goHome(nowNanos);
     }
   }

@@ -76,7 +76,7 @@ final class FakeSender implements Sender {
 
   @Override
   public long awaitHistoryWanted(Duration timeout) {
-    if (wanted == 0 && given < goesOnTo) {
+    if (wanted == 0 && given < goesOnTo && !timeout.isZero()) {
       want(given + 1, given + 1);
     }
     return wanted;

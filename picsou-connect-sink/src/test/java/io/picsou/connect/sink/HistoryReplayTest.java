@@ -343,6 +343,24 @@ class HistoryReplayTest {
     assertThat(worker.seeks).as("there and back").hasSize(2);
   }
 
+  @Test
+  void aReceiverThatAsksSlowlyDoesNotHoldUpNewEntries() {
+    worker.append(1, 1000);
+    start();
+    worker.rounds(2);
+    worker.batch = 10;
+    sender.goesOnTo = 900;
+    sender.want(300, 300);
+    worker.rounds(10);
+    assertThat(sender.helped).hasSizeGreaterThan(1);
+    worker.append(1001, 1010);
+    for (int i = 0; i < 7; i++) {
+      now.addAndGet(HistoryReplay.LINGER.toNanos());
+      worker.round();
+    }
+    assertThat(sender.offered).isEqualTo(1010);
+  }
+
   /** A receiver that catches up takes many of them. */
   @Test
   void callsForTheNextExcursionSoon() {
