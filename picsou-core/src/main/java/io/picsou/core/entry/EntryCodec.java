@@ -175,7 +175,11 @@ public final class EntryCodec {
    * @throws CorruptEntryException if it is not a whole, intact entry
    */
   public static Entry decodeAt(ByteBuffer in, int offset) {
-    int size = verifyAt(in, offset);
+    return decodeVerifiedAt(in, offset, verifyAt(in, offset));
+  }
+
+  /** The same for an entry whose size and checksum this process has verified or made. */
+  static Entry decodeVerifiedAt(ByteBuffer in, int offset, int size) {
     ByteBuffer body = in.slice(offset, size);
     long sequence = body.getLong(SEQUENCE_AT);
     int keyLength = body.getInt(SEQUENCE_AT + 8);

@@ -252,11 +252,14 @@ public final class Frame {
         : new Frame(from, (int) (to - from + 1), each, UNKNOWN, bytes.slice(start, end - start));
   }
 
-  /** Decodes every entry, copying keys, payloads and header values out. */
+  /**
+   * Decodes every entry, copying keys, payloads and header values out. It does not verify checksums
+   * again.
+   */
   public List<Entry> entries() {
     List<Entry> entries = new ArrayList<>(count);
     for (int at = 0; at < bytes.limit(); at += sizeAt(at)) {
-      entries.add(EntryCodec.decodeAt(bytes, at));
+      entries.add(EntryCodec.decodeVerifiedAt(bytes, at, sizeAt(at)));
     }
     return entries;
   }

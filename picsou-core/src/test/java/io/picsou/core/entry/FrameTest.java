@@ -32,6 +32,15 @@ class FrameTest {
     assertThat(frame.bytes().remaining()).isEqualTo(frame.sizeBytes());
   }
 
+  @Example
+  void checksumsAreVerifiedWhereBytesComeInAndNotAgain() {
+    ByteBuffer bytes = ByteBuffer.wrap(EntryCodec.encode(Entry.of(1, new byte[] {7})));
+    EntryCodec.renumber(bytes, 0, 1, ~EntryCodec.checksumAt(bytes, 0));
+
+    assertThatExceptionOfType(CorruptEntryException.class).isThrownBy(() -> Frame.verified(bytes));
+    assertThat(Frame.trusted(1, 1, bytes).entries().get(0).payload()).containsExactly(7);
+  }
+
   @Property(tries = 300)
   void aSliceIsTheSubRunEncodedAgain(
       @ForAll("runs") List<Entry> run,
