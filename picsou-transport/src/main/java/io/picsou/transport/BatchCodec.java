@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -23,9 +24,6 @@ final class BatchCodec {
   static final int MESSAGE_OVERHEAD_BYTES = 64;
 
   private static final int MAX_VARINT_BYTES = CodedOutputStream.computeUInt64SizeNoTag(-1);
-
-  /** How many times its own size of memory a frame may keep from being freed. */
-  static final int MAX_WASTE = 8;
 
   /**
    * A batch as it came in.
@@ -123,11 +121,7 @@ final class BatchCodec {
               .setFrame(bytes(forward.frame()))
               .setAck(acks.encode(forward.ack())));
     } else if (message instanceof Message.Acknowledge acknowledge) {
-      out.setAcknowledge(
-          Wire.Acknowledge.newBuilder()
-              .setAck(acks.encode(acknowledge.ack()))
-              .setNeedless(acknowledge.needless())
-              .addAllHeard(LongStream.of(acknowledge.heard()).boxed()::iterator));
+      out.setAcknowledge(acknowledge(acknowledge, acks));
     } else if (message instanceof Message.Probe probe) {
       out.setProbe(
           Wire.Probe.newBuilder()
@@ -174,11 +168,18 @@ final class BatchCodec {
     };
   }
 
+  private static Wire.Acknowledge.Builder acknowledge(Message.Acknowledge told, WireAcks acks) {
+    Wire.Acknowledge.Builder out = Wire.Acknowledge.newBuilder();
+    for (long word : told.heard()) {
+      out.addHeard(word);
+    }
+    return out.setAck(acks.encode(told.ack())).setNeedless(told.needless());
+  }
+
   private static Message acknowledge(Wire.Acknowledge told) {
-    return new Message.Acknowledge(
-        ack(told.getAck()),
-        told.getNeedless(),
-        told.getHeardList().stream().mapToLong(Long::longValue).toArray());
+    long[] heard = new long[told.getHeardCount()];
+    Arrays.setAll(heard, told::getHeard);
+    return new Message.Acknowledge(ack(told.getAck()), told.getNeedless(), heard);
   }
 
   private static Message probe(Wire.Probe probe) {
@@ -227,18 +228,8 @@ final class BatchCodec {
         : UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  /**
-   * A frame shares the array of the batch it came in. One that is only a small part of it is
-   * copied, or else it would keep all of the batch in memory for as long as it is held.
-   */
-  static ByteBuffer owned(ByteString bytes) {
-    ByteBuffer shared = arrayOf(bytes);
-    boolean wasteful = shared.array().length / MAX_WASTE > bytes.size();
-    return wasteful ? ByteBuffer.wrap(bytes.toByteArray()) : shared;
-  }
-
   private static Frame frame(ByteString bytes) {
-    return Frame.verified(owned(bytes));
+    return Frame.verified(arrayOf(bytes));
   }
 
   /**

@@ -61,19 +61,6 @@ class BatchCodecTest {
   }
 
   @Example
-  void aLargeFrameSharesTheBatchAndASmallOneDoesNot() {
-    Message large = new Message.Data(Loopback.run(1, 1, 10_000), false, 0);
-    Message small = new Message.Data(Loopback.run(2, 2, 100), false, 0);
-    Wire.Batch batch =
-        overTheWire(BatchCodec.encode(new Epochs(0, 0), List.of(large, small), new WireAcks()));
-    ByteString first = batch.getMessages(0).getData().getFrame();
-    assertThat(BatchCodec.decode(batch).messages()).hasSize(2);
-    assertThat(BatchCodec.owned(first).array()).hasSize(batch.getSerializedSize());
-    assertThat(BatchCodec.owned(batch.getMessages(1).getData().getFrame()).array())
-        .hasSize(100 + 24);
-  }
-
-  @Example
   void messagesThatNoPeerMaySendAreDropped() {
     Wire.Run shortDigest = Wire.Run.newBuilder().setFirst(1).setLast(1).build();
     Wire.Ack backwards = Wire.Ack.newBuilder().setDurable(2).setHeld(1).build();

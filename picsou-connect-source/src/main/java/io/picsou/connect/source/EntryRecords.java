@@ -8,6 +8,7 @@ import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Frames;
 import io.picsou.core.entry.Header;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,9 +101,18 @@ final class EntryRecords {
   }
 
   private SourceRecord pack(Frame entries, Map<String, ?> sourceOffset) {
-    byte[] value = new byte[entries.sizeBytes()];
-    entries.bytes().get(value);
-    return record(null, value, headers(EntryHeaders.FRAME, entries.last()), sourceOffset);
+    return record(null, value(entries), headers(EntryHeaders.FRAME, entries.last()), sourceOffset);
+  }
+
+  /** Connect takes whole arrays only. A frame from a link fills one, unless it had to be cut. */
+  private static byte[] value(Frame entries) {
+    ByteBuffer bytes = entries.sharedBytes();
+    if (bytes.hasArray() && bytes.array().length == bytes.remaining()) {
+      return bytes.array();
+    }
+    byte[] copy = new byte[bytes.remaining()];
+    bytes.get(copy);
+    return copy;
   }
 
   private ConnectHeaders headers(String name, long sequence) {

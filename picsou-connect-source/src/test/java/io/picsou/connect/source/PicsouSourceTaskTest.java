@@ -128,6 +128,18 @@ class PicsouSourceTaskTest {
   }
 
   @Test
+  void theProducerGetsTheArrayThatArrivedUnlessItHasOtherEntries() throws Exception {
+    PicsouSourceTask task = started(new StoredOffsets(), Map.of("records.packed", "true"));
+    Frame whole = run(1, 4);
+    receiver.arriving.addAll(List.of(whole, run(5, 9).slice(5, 7), run(5, 9).slice(8, 9)));
+    List<SourceRecord> records = task.poll();
+
+    assertThat(records.get(0).value()).isSameAs(whole.sharedBytes().array());
+    assertThat(records.get(1).value()).isEqualTo(run(5, 7).sharedBytes().array());
+    assertThat(records.get(2).value()).isEqualTo(run(8, 9).sharedBytes().array());
+  }
+
+  @Test
   void packsNoMoreThanTheProducerMaySend() throws Exception {
     Map<String, String> settings =
         Map.of("records.packed", "true", "producer.override.max.request.size", "6000");

@@ -55,7 +55,7 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
 
   /** The sum of all stakes. */
   public long totalStake() {
-    return total(replicas);
+    return stakeOf(replica -> true);
   }
 
   /** The largest stake as a part of all. */
