@@ -29,7 +29,7 @@ final class EtcdSide implements AutoCloseable {
 
   /** What a log keeps in its target beside its mark, and in its source. */
   private static final List<String> MARKS =
-      List.of(APPLIED, APPLIED + "others/", APPLIED + "readers/", MARKERS);
+      List.of(APPLIED, APPLIED + "others/", APPLIED + "begun/", APPLIED + "readers/", MARKERS);
 
   private final Side side;
   private final EtcdRequests requests;

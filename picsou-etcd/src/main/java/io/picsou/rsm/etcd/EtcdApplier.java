@@ -70,7 +70,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
     this.writer = new TargetWriter(target, config, mark.key(), scope, patience);
     this.foreign = new ForeignKeys(config, target, writer, mark, rsmId, scope);
-    this.parts = new PartApplier(config, writer, foreign, reserved);
+    SnapshotGuard guard = new SnapshotGuard(config, target, writer, mark, foreign);
+    this.parts = new PartApplier(config, writer, foreign, guard, reserved);
     this.echoes = new EchoChecks(target, mark, rsmId, txnOps, txnBytes);
   }
 
@@ -165,7 +166,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     return last <= applied
         || (last - applied < MOST_ENTRIES
             && Collections.disjoint(waiting.keys(), changes.keys())
-            && waiting.size() + changes.size() <= txnOps - 2
+            && waiting.size() + changes.size() <= foreign.room()
             && waiting.bytes() + changes.bytes() <= txnBytes);
   }
 
@@ -235,17 +236,17 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   public void flush() throws InterruptedException {
     while (last > applied) {
       String what = "the transaction of entries " + (applied() + 1) + "-" + last;
-      foreign.check(waiting);
-      Outcome outcome = write(what);
+      Outcome outcome = foreign.check(waiting) ? write(what) : Outcome.MOVED;
       if (!waiting.isEmpty()) {
         idle.wroteChange();
       }
-      if (outcome == Outcome.WRITTEN) {
-        foreign.saved();
-        settle(last, last);
-      } else if (outcome == Outcome.MOVED) {
-        foreign.forget();
-        settle(AppliedMark.sequence(writer.mark()), applied);
+      switch (outcome) {
+        case WRITTEN -> {
+          foreign.saved();
+          settle(last, last);
+        }
+        case MOVED -> settle(AppliedMark.sequence(writer.mark()), applied);
+        case REFUSED -> foreign.refused();
       }
     }
   }

@@ -33,12 +33,17 @@ final class ForeignKeys {
   private final ByteString listKey;
   private final KeyIntervals scope;
   private final Neighbours neighbours;
+  private final FirstMark firstMark;
+  private final int txnOps;
   private final boolean replaces;
 
   /** Null before it was read. */
   private OthersKeys others;
 
   private boolean changed;
+
+  /** The writer's {@link TargetWriter#moves} when the list was read. */
+  private long moves;
 
   /** Reads what was there before the log, and what it has found so far; null if nobody looks. */
   private Page.Reader existing;
@@ -62,6 +67,8 @@ final class ForeignKeys {
     this.listKey = ByteString.copyFromUtf8(config.appliedPrefix() + LISTS + log);
     this.scope = scope;
     this.neighbours = new Neighbours(config, target, log);
+    this.firstMark = new FirstMark(config, target, writer, log);
+    this.txnOps = config.number(EtcdConfig.TXN_OPS);
     this.replaces = config.replacesForeignKeys();
   }
 
@@ -69,31 +76,31 @@ final class ForeignKeys {
     return replaces || neighbours.known();
   }
 
-  /** The target was set back, or another applier has been at work: what is known may be old. */
-  void forget() {
-    others = null;
-    existing = null;
-    changed = false;
-  }
-
   /**
    * Makes sure that no change is one of a key that others have written. From now on these keys are
-   * the log's.
+   * the log's. Every transaction needs this, also one without changes: the next applier relies on
+   * the list that stands beside the mark.
    *
+   * @return false if another applier has moved the mark, so that the changes may be out of date
    * @throws RsmException naming some of them
    */
-  void check(Changes changes) throws InterruptedException {
-    if (changes.isEmpty()) {
-      return;
-    }
+  boolean check(Changes changes) throws InterruptedException {
     look();
-    if (others == null || others.isEmpty()) {
-      return;
-    }
-    if (!mayBeChanged()) {
-      refuseTaken(changes);
+    List<ByteString> taken = mayBeChanged() ? List.of() : taken(changes);
+    if (!taken.isEmpty()) {
+      // The keys of a faster applier look like those of others.
+      writer.read();
+      if (isStale()) {
+        return false;
+      }
+      refuse(taken);
     }
     changes.keys().forEach(key -> changed |= others.remove(key));
+    return true;
+  }
+
+  private boolean isStale() {
+    return moves != writer.moves();
   }
 
   /** Where a log may change keys of others, a snapshot makes them the log's, also equal ones. */
@@ -103,14 +110,18 @@ final class ForeignKeys {
     }
   }
 
-  private void refuseTaken(Changes changes) throws InterruptedException {
+  private List<ByteString> taken(Changes changes) throws InterruptedException {
     List<ByteString> taken = new ArrayList<>();
     for (ByteString key : changes.keys()) {
       if (others.contains(key) && isTaken(key, changes)) {
         taken.add(key);
       }
     }
-    if (!taken.isEmpty() && !neighbours.ask()) {
+    return taken;
+  }
+
+  private void refuse(List<ByteString> taken) throws InterruptedException {
+    if (!neighbours.ask()) {
       throw RsmException.fatal(
           ("somebody else has written to %s in etcd %s, and log %s is about to change that. Check"
                   + " that this is the right cluster. If clients use it now, stop the sink. If the log"
@@ -139,62 +150,14 @@ final class ForeignKeys {
     return others.contains(key);
   }
 
-  /**
-   * Makes sure that a snapshot comes to the right place: not to a cluster that has keys of its own
-   * before the log's first entry, and not to one to which clients have moved since the last entry.
-   *
-   * @param carried the keys that the snapshot is about
-   */
-  void checkPlace(KeyIntervals carried) throws InterruptedException {
-    KeyValue last = writer.mark();
-    if (last.getVersion() > 0) {
-      refuseLate(carried, last);
-    } else if (!replaces) {
-      Page.Reader pages = writer.pages().at(writer.revision(), carried, true);
-      Page first = pages.next();
-      while (first.items().isEmpty() && !first.last()) {
-        first = pages.next();
-      }
-      if (!first.items().isEmpty()) {
-        throw RsmException.fatal(
-            ("etcd %s: the log goes on with a snapshot, which would change keys that were there"
-                    + " before the log: %s. Set %s=%s if they may become equal to the source; or empty"
-                    + " the cluster, or use another one")
-                .formatted(
-                    target,
-                    KeyText.someOf(first.items().stream().map(Page.Item::rest).toList()),
-                    EtcdConfig.FOREIGN_KEYS,
-                    EtcdConfig.REPLACE));
-      }
-    }
-  }
-
-  private void refuseLate(KeyIntervals carried, KeyValue last) throws InterruptedException {
-    look();
-    writer.lookFrom(last.getModRevision());
-    List<ByteString> late =
-        writer.others().entrySet().stream()
-            .filter(each -> !each.getValue() && carried.contains(each.getKey()))
-            .map(Map.Entry::getKey)
-            .toList();
-    if (!late.isEmpty()) {
-      throw RsmException.fatal(
-          ("somebody else has written to %s in etcd %s since entry %s was applied. The snapshot"
-                  + " that follows would undo that, so nothing was changed. If clients use this"
-                  + " cluster now, stop the sink. If not, delete what they wrote; or delete key %s and"
-                  + " set %s=%s")
-              .formatted(
-                  KeyText.someOf(late),
-                  target,
-                  last.getValue().toStringUtf8(),
-                  mark,
-                  EtcdConfig.FOREIGN_KEYS,
-                  EtcdConfig.REPLACE));
-    }
-  }
-
   /** Looks what others have written. Whether there is anything new. */
   boolean look() throws InterruptedException {
+    if (isStale()) {
+      moves = writer.moves();
+      others = null;
+      existing = null;
+      changed = false;
+    }
     if (others == null) {
       boolean first = writer.mark().getVersion() == 0;
       others = !first ? read() : mayBeChanged() ? new OthersKeys() : existing();
@@ -231,6 +194,7 @@ final class ForeignKeys {
   }
 
   private OthersKeys read() throws InterruptedException {
+    firstMark.takeOver();
     String name = KeyText.of(listKey);
     KeyValue list = target.get("reading " + name, listKey, 0);
     try {
@@ -269,16 +233,34 @@ final class ForeignKeys {
     }
   }
 
+  /** How many changes fit into a transaction beside the mark and {@link #save}. */
+  int room() {
+    return txnOps - (writer.mark().getVersion() == 0 ? 3 : 2);
+  }
+
   /** Comparisons by which a transaction does not change what others have written meanwhile. */
   List<Compare> unchanged(Changes changes) {
-    return mayBeChanged() ? List.of() : writer.unchanged(changes);
+    if (mayBeChanged()) {
+      return List.of();
+    }
+    if (!firstMark.isContended()) {
+      return writer.unchanged(changes);
+    }
+    return changes.size() > room() ? List.of() : writer.eachUnchanged(changes);
+  }
+
+  /** Those comparisons have failed. */
+  void refused() {
+    firstMark.refused();
   }
 
   /** What a transaction has to write beside its changes. */
   List<RequestOp> save() {
-    return changed
-        ? List.of(Changes.operation(listKey, ByteString.copyFromUtf8(others.toString())))
-        : List.of();
+    List<RequestOp> more = new ArrayList<>(firstMark.save());
+    if (changed) {
+      more.add(Changes.operation(listKey, ByteString.copyFromUtf8(others.toString())));
+    }
+    return more;
   }
 
   /** The transaction that had {@link #save} was written. */

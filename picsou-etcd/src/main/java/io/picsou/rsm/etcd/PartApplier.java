@@ -22,14 +22,21 @@ final class PartApplier {
 
   private final TargetWriter writer;
   private final ForeignKeys foreign;
+  private final SnapshotGuard guard;
   private final ReservedKeys reserved;
   private final int maxBytes;
   private Attempt attempt;
   private boolean completed;
 
-  PartApplier(EtcdConfig config, TargetWriter writer, ForeignKeys foreign, ReservedKeys reserved) {
+  PartApplier(
+      EtcdConfig config,
+      TargetWriter writer,
+      ForeignKeys foreign,
+      SnapshotGuard guard,
+      ReservedKeys reserved) {
     this.writer = writer;
     this.foreign = foreign;
+    this.guard = guard;
     this.reserved = reserved;
     this.maxBytes = config.number(EtcdConfig.TXN_BYTES);
   }
@@ -75,7 +82,9 @@ final class PartApplier {
       if (foreign.look()) {
         return Outcome.REFUSED;
       }
-      foreign.check(changes);
+      if (!foreign.check(changes)) {
+        return Outcome.MOVED;
+      }
       KeyInterval compared = new KeyInterval(from, next == null ? ByteString.EMPTY : next);
       foreign.take(keys.within(compared));
       // Keys without a mark would be taken for those of others if this attempt is cut short.
@@ -120,7 +129,7 @@ final class PartApplier {
             return before;
           }
           if (start && sequence > before + 1) {
-            foreign.checkPlace(part.carried().without(reserved.prefixes()));
+            guard.check(part.carried().without(reserved.prefixes()));
           }
           attempt = new Attempt(sequence, part);
         }

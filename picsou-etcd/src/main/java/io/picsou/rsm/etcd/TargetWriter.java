@@ -38,6 +38,7 @@ public final class TargetWriter implements AutoCloseable {
   private KeyValue mark = KeyValue.getDefaultInstance();
 
   private long newest;
+  private long moves;
   private TxnRequest pending;
   private ByteString pendingMark;
 
@@ -81,6 +82,11 @@ public final class TargetWriter implements AutoCloseable {
     return newest;
   }
 
+  /** How often {@link #read} has found another mark than expected, or the target set back. */
+  long moves() {
+    return moves;
+  }
+
   /** Reads the mark, which another writer may have moved. */
   public KeyValue read() throws InterruptedException {
     RangeResponse answer =
@@ -91,6 +97,7 @@ public final class TargetWriter implements AutoCloseable {
     mark = answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
     if (mark.getModRevision() != before || answer.getHeader().getRevision() < newest) {
       others.forget();
+      moves++;
     }
     newest = answer.getHeader().getRevision();
     return mark;
@@ -122,10 +129,18 @@ public final class TargetWriter implements AutoCloseable {
    * mark they are about all keys, because another writer looks only behind it.
    */
   public List<Compare> unchanged(Changes changes) {
-    long known = others.known();
-    if (known >= 0 && mark.getVersion() == 0) {
-      return unchangedSince(scope, known);
-    }
+    boolean first = known() >= 0 && mark.getVersion() == 0;
+    return first ? unchangedSince(scope, known()) : eachUnchanged(changes);
+  }
+
+  /** As {@link OthersWrites#known}. */
+  long known() {
+    return others.known();
+  }
+
+  /** As {@link #unchanged}, but about the changed keys alone, also for the first mark. */
+  List<Compare> eachUnchanged(Changes changes) {
+    long known = known();
     if (known < 0 || changes.size() > txnOps - 2) {
       return List.of();
     }

@@ -1,0 +1,224 @@
+package io.picsou.rsm.etcd;
+
+import static io.picsou.rsm.etcd.EtcdClient.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.etcd.EtcdRevision.Operation;
+import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.Page;
+import io.picsou.rsm.etcd.snapshot.SnapshotPart;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Three appliers of one log take turns at random, beside a client of the target. None may take the
+ * log's keys for the client's, and none may forget one of the client's.
+ */
+@Tag("random")
+class ApplierTurnsIT {
+  private static final long FIRST = Long.getLong("picsou.first", 1);
+  private static final int HISTORIES = 4 * Integer.getInteger("picsou.rounds", 1);
+
+  @TempDir static Path directory;
+  private static EtcdCluster cluster;
+  private static EtcdClient client;
+
+  @BeforeAll
+  static void start() {
+    cluster = EtcdCluster.start(directory, 1);
+    client = new EtcdClient(cluster.endpoint(0));
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    cluster.close();
+  }
+
+  @TestFactory
+  Stream<DynamicTest> allKnowWhoseKeysAreWhose() {
+    return LongStream.range(FIRST, FIRST + HISTORIES)
+        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(seed)));
+  }
+
+  /**
+   * The first applier writes one transaction. The next one still knows every key of the clients.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 125, 126})
+  @Timeout(60)
+  void aLogBeginsInATargetWhoseClientsNeverPause(int keys) throws Exception {
+    clear();
+    List<Operation> puts =
+        IntStream.range(0, keys)
+            .mapToObj(i -> Operation.put(bytes("ours/" + i), bytes("v")))
+            .toList();
+    AtomicBoolean begun = new AtomicBoolean();
+    AtomicInteger written = new AtomicInteger();
+    ExecutorService clients = Executors.newCachedThreadPool();
+    try (EtcdApplier applier = Turns.open()) {
+      for (int i = 0; i < 4; i++) {
+        clients.execute(
+            () -> {
+              while (!begun.get()) {
+                client.put("theirs/" + written.incrementAndGet(), "kept");
+              }
+            });
+      }
+      Awaitility.await().until(() -> written.get() > 20);
+      applier.apply(Frame.of(List.of(Entry.of(1, new EtcdRevision(puts).encode()))));
+      applier.flush();
+    } finally {
+      begun.set(true);
+      clients.shutdown();
+    }
+    assertThat(clients.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(client.count("ours/")).isEqualTo(keys);
+    assertKnownToTheNextApplier(written.get());
+  }
+
+  private static void assertKnownToTheNextApplier(int theirs) throws InterruptedException {
+    try (EtcdApplier next = Turns.open()) {
+      next.apply(Frame.of(List.of(Entry.of(2, Turns.change("ours/0", "w")))));
+      next.flush();
+    }
+    OthersKeys known = OthersKeys.parse(client.content().get("picsou/applied/others/log"));
+    assertThat(IntStream.rangeClosed(1, theirs))
+        .allMatch(i -> known.contains(bytes("theirs/" + i)));
+  }
+
+  private static void clear() {
+    List.of("ours/", "theirs/", "picsou/").forEach(client::deletePrefix);
+  }
+
+  private static void run(long seed) throws InterruptedException {
+    clear();
+    try (Turns turns = new Turns(seed)) {
+      turns.play();
+      turns.check();
+    } catch (RuntimeException | AssertionError e) {
+      throw new AssertionError("-Dpicsou.first=" + seed + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static final class Turns implements AutoCloseable {
+    private final SplittableRandom random;
+    private final List<EtcdApplier> appliers = new ArrayList<>();
+    private final List<Entry> log = new ArrayList<>();
+    private final Map<String, String> source = new TreeMap<>();
+    private final Map<String, String> theirs = new TreeMap<>();
+
+    Turns(long seed) {
+      random = new SplittableRandom(seed);
+    }
+
+    private static EtcdApplier open() throws InterruptedException {
+      return EtcdApplier.open(ReaderRun.config(cluster.endpoint(0)), "log");
+    }
+
+    void play() throws InterruptedException {
+      clientWrites();
+      while (appliers.size() < 3) {
+        appliers.add(open());
+      }
+      for (int step = 0; step < 25; step++) {
+        int who = random.nextInt(appliers.size());
+        switch (random.nextInt(10)) {
+          case 0 -> appliers.set(who, open()).close();
+          case 1, 2 -> appliers.get(who).refresh();
+          case 3, 4 -> clientWrites();
+          default -> apply(appliers.get(who), draw());
+        }
+      }
+    }
+
+    private void clientWrites() {
+      String key = "theirs/" + theirs.size();
+      theirs.put(key, "kept");
+      client.put(key, "kept");
+    }
+
+    /** A change, a revision that changes nothing, or a part of a snapshot. */
+    private byte[] draw() {
+      String key = "ours/" + random.nextInt(3);
+      return switch (random.nextInt(7)) {
+        case 0, 1 -> new EtcdRevision(List.of()).encode();
+        case 2 -> part();
+        case 3 -> {
+          source.remove(key);
+          yield change(key, null);
+        }
+        default -> {
+          source.put(key, "v" + log.size());
+          yield change(key, source.get(key));
+        }
+      };
+    }
+
+    private static byte[] change(String key, String value) {
+      Operation only = new Operation(bytes(key), value == null ? null : bytes(value));
+      return new EtcdRevision(List.of(only)).encode();
+    }
+
+    private byte[] part() {
+      List<Page.Item> items = new ArrayList<>();
+      source.forEach((key, value) -> items.add(new Page.Item(bytes(key), bytes(value), 0)));
+      KeyIntervals carried = KeyIntervals.ofPrefixes(List.of(bytes("ours/"), bytes("theirs/")));
+      return new SnapshotPart(carried, new KeyInterval(bytes(""), bytes("")), items).encode();
+    }
+
+    /** Adds an entry to the log, and gives the whole log to an applier. */
+    private void apply(EtcdApplier applier, byte[] payload) throws InterruptedException {
+      log.add(Entry.of(log.size() + 1, payload));
+      applier.apply(Frame.of(log));
+      applier.flush();
+    }
+
+    /** A snapshot would delete every key of the client that its applier has forgotten. */
+    void check() throws InterruptedException {
+      for (EtcdApplier each : appliers) {
+        apply(each, part());
+      }
+      byte[] clash = change("theirs/" + random.nextInt(theirs.size()), "lost");
+      assertThatThrownBy(() -> apply(appliers.get(0), clash)).hasMessageContaining("no source");
+      Map<String, String> target = new TreeMap<>(client.content());
+      assertThat(target.get("picsou/applied/others/log")).doesNotContain("ours/");
+      target.keySet().removeIf(key -> key.startsWith("picsou/"));
+      assertThat(target)
+          .containsAllEntriesOf(source)
+          .containsAllEntriesOf(theirs)
+          .hasSize(source.size() + theirs.size());
+    }
+
+    @Override
+    public void close() {
+      appliers.forEach(EtcdApplier::close);
+    }
+  }
+}
