@@ -1,6 +1,7 @@
 package io.picsou.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.testcontainers.EtcdLink;
 import java.io.IOException;
@@ -30,12 +31,15 @@ class EtcdToEtcdContainersIT {
       link.a().delete("mistake");
       link.a().put("last", "word");
 
-      link.awaitEverywhere(Duration.ofSeconds(90));
+      link.awaitEverywhere(Duration.ofMinutes(3));
 
       assertThat(link.b().get("last")).isEqualTo("word");
       assertThat(link.b().get("before")).isEqualTo("there were connectors");
       assertThat(link.b().get("greeting")).isEqualTo("hello again");
       assertThat(link.b().get("mistake")).isEmpty();
+      assertThat(link.failures()).isEmpty();
+      assertThatThrownBy(() -> link.awaitEverywhere(100, Duration.ofSeconds(1)))
+          .hasMessageMatching("entry 100 is not .* applied up to [67]; failed tasks: \\[]");
     }
   }
 

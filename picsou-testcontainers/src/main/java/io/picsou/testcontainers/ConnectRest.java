@@ -111,6 +111,11 @@ public final class ConnectRest {
         .until(() -> parse(get("/connectors/" + name + "/status")), ConnectRest::isRunning);
   }
 
+  /** The traces of the connector's failed tasks. */
+  public List<String> failures(String name) {
+    return parse(get("/connectors/" + name + "/status")).findValuesAsText("trace");
+  }
+
   /** Waits until the connector's only task has failed; returns its trace. */
   public String awaitFailure(String name) {
     return await("the task of " + name + " fails")

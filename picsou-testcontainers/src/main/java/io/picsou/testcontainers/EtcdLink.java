@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.lifecycle.Startable;
@@ -32,6 +34,7 @@ import org.testcontainers.lifecycle.Startables;
  */
 public final class EtcdLink implements Startable {
   private static final int MEMBERS = 3;
+  private static final Duration POLL = Duration.ofMillis(500);
 
   /** The connectors of each side in the examples; the receivers come first. */
   private static final List<String> OF_B = List.of("picsou-source", "etcd-sink");
@@ -152,12 +155,51 @@ public final class EtcdLink implements Startable {
   /**
    * Waits until every receiver has all entries up to one in its topic, and b has applied them.
    *
-   * @throws org.awaitility.core.ConditionTimeoutException if that takes longer
+   * @throws ConditionTimeoutException if that takes longer; it says how far entries have got, and
+   *     why tasks have failed
    */
   public void awaitEverywhere(long entry, Duration timeout) {
-    await("entry " + entry + " is everywhere")
-        .atMost(timeout)
-        .until(() -> workerB.rest().entry("picsou-source", MEMBERS) >= entry && applied() >= entry);
+    try {
+      // Offsets come last, because a worker starts a consumer each time that it tells them.
+      await()
+          .atMost(timeout)
+          .pollDelay(Duration.ZERO)
+          .pollInterval(POLL)
+          .until(() -> applied() >= entry && received() >= entry);
+    } catch (ConditionTimeoutException e) {
+      throw new ConditionTimeoutException(
+          "entry %d is not everywhere after %d s: %s"
+              .formatted(entry, timeout.toSeconds(), state()),
+          e);
+    }
+  }
+
+  /** Why tasks have failed, a line for each. A link goes on while enough other tasks run. */
+  public List<String> failures() {
+    return Stream.concat(failures(workerA.rest(), OF_A), failures(workerB.rest(), OF_B)).toList();
+  }
+
+  private static Stream<String> failures(ConnectRest worker, List<String> names) {
+    return names.stream()
+        .flatMap(name -> worker.failures(name).stream().map(trace -> name + ": " + causes(trace)));
+  }
+
+  private static String causes(String trace) {
+    return trace.lines().filter(line -> !line.startsWith("\t")).collect(Collectors.joining(" "));
+  }
+
+  private String state() {
+    try {
+      long read = workerA.rest().entry("etcd-source", MEMBERS);
+      return "read up to %d, received up to %d, applied up to %d; failed tasks: %s"
+          .formatted(read, received(), applied(), failures());
+    } catch (RuntimeException e) {
+      return "a server does not answer: " + e.getMessage();
+    }
+  }
+
+  private long received() {
+    return workerB.rest().entry("picsou-source", MEMBERS);
   }
 
   private long applied() {
