@@ -2,12 +2,12 @@ package io.picsou.bench;
 
 import io.picsou.bench.connect.ConnectBench;
 import io.picsou.bench.connect.Contestant;
+import io.picsou.bench.connect.Profiler;
 import io.picsou.bench.connect.Results;
 import io.picsou.cli.Interruption;
 import io.picsou.cli.process.TemporaryFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -97,8 +97,8 @@ final class ConnectCommand implements Callable<Integer> {
       names = "--profile",
       paramLabel = "DIR",
       description =
-          "Writes what both workers do in the last round, as Java's flight recorder sees it over"
-              + " the measured time")
+          "Adds a round that is not counted, and writes what Java's flight recorder sees of both"
+              + " workers over its measured time")
   private Path profile;
 
   @Spec private CommandSpec spec;
@@ -129,21 +129,22 @@ final class ConnectCommand implements Callable<Integer> {
   private int run(Interruption interruption) throws IOException, InterruptedException {
     ConnectBench.Load each = new ConnectBench.Load(bytes, count(), load);
     Path directory = TemporaryFiles.create(data, "picsou-connect");
-    if (profile != null) {
-      Files.createDirectories(profile);
-    }
     Map<Contestant, List<Results>> all = new EnumMap<>(Contestant.class);
-    try (ConnectBench bench = ConnectBench.start(directory)) {
+    try (ConnectBench bench = ConnectBench.start(directory);
+        Profiler profiler = profile == null ? null : bench.profiler(profile)) {
       int warmed = 0;
       while (!isWarm(warmed, all) && measure(bench, each, null, all, interruption)) {
         warmed++;
       }
       all.clear();
       for (int round = 1; round <= rounds; round++) {
-        if (!measure(bench, each, round == rounds ? profile : null, all, interruption)) {
+        if (!measure(bench, each, null, all, interruption)) {
           spec.commandLine().getErr().println("interrupted; nothing was reported");
           return ExitCode.SOFTWARE;
         }
+      }
+      if (profiler != null) {
+        measure(bench, each, profiler, new EnumMap<>(Contestant.class), interruption);
       }
     } finally {
       TemporaryFiles.delete(directory);
@@ -173,7 +174,7 @@ final class ConnectCommand implements Callable<Integer> {
   private boolean measure(
       ConnectBench bench,
       ConnectBench.Load each,
-      Path profiles,
+      Profiler profiler,
       Map<Contestant, List<Results>> all,
       Interruption interruption)
       throws IOException, InterruptedException {
@@ -182,7 +183,7 @@ final class ConnectCommand implements Callable<Integer> {
         return false;
       }
       all.computeIfAbsent(contestant, key -> new ArrayList<>())
-          .add(bench.run(contestant, each, profiles));
+          .add(bench.run(contestant, each, profiler));
     }
     return true;
   }

@@ -3,9 +3,11 @@ package io.picsou.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.cli.Picsou;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,14 +35,14 @@ class ConnectCommandIT {
   }
 
   @Test
-  void everySystemCarriesTheTopic() {
+  void everySystemCarriesTheTopic() throws IOException {
     // More than fit into one packed record.
     String entries = "--entries=20000";
-    assertThat(run(entries, "--rounds=1", "--warm-up=1", "--profile=" + profile).lines())
+    assertThat(run(entries, "--rounds=1", "--warm-up=0", "--profile=" + profile).lines())
         .hasSize(4)
         .anySatisfy(line -> assertThat(line).matches("PACKED +[0-9,]+ +[0-9.]+"))
         .anySatisfy(line -> assertThat(line).matches("MIRRORMAKER +[0-9,]+ +1.00"));
-    assertThat(profile.resolve("packed-sending.jfr")).isNotEmptyFile();
+    assertThat(RecordingFile.readAllEvents(profile.resolve("packed-sending.jfr"))).isNotEmpty();
     assertThat(profile.resolve("mirrormaker-receiving.jfr")).isNotEmptyFile();
   }
 }

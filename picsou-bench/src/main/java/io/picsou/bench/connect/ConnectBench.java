@@ -9,10 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -24,6 +24,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 public final class ConnectBench implements AutoCloseable {
   private static final Duration STALLED = Duration.ofMinutes(2);
   private static final long PAUSE_MILLIS = 500;
+
+  /** A recording begins and ends this much late, and a round may take only a second. */
+  private static final long PROFILED_PAUSE_MILLIS = 40;
 
   private final LocalKafka kafka;
   private final Admin admin;
@@ -94,13 +97,17 @@ public final class ConnectBench implements AutoCloseable {
     return "127.0.0.1:" + LocalPorts.next();
   }
 
+  /** Prepares recordings of both workers, which should come before they warm up. */
+  public Profiler profiler(Path directory) throws IOException {
+    return new Profiler(directory, sending.pid(), receiving.pid());
+  }
+
   /**
    * Carries entries from a new topic to another one.
    *
-   * @param profile where to write what the flight recorder of each worker saw over the measured
-   *     time; null for nowhere
+   * @param profiler records the measured time, which slows the round down; null for none
    */
-  public Results run(Contestant contestant, Load load, Path profile)
+  public Results run(Contestant contestant, Load load, Profiler profiler)
       throws IOException, InterruptedException {
     String topic = "round-" + rounds++;
     String target = contestant.target(topic);
@@ -115,19 +122,17 @@ public final class ConnectBench implements AutoCloseable {
       for (Contestant.Connector each : connectors) {
         worker(each).put(each.name(), each.settings());
       }
-      awaitEntry(steady ? 1 : Results.skipped(load.entries()), arrivals, connectors);
-      if (profile != null) {
-        sending.startRecording();
-        receiving.startRecording();
+      long pause = profiler == null ? PAUSE_MILLIS : PROFILED_PAUSE_MILLIS;
+      awaitEntry(steady ? 1 : Results.skipped(load.entries()), pause, arrivals, connectors);
+      if (profiler != null) {
+        profiler.start();
       }
       if (steady) {
         feed.trickle(load.perSecond(), load.entries() - 1);
       }
-      awaitEntry(load.entries(), arrivals, connectors);
-      if (profile != null) {
-        String name = contestant.name().toLowerCase(Locale.ROOT);
-        sending.stopRecording(profile.resolve(name + "-sending.jfr"));
-        receiving.stopRecording(profile.resolve(name + "-receiving.jfr"));
+      awaitEntry(load.entries(), pause, arrivals, connectors);
+      if (profiler != null) {
+        profiler.stop(contestant);
       }
       TreeMap<Long, Long> times = arrivals.times();
       return steady ? Results.ofLatency(source.times(), times) : Results.ofRate(times);
@@ -154,16 +159,20 @@ public final class ConnectBench implements AutoCloseable {
     }
   }
 
-  private void awaitEntry(long entry, TopicTimes arrivals, List<Contestant.Connector> connectors)
+  private void awaitEntry(
+      long entry, long pauseMillis, TopicTimes arrivals, List<Contestant.Connector> connectors)
       throws IOException, InterruptedException {
     long last = 0;
     long moved = System.nanoTime();
     while (last < entry) {
-      Thread.sleep(PAUSE_MILLIS);
+      Thread.sleep(pauseMillis);
       long now = arrivals.last();
       if (now > last) {
         last = now;
         moved = System.nanoTime();
+      }
+      if (System.nanoTime() - moved < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
+        continue; // questions would be work for the workers
       }
       for (Contestant.Connector each : connectors) {
         worker(each).checkAlive();

@@ -58,6 +58,7 @@ final class ConnectWorker implements AutoCloseable {
     settings.put("status.storage.partitions", "1");
     settings.put("listeners", "http://" + address);
     settings.put("plugin.path", plugins.toString());
+    settings.put("plugin.discovery", "service_load");
     settings.put("key.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
     settings.put("value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
     Path config = directory.resolve(name + ".properties");
@@ -103,14 +104,8 @@ final class ConnectWorker implements AutoCloseable {
     }
   }
 
-  /** Has the flight recorder begin. */
-  void startRecording() throws IOException, InterruptedException {
-    FlightRecorder.start(process.pid());
-  }
-
-  /** Has it write what it has recorded. */
-  void stopRecording(Path file) throws IOException, InterruptedException {
-    FlightRecorder.stop(process.pid(), file);
+  long pid() {
+    return process.pid();
   }
 
   /** Throws an exception if the worker has ended. */

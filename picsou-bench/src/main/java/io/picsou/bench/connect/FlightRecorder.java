@@ -1,44 +1,79 @@
 package io.picsou.bench.connect;
 
-import io.picsou.local.BoundProcess;
+import com.sun.tools.attach.AttachNotSupportedException;
+import com.sun.tools.attach.VirtualMachine;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+import jdk.management.jfr.FlightRecorderMXBean;
 
-/** Java's flight recorder in another process, by the JDK's {@code jcmd}. */
-final class FlightRecorder {
-  private static final long SECONDS = 60;
-  private static final String NAME = "name=picsou";
+/**
+ * Java's flight recorder in another process. It is reached over a standing connection, because a
+ * whole round may take no longer than {@code jcmd} needs to start. Not thread-safe.
+ */
+final class FlightRecorder implements AutoCloseable {
+  private final JMXConnector connection;
+  private final FlightRecorderMXBean recorder;
+  private long recording;
 
-  private FlightRecorder() {}
-
-  /** Begins to record what a process does. */
-  static void start(long pid) throws IOException, InterruptedException {
-    call(pid, "JFR.start", NAME, "settings=profile");
+  private FlightRecorder(JMXConnector connection) throws IOException {
+    this.connection = connection;
+    this.recorder =
+        ManagementFactory.newPlatformMXBeanProxy(
+            connection.getMBeanServerConnection(),
+            FlightRecorderMXBean.MXBEAN_NAME,
+            FlightRecorderMXBean.class);
   }
 
-  /** Ends the recording, and writes it into a file. */
-  static void stop(long pid, Path file) throws IOException, InterruptedException {
-    call(pid, "JFR.stop", NAME, "filename=\"" + file.toAbsolutePath() + "\"");
+  /** Connects, and records once: the first recording is slow, and discards compiled code. */
+  @SuppressWarnings("BanJNDI") // The address is that of a worker which this program has started.
+  static FlightRecorder of(long pid) throws IOException {
+    FlightRecorder made = new FlightRecorder(JMXConnectorFactory.connect(address(pid)));
+    made.prepare();
+    made.start();
+    made.recorder.closeRecording(made.recording);
+    made.prepare();
+    return made;
   }
 
-  private static void call(long pid, String... command) throws IOException, InterruptedException {
-    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-    if (!Files.isExecutable(jcmd)) {
-      throw new IOException("--profile needs a whole JDK; there is no " + jcmd);
-    }
-    Path output = Files.createTempFile("picsou-jcmd", ".log");
+  private static JMXServiceURL address(long pid) throws IOException {
     try {
-      List<String> all = List.of(jcmd.toString(), Long.toString(pid), String.join(" ", command));
-      Process process = BoundProcess.start(all, output);
-      if (!process.waitFor(SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        process.destroyForcibly();
-        throw new IOException("the flight recorder failed: " + Files.readString(output));
+      VirtualMachine process = VirtualMachine.attach(Long.toString(pid));
+      try {
+        return new JMXServiceURL(process.startLocalManagementAgent());
+      } finally {
+        process.detach();
       }
-    } finally {
-      Files.delete(output);
+    } catch (AttachNotSupportedException e) {
+      throw new IOException("--profile cannot reach a worker: " + e.getMessage(), e);
     }
+  }
+
+  private void prepare() {
+    recording = recorder.newRecording();
+    recorder.setPredefinedConfiguration(recording, "profile");
+  }
+
+  void start() {
+    recorder.startRecording(recording);
+  }
+
+  void stop() {
+    recorder.stopRecording(recording);
+  }
+
+  /** Writes what it has recorded, and is ready to start again. */
+  void write(Path file) throws IOException {
+    recorder.copyTo(recording, file.toAbsolutePath().toString());
+    recorder.closeRecording(recording);
+    prepare();
+  }
+
+  @Override
+  public void close() throws IOException {
+    connection.close();
   }
 }
