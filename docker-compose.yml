@@ -34,7 +34,7 @@ x-b: &b
 x-kafka: &kafka
   image: ${KAFKA_IMAGE:-apache/kafka:3.7.0}
   environment:
-    KAFKA_HEAP_OPTS: -Xmx512m
+    KAFKA_HEAP_OPTS: -Xmx512m ${PICSOU_JAVA_OPTIONS:-}
   volumes:
     - ./examples/compose:/picsou:ro
     - ./examples/connect:/connectors:ro
@@ -100,7 +100,7 @@ services:
     restart: on-failure
     environment:
       KAFKA_HEAP_OPTS: >-
-        -Xmx512m -Djava.rmi.server.hostname=localhost
+        -Xmx512m ${PICSOU_JAVA_OPTIONS:-} -Djava.rmi.server.hostname=localhost
         -Dcom.sun.management.jmxremote.port=19083 -Dcom.sun.management.jmxremote.rmi.port=19083
         -Dcom.sun.management.jmxremote.authenticate=false -Dcom.sun.management.jmxremote.ssl=false
         -javaagent:/jmx-exporter/jmx_prometheus_javaagent.jar=9404:/prometheus/jmx-exporter.yml
@@ -114,7 +114,7 @@ services:
     restart: on-failure
     environment:
       KAFKA_HEAP_OPTS: >-
-        -Xmx512m -Djava.rmi.server.hostname=localhost
+        -Xmx512m ${PICSOU_JAVA_OPTIONS:-} -Djava.rmi.server.hostname=localhost
         -Dcom.sun.management.jmxremote.port=29083 -Dcom.sun.management.jmxremote.rmi.port=29083
         -Dcom.sun.management.jmxremote.authenticate=false -Dcom.sun.management.jmxremote.ssl=false
         -javaagent:/jmx-exporter/jmx_prometheus_javaagent.jar=9404:/prometheus/jmx-exporter.yml

@@ -98,6 +98,10 @@
           <systemPropertyVariables>
             <picsou.kafka.libs>${project.basedir}/../integration-tests/kafka-dist/target/libs</picsou.kafka.libs>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- Brokers, workers and replicas of these tests end before thorough compilation pays. -->
+            <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1</JAVA_TOOL_OPTIONS>
+          </environmentVariables>
         </configuration>
         <executions>
           <execution>

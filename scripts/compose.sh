@@ -47,7 +47,7 @@ watch() {
 }
 
 down() {
-  compose --profile watch down --volumes
+  compose --profile watch down --volumes --timeout 1
 }
 
 # etcdctl SERVICE ARGUMENT...
@@ -65,6 +65,8 @@ check() {
   # Any free port, so that it runs beside an `up`.
   export PICSOU_A_PORT='' PICSOU_B_PORT='' PICSOU_WORKER_A_PORT='' PICSOU_WORKER_B_PORT=''
   export PICSOU_JMX_A_PORT='' PICSOU_JMX_B_PORT=''
+  # Thorough compilation costs so short a run more than it gains.
+  export PICSOU_JAVA_OPTIONS=-XX:TieredStopAtLevel=1
   project=picsou-check
   trap down EXIT
   down

@@ -53,6 +53,8 @@ final class TestContainers implements AutoCloseable {
   private void change(GenericContainer<?> container) {
     List<String> names = container.getNetworkAliases();
     Path log = directory.resolve(names.get(names.size() - 1) + ".log");
+    // Thorough compilation costs such short lives more than it gains.
+    container.withEnv("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
     container.withLabels(LABEL).withLogConsumer(frame -> append(log, frame));
   }
 
