@@ -34,7 +34,7 @@ final class ProbeProcess implements AutoCloseable {
   static ProbeProcess start(Host host) throws IOException {
     List<String> command = new ArrayList<>(host.commandPrefix());
     command.addAll(JavaProcess.command(Probe.class, 0));
-    return new ProbeProcess(host, new ProcessBuilder(command).redirectErrorStream(true).start());
+    return new ProbeProcess(host, JavaProcess.start(command));
   }
 
   Host host() {

@@ -115,7 +115,7 @@ final class RegionLink {
     command.add(Long.toString(oneWayMicros() * 1000));
     command.add(Long.toString(capacityBytes()));
     // It ends with this process, and is killed with its namespace.
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process process = JavaProcess.start(command);
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     String first = output.readLine();
     if (!"ready".equals(first)) {
