@@ -97,11 +97,18 @@ final class Trial {
     Timing timing = options.timing();
     Measurement measured = new Measurement(promise, links());
     WarmUp warmUp = new WarmUp(timing, promise);
-    sampleUntil(measured, originNanos, warmUp::over);
+    FleetSample warm = sampleUntil(measured, originNanos, warmUp::over);
     measured.begin();
-    double begin = seconds(originNanos);
-    sampleUntil(measured, originNanos, (at, sample) -> at >= begin + timing.seconds());
+    double end = seconds(originNanos) + timing.seconds();
+    // On a busy machine a short time may pass without any arrival, which is no stall yet.
+    double stalled = end + STALL_NANOS / 1e9;
+    sampleUntil(measured, originNanos, (at, now) -> at >= (hasMoved(warm, now) ? end : stalled));
     return measured;
+  }
+
+  private boolean hasMoved(FleetSample from, FleetSample to) {
+    return IntStream.range(0, links())
+        .allMatch(link -> to.progress(link, promise) > from.progress(link, promise));
   }
 
   private int links() {
@@ -112,7 +119,7 @@ final class Trial {
     boolean reached(double seconds, FleetSample sample);
   }
 
-  private void sampleUntil(Measurement measured, long originNanos, End end)
+  private FleetSample sampleUntil(Measurement measured, long originNanos, End end)
       throws IOException, InterruptedException {
     FleetSample sample;
     do {
@@ -121,6 +128,7 @@ final class Trial {
       measured.add(sample);
       watch.running(Duration.ofNanos(System.nanoTime() - originNanos));
     } while (!end.reached(seconds(originNanos), sample));
+    return sample;
   }
 
   private static double seconds(long originNanos) {
