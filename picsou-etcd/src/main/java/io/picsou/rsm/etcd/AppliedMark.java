@@ -7,7 +7,8 @@ import io.picsou.rsm.etcd.keys.ReservedKeys;
 
 /**
  * The key in the target that says up to which sequence a log was applied; its value is that number
- * in decimal, and it is absent before the first. Stateless and thread-safe.
+ * in decimal. It is absent before the first entry, and 0 while that takes several transactions.
+ * Stateless and thread-safe.
  */
 record AppliedMark(ByteString key) {
   static AppliedMark of(String prefix, String rsmId) {

@@ -251,7 +251,9 @@ final class ForeignKeys {
 
   /** Those comparisons have failed. */
   void refused() {
-    firstMark.refused();
+    if (!mayBeChanged()) {
+      firstMark.refused();
+    }
   }
 
   /** What a transaction has to write beside its changes. */

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.TargetWriter.Outcome;
 import io.picsou.rsm.etcd.keys.KeyInterval;
@@ -27,6 +28,9 @@ final class PartApplier {
   private final int maxBytes;
   private Attempt attempt;
   private boolean completed;
+
+  /** The last part among whose keys others were writing; 0 if there was none. */
+  private long contended;
 
   PartApplier(
       EtcdConfig config,
@@ -72,11 +76,26 @@ final class PartApplier {
       }
     }
 
+    private boolean isFull() {
+      return changes.bytes() >= maxBytes
+          || (contended == sequence && changes.size() >= foreign.room());
+    }
+
+    /**
+     * One comparison of a whole interval covers any number of changes. But it never holds while
+     * clients keep writing keys of their own there. Then each changed key is compared by itself.
+     */
+    private List<Compare> unchanged(KeyIntervals compared) {
+      return contended == sequence
+          ? foreign.unchanged(changes)
+          : writer.unchangedSince(compared, revision);
+    }
+
     /** Writes what differs in the next keys. */
     Outcome step(long before) throws InterruptedException {
       if (compares) {
         foreign.look();
-        next = both.compare(() -> changes.bytes() >= maxBytes, this::addDifference);
+        next = both.compare(this::isFull, this::addDifference);
         compares = false;
       }
       if (foreign.look()) {
@@ -85,8 +104,9 @@ final class PartApplier {
       if (!foreign.check(changes)) {
         return Outcome.MOVED;
       }
-      KeyInterval compared = new KeyInterval(from, next == null ? ByteString.EMPTY : next);
-      foreign.take(keys.within(compared));
+      KeyIntervals compared =
+          keys.within(new KeyInterval(from, next == null ? ByteString.EMPTY : next));
+      foreign.take(compared);
       // Keys without a mark would be taken for those of others if this attempt is cut short.
       long marked = next == null ? sequence : before == 0 ? sequence - 1 : before;
       Outcome outcome =
@@ -94,13 +114,16 @@ final class PartApplier {
               "a part of a snapshot",
               AppliedMark.text(marked),
               changes,
-              writer.unchangedSince(keys.within(compared), revision),
+              unchanged(compared),
               foreign.save());
       if (outcome == Outcome.WRITTEN) {
         foreign.saved();
         from = next;
         changes = new Changes();
         compares = true;
+      } else if (outcome == Outcome.REFUSED) {
+        contended = sequence;
+        foreign.refused();
       }
       return outcome;
     }

@@ -17,15 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -34,6 +28,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -79,38 +74,47 @@ class ApplierTurnsIT {
         IntStream.range(0, keys)
             .mapToObj(i -> Operation.put(bytes("ours/" + i), bytes("v")))
             .toList();
-    AtomicBoolean begun = new AtomicBoolean();
-    AtomicInteger written = new AtomicInteger();
-    ExecutorService clients = Executors.newCachedThreadPool();
-    try (EtcdApplier applier = Turns.open()) {
-      for (int i = 0; i < 4; i++) {
-        clients.execute(
-            () -> {
-              while (!begun.get()) {
-                client.put("theirs/" + written.incrementAndGet(), "kept");
-              }
-            });
-      }
-      Awaitility.await().until(() -> written.get() > 20);
+    BusyClients busy = new BusyClients(client, "theirs/");
+    try (busy;
+        EtcdApplier applier = Turns.open()) {
       applier.apply(Frame.of(List.of(Entry.of(1, new EtcdRevision(puts).encode()))));
       applier.flush();
-    } finally {
-      begun.set(true);
-      clients.shutdown();
     }
-    assertThat(clients.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
     assertThat(client.count("ours/")).isEqualTo(keys);
-    assertKnownToTheNextApplier(written.get());
+    assertKnownToTheNextApplier(busy.keys());
   }
 
-  private static void assertKnownToTheNextApplier(int theirs) throws InterruptedException {
+  /** The keys of the clients lie among those that the part is about. */
+  @ParameterizedTest
+  @CsvSource({"fail, 1", "fail, 300", "replace, 300"})
+  @Timeout(60)
+  void aSnapshotPassesClientsThatNeverPause(String foreignKeys, int keys) throws Exception {
+    clear();
+    Map<String, String> source = new TreeMap<>();
+    IntStream.range(0, keys).forEach(i -> source.put("ours/" + i, "v"));
+    EtcdConfig config = ReaderRun.config(cluster.endpoint(0), EtcdConfig.FOREIGN_KEYS, foreignKeys);
+    BusyClients busy = new BusyClients(client, "theirs/");
+    try (busy;
+        EtcdApplier applier = EtcdApplier.open(config, "log")) {
+      applier.apply(Frame.of(List.of(Entry.of(1, Turns.part(source)))));
+      assertThat(applier.applied()).isEqualTo(1);
+    }
+    assertThat(client.content()).containsAllEntriesOf(source);
+    if (foreignKeys.equals(EtcdConfig.REPLACE)) {
+      assertThat(client.content()).doesNotContainKey("theirs/1");
+    } else {
+      assertThat(client.content().keySet()).containsAll(busy.keys());
+      assertKnownToTheNextApplier(busy.keys());
+    }
+  }
+
+  private static void assertKnownToTheNextApplier(List<String> theirs) throws InterruptedException {
     try (EtcdApplier next = Turns.open()) {
       next.apply(Frame.of(List.of(Entry.of(2, Turns.change("ours/0", "w")))));
       next.flush();
     }
     OthersKeys known = OthersKeys.parse(client.content().get("picsou/applied/others/log"));
-    assertThat(IntStream.rangeClosed(1, theirs))
-        .allMatch(i -> known.contains(bytes("theirs/" + i)));
+    assertThat(theirs).allMatch(key -> known.contains(bytes(key)));
   }
 
   private static void clear() {
@@ -147,6 +151,7 @@ class ApplierTurnsIT {
       while (appliers.size() < 3) {
         appliers.add(open());
       }
+      int rush = random.nextInt(25);
       for (int step = 0; step < 25; step++) {
         int who = random.nextInt(appliers.size());
         switch (random.nextInt(10)) {
@@ -155,7 +160,20 @@ class ApplierTurnsIT {
           case 3, 4 -> clientWrites();
           default -> apply(appliers.get(who), draw());
         }
+        if (step == rush) {
+          besideBusyClients(appliers.get(who));
+        }
       }
+    }
+
+    private void besideBusyClients(EtcdApplier applier) throws InterruptedException {
+      BusyClients busy = new BusyClients(client, "theirs/busy/");
+      try (busy) {
+        apply(applier, draw());
+        source.put("ours/missed", "v");
+        apply(appliers.get(random.nextInt(appliers.size())), part(source));
+      }
+      busy.keys().forEach(key -> theirs.put(key, BusyClients.VALUE));
     }
 
     private void clientWrites() {
@@ -169,7 +187,7 @@ class ApplierTurnsIT {
       String key = "ours/" + random.nextInt(3);
       return switch (random.nextInt(7)) {
         case 0, 1 -> new EtcdRevision(List.of()).encode();
-        case 2 -> part();
+        case 2 -> part(source);
         case 3 -> {
           source.remove(key);
           yield change(key, null);
@@ -186,7 +204,7 @@ class ApplierTurnsIT {
       return new EtcdRevision(List.of(only)).encode();
     }
 
-    private byte[] part() {
+    private static byte[] part(Map<String, String> source) {
       List<Page.Item> items = new ArrayList<>();
       source.forEach((key, value) -> items.add(new Page.Item(bytes(key), bytes(value), 0)));
       KeyIntervals carried = KeyIntervals.ofPrefixes(List.of(bytes("ours/"), bytes("theirs/")));
@@ -203,9 +221,10 @@ class ApplierTurnsIT {
     /** A snapshot would delete every key of the client that its applier has forgotten. */
     void check() throws InterruptedException {
       for (EtcdApplier each : appliers) {
-        apply(each, part());
+        apply(each, part(source));
       }
-      byte[] clash = change("theirs/" + random.nextInt(theirs.size()), "lost");
+      List<String> keys = List.copyOf(theirs.keySet());
+      byte[] clash = change(keys.get(random.nextInt(keys.size())), "lost");
       assertThatThrownBy(() -> apply(appliers.get(0), clash)).hasMessageContaining("no source");
       Map<String, String> target = new TreeMap<>(client.content());
       assertThat(target.get("picsou/applied/others/log")).doesNotContain("ours/");

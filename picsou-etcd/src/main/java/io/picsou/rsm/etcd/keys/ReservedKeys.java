@@ -17,7 +17,7 @@ public record ReservedKeys(ByteString logs) {
 
   /** Whether a value has the form of the mark in which a sink keeps the last sequence. */
   public static boolean isSequence(ByteString value) {
-    return value.toStringUtf8().matches("[1-9][0-9]{0,18}");
+    return value.toStringUtf8().matches("0|[1-9][0-9]{0,18}");
   }
 
   /** Those of a cluster with an {@code etcd.applied.prefix}. */
