@@ -20,8 +20,11 @@ import java.util.Map;
  * exception, the same call goes on later. Not thread-safe.
  */
 final class OthersWrites implements AutoCloseable {
-  /** Over a longer history than this it is cheaper to look through the keys. */
-  private static final long LONG_HISTORY = 5_000;
+  /** Over a longer history than this it may be cheaper to look through the keys. */
+  static final long LONG_HISTORY = 5_000;
+
+  /** A revision of the history costs the target about as much as so many keys do. */
+  private static final int KEYS_PER_REVISION = 20;
 
   /** Over so many revisions of the writer's own the watch is kept open. */
   private static final long NEAR = 100;
@@ -57,6 +60,9 @@ final class OthersWrites implements AutoCloseable {
   /** Keys that others had written when this writer was about to change them. */
   private final Map<ByteString, Boolean> met = new HashMap<>();
 
+  /** How many keys the target had when they were looked through last. */
+  private long scannedKeys;
+
   private long nextScanNanos = System.nanoTime();
   private ClusterWatch watch;
 
@@ -82,12 +88,13 @@ final class OthersWrites implements AutoCloseable {
 
   /** Another writer has moved the mark, and has seen what others had written until then. */
   void forget() {
-    known = UNKNOWN;
+    lookFrom(UNKNOWN);
     own.clear();
   }
 
   /** From now on {@link #find} tells what comes behind a revision. */
   void lookFrom(long revision) {
+    close();
     known = revision;
   }
 
@@ -166,7 +173,7 @@ final class OthersWrites implements AutoCloseable {
 
   private Map<ByteString, Boolean> look(long last, long written, long newest)
       throws InterruptedException {
-    if (newest - known > LONG_HISTORY) {
+    if (newest - known > Math.max(LONG_HISTORY, scannedKeys / KEYS_PER_REVISION)) {
       return scan(written, newest);
     }
     try {
@@ -184,9 +191,12 @@ final class OthersWrites implements AutoCloseable {
     }
   }
 
-  /** The watch stays open while others are at work. */
+  /**
+   * The watch stays open while others are at work, also when it has got further than was asked.
+   * etcd serves a new watch of past revisions only ten times a second.
+   */
   private Map<ByteString, Boolean> readHistory(long last) throws InterruptedException {
-    if (watch == null || known < watched || known - watched > NEAR) {
+    if (watch == null || known - watched > NEAR) {
       close();
       watch = new ClusterWatch(config, null);
       watched = known;
@@ -230,22 +240,28 @@ final class OthersWrites implements AutoCloseable {
     return found;
   }
 
-  /** Finds what is newer than the mark. Deletions leave no trace. */
+  /**
+   * Finds the keys that are newer than what is known. A writer that may watch looks before each
+   * transaction, so only its last one is among them. Deletions leave no trace.
+   */
   private Map<ByteString, Boolean> scan(long written, long newest) throws InterruptedException {
     Map<ByteString, Boolean> found = new HashMap<>();
     Page.Reader all = pages.at(newest, scope, true);
+    long keys = 0;
     Page page;
     do {
       page = all.next();
+      keys += page.items().size();
       for (Page.Item each : page.items()) {
-        if (each.revision() > Math.max(known, blind ? 0 : written)
+        if (each.revision() > known
             && each.revision() != written
             && each.revision() != ownRevision(each.rest())) {
           found.put(each.rest(), false);
         }
       }
     } while (!page.last());
-    known = newest;
+    scannedKeys = keys;
+    lookFrom(newest);
     own.clear();
     return found;
   }

@@ -68,6 +68,7 @@ final class SnapshotGuard {
             .filter(each -> !each.getValue() && carried.contains(each.getKey()))
             .map(Map.Entry::getKey)
             .toList();
+    writer.lookFrom(writer.revision()); // newer writes still have to reach the list of others' keys
     if (!late.isEmpty()) {
       throw RsmException.fatal(
           ("somebody else has written to %s in etcd %s since entry %s was applied. The snapshot"

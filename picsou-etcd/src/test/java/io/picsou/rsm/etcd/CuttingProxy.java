@@ -21,6 +21,7 @@ public final class CuttingProxy implements AutoCloseable {
   private final int targetPort;
   private final Set<Pair> pairs = ConcurrentHashMap.newKeySet();
   private final AtomicLong received = new AtomicLong();
+  private final AtomicLong connections = new AtomicLong();
   private final AtomicLong cuts = new AtomicLong();
   private final Random random;
   private volatile int cutAfterBytes;
@@ -72,6 +73,11 @@ public final class CuttingProxy implements AutoCloseable {
     return received.get();
   }
 
+  /** How many connections were made. */
+  public long connections() {
+    return connections.get();
+  }
+
   /** How many connections were cut. */
   public long cuts() {
     return cuts.get();
@@ -100,6 +106,7 @@ public final class CuttingProxy implements AutoCloseable {
     long budget = most == 0 ? Long.MAX_VALUE : 1 + random.nextInt(most);
     Pair pair = new Pair(client, target, new long[] {budget}, new boolean[1]);
     pairs.add(pair);
+    connections.incrementAndGet();
     daemon(() -> pump(pair, client, target, false));
     daemon(() -> pump(pair, target, client, true));
   }
