@@ -1,10 +1,12 @@
 package io.picsou.bench.replica;
 
+import io.grpc.Drainable;
 import io.grpc.MethodDescriptor;
 import io.picsou.transport.BatchOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /**
@@ -35,16 +37,34 @@ public final class RawStream {
   private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] value) {
-      return new ByteArrayInputStream(value);
+      return new Whole(value);
     }
 
     @Override
     public byte[] parse(InputStream stream) {
       try {
-        return stream.readNBytes(stream.available());
+        // Asked for a new array, a stream would read small ones first, and join them.
+        byte[] value = new byte[stream.available()];
+        stream.readNBytes(value, 0, value.length);
+        return value;
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
+    }
+  }
+
+  /** Goes out in one piece. From other streams gRPC copies through a small buffer. */
+  private static final class Whole extends ByteArrayInputStream implements Drainable {
+    Whole(byte[] value) {
+      super(value);
+    }
+
+    @Override
+    public int drainTo(OutputStream target) throws IOException {
+      int bytes = available();
+      target.write(buf, pos, bytes);
+      pos += bytes;
+      return bytes;
     }
   }
 }
