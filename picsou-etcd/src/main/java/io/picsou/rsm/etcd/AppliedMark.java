@@ -2,7 +2,9 @@ package io.picsou.rsm.etcd;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 
 /**
@@ -24,6 +26,16 @@ record AppliedMark(ByteString key) {
               .formatted(found.getKey().toStringUtf8(), value));
     }
     return found.getVersion() == 0 ? 0 : Long.parseLong(value);
+  }
+
+  /** The highest sequence of all marks whose keys begin with this one; 0 if there is none. */
+  long furthest(EtcdCaller target) throws InterruptedException {
+    RangeRequest marks = KeyInterval.ofPrefix(key).request().build();
+    return target.range("reading " + this, marks).getKvsList().stream()
+        .filter(each -> ReservedKeys.isSequence(each.getValue()))
+        .mapToLong(AppliedMark::sequence)
+        .max()
+        .orElse(0);
   }
 
   /** The value for a sequence. */

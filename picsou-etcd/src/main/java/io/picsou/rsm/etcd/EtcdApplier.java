@@ -1,19 +1,16 @@
 package io.picsou.rsm.etcd;
 
-import io.etcd.jetcd.api.RangeRequest;
+import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.etcd.TargetWriter.Outcome;
-import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +37,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** Whether it tells about whichever log has got furthest. */
   private final boolean isOfAny;
 
-  private final ReservedKeys reserved;
+  private final EntryRevisions revisions;
   private final int txnOps;
-  private final int txnBytes;
+  private final WaitingEntries waiting;
   private final TargetWriter writer;
   private final ForeignKeys foreign;
   private final PartApplier parts;
@@ -52,11 +49,6 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private long answeredNanos;
   private boolean overtaken;
 
-  /** Entries behind the applied ones that change something, and what they come to. */
-  private final NavigableMap<Long, Changes> entries = new TreeMap<>();
-
-  private Changes waiting = new Changes();
-
   /** The last entry that was taken. */
   private long last = UNKNOWN;
 
@@ -64,9 +56,11 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     this.target = new EtcdRequests(config, patience);
     this.mark = AppliedMark.of(config.appliedPrefix(), rsmId);
     this.isOfAny = rsmId.isEmpty();
-    this.reserved = ReservedKeys.of(config.appliedPrefix());
+    ReservedKeys reserved = ReservedKeys.of(config.appliedPrefix());
+    this.revisions = new EntryRevisions(target, reserved);
     this.txnOps = config.number(EtcdConfig.TXN_OPS);
-    this.txnBytes = config.number(EtcdConfig.TXN_BYTES);
+    int txnBytes = config.number(EtcdConfig.TXN_BYTES);
+    this.waiting = new WaitingEntries(txnBytes);
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
     this.writer = new TargetWriter(target, config, mark.key(), scope, patience);
     this.foreign = new ForeignKeys(config, target, writer, mark, rsmId, scope);
@@ -151,31 +145,23 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     // Another applier of this log may have got further.
     if (entry.sequence() > applied) {
       last = entry.sequence();
-      if (!changes.isEmpty()) {
-        entries.put(last, changes);
-        waiting.addAll(changes);
-      }
+      waiting.add(last, changes);
     }
   }
 
-  /**
-   * Whether an entry can share a transaction with those that wait. A large one gets its own, and so
-   * does another change of the same key, which watchers of the target may want to see.
-   */
+  /** Whether an entry can share a transaction with those that wait. */
   private boolean fits(Changes changes) {
     return last <= applied
-        || (last - applied < MOST_ENTRIES
-            && Collections.disjoint(waiting.keys(), changes.keys())
-            && waiting.size() + changes.size() <= foreign.room()
-            && waiting.bytes() + changes.bytes() <= txnBytes);
+        || (last - applied < MOST_ENTRIES && waiting.fits(changes, foreign.room()));
   }
 
   /** What an entry changes here. */
   private Changes changes(Entry entry) throws InterruptedException {
-    EtcdRevision revision = withoutMarks(decode(entry), entry.sequence());
+    EtcdRevision revision = decode(entry);
     String author = Echo.author(entry);
     if (author != null) {
-      if (revision.operations().stream().anyMatch(each -> waiting.keys().contains(each.key()))) {
+      Set<ByteString> keys = waiting.changes().keys();
+      if (revision.operations().stream().anyMatch(each -> keys.contains(each.key()))) {
         flush();
       }
       revision = echoes.toRepeat(entry.sequence(), author, revision);
@@ -200,44 +186,23 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     }
   }
 
+  /** The entries before a bad one are applied. */
   private EtcdRevision decode(Entry entry) throws InterruptedException {
     try {
-      EtcdRevision revision = EtcdRevision.decode(entry.payload());
-      return Echo.author(entry) == null ? revision : Echo.unwrap(revision);
-    } catch (IllegalArgumentException e) {
+      return revisions.of(entry);
+    } catch (RsmException e) {
       flush();
-      throw new RsmException(
-          "entry %d is not an etcd revision (%s): only a log read from etcd can be applied to etcd"
-              .formatted(entry.sequence(), e.getMessage()),
-          false,
-          e);
+      throw e;
     }
-  }
-
-  /**
-   * Leaves out marks. Those of mirrors tell of another cluster. Those of appliers come from a
-   * source that has another {@code etcd.applied.prefix}.
-   */
-  private EtcdRevision withoutMarks(EtcdRevision revision, long sequence) {
-    if (revision.operations().stream().anyMatch(op -> op.key().startsWith(reserved.logs()))) {
-      LOG.warn(
-          "entry {} changes keys under {}, where etcd {} keeps what was applied; they are left out."
-              + " Give both clusters the same {}",
-          sequence,
-          reserved.logs().toStringUtf8(),
-          target,
-          EtcdConfig.APPLIED_PREFIX);
-    }
-    return new EtcdRevision(
-        revision.operations().stream().filter(op -> !reserved.contains(op.key())).toList());
   }
 
   @Override
   public void flush() throws InterruptedException {
     while (last > applied) {
       String what = "the transaction of entries " + (applied() + 1) + "-" + last;
-      Outcome outcome = foreign.check(waiting) ? write(what) : Outcome.MOVED;
-      if (!waiting.isEmpty()) {
+      Changes changes = waiting.changes();
+      Outcome outcome = foreign.check(changes) ? write(what, changes) : Outcome.MOVED;
+      if (!changes.isEmpty()) {
         idle.wroteChange();
       }
       switch (outcome) {
@@ -251,10 +216,10 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     }
   }
 
-  private Outcome write(String what) throws InterruptedException {
+  private Outcome write(String what, Changes changes) throws InterruptedException {
     try {
       return writer.write(
-          what, AppliedMark.text(last), waiting, foreign.unchanged(waiting), foreign.save());
+          what, AppliedMark.text(last), changes, foreign.unchanged(changes), foreign.save());
     } catch (IllegalArgumentException e) {
       throw new RsmException(
           "%s has more operations than %s=%d allows; raise it and the target's --max-txn-ops"
@@ -270,7 +235,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    */
   @Override
   public void keepUp() throws InterruptedException {
-    if (!waiting.isEmpty()) {
+    if (!waiting.changes().isEmpty()) {
       flush();
     } else if (last > applied && idle.due(System.nanoTime())) {
       flush();
@@ -294,16 +259,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   }
 
   private void ask() throws InterruptedException {
-    settle(isOfAny ? furthest() : AppliedMark.sequence(writer.read()), position());
-  }
-
-  private long furthest() throws InterruptedException {
-    RangeRequest marks = KeyInterval.ofPrefix(mark.key()).request().build();
-    return target.range("reading " + mark, marks).getKvsList().stream()
-        .filter(each -> ReservedKeys.isSequence(each.getValue()))
-        .mapToLong(AppliedMark::sequence)
-        .max()
-        .orElse(0);
+    settle(isOfAny ? mark.furthest(target) : AppliedMark.sequence(writer.read()), position());
   }
 
   /**
@@ -325,11 +281,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     }
     answeredNanos = System.nanoTime();
     applied = now;
-    if (!entries.isEmpty() && entries.firstKey() <= now) {
-      entries.headMap(now, true).clear();
-      waiting = new Changes();
-      entries.values().forEach(waiting::addAll);
-    }
+    waiting.dropUpTo(now);
   }
 
   @Override
