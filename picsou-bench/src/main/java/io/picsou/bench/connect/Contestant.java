@@ -19,11 +19,18 @@ public enum Contestant {
   private static final String TEXT = "org.apache.kafka.connect.storage.StringConverter";
 
   /** What both systems' producers and consumers get, as in the examples for workers. */
-  private static final Map<String, String> PRODUCER =
-      Map.of("max.request.size", "16777216", "batch.size", "327680", "linger.ms", "5");
+  static final Map<String, String> PRODUCER =
+      Map.of(
+          "max.request.size", "16777216",
+          "batch.size", "1040000",
+          "linger.ms", "5",
+          "send.buffer.bytes", "-1");
 
-  private static final Map<String, String> CONSUMER =
-      Map.of("max.partition.fetch.bytes", "16777216", "max.poll.records", "5000");
+  static final Map<String, String> CONSUMER =
+      Map.of(
+          "max.partition.fetch.bytes", "16777216",
+          "max.poll.records", "5000",
+          "receive.buffer.bytes", "-1");
 
   /** A connector, and the worker that it belongs to. */
   record Connector(boolean sending, String name, Map<String, String> settings) {}

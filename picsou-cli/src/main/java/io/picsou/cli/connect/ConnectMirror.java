@@ -22,13 +22,18 @@ import java.util.stream.IntStream;
 record ConnectMirror(Pair pair, Side from, Side to, String id, long baseRevision, boolean replace) {
   static final String LINK = "picsou.link.id";
 
-  /** With a snapshot each day, a week is enough for any new target. */
+  /**
+   * With a snapshot each day, a week is enough for any new target. A worker's producer waits for
+   * each batch, so batches are as large as brokers take by default. The system sizes socket buffers
+   * better than Kafka's fixed defaults do.
+   */
   private static final Map<String, String> SOURCE =
       Map.of(
           "exactly.once.support", "required",
           "producer.override.max.request.size", "16777216",
-          "producer.override.batch.size", "327680",
+          "producer.override.batch.size", "1040000",
           "producer.override.linger.ms", "5",
+          "producer.override.send.buffer.bytes", "-1",
           "topic.creation.default.replication.factor", "-1",
           "topic.creation.default.cleanup.policy", "delete",
           "topic.creation.default.retention.ms", "604800000",
@@ -41,6 +46,7 @@ record ConnectMirror(Pair pair, Side from, Side to, String id, long baseRevision
           "consumer.override.isolation.level", "read_committed",
           "consumer.override.max.partition.fetch.bytes", "16777216",
           "consumer.override.max.poll.records", "5000",
+          "consumer.override.receive.buffer.bytes", "-1",
           "consumer.override.allow.auto.create.topics", "false",
           "consumer.override.partition.assignment.strategy",
               "org.apache.kafka.clients.consumer.CooperativeStickyAssignor",
