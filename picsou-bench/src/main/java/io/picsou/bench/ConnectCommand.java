@@ -6,6 +6,7 @@ import io.picsou.bench.connect.Profiler;
 import io.picsou.bench.connect.Results;
 import io.picsou.cli.Interruption;
 import io.picsou.cli.process.TemporaryFiles;
+import io.picsou.core.entry.EntryCodec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -31,10 +32,11 @@ import picocli.CommandLine.Spec;
       "Carries a topic to another one through real Connect workers: by a link of one replica on"
           + " each side, with packed and with single records, and by MirrorMaker 2.",
       "All get the same producer and consumer settings. Rounds that are not counted warm the"
-          + " workers up, for Java is slow until it has compiled what they do."
+          + " workers up, for Java is slow until it has compiled what they do. That takes some"
+          + " minutes; each round is shown on standard error."
     })
 final class ConnectCommand implements Callable<Integer> {
-  private static final long MOST_ENTRIES = 2_000_000;
+  private static final long MOST_RECORDS = 2_000_000;
   private static final long MOST_BYTES = 1_000_000_000;
   private static final int LATENCY_SECONDS = 20;
   private static final int MOST_ENTRY_BYTES = 15_000_000;
@@ -62,7 +64,7 @@ final class ConnectCommand implements Callable<Integer> {
       names = "--entries",
       paramLabel = "N",
       description =
-          "How many of them. Default: 2,000,000, or fewer if they would be more than 1 GB;"
+          "How many of them. Default: 1 GB, in at most 2,000,000 records;"
               + " with --load, 20 seconds' worth")
   private Long entries;
 
@@ -110,7 +112,7 @@ final class ConnectCommand implements Callable<Integer> {
         || load < 0
         || rounds < 1
         || (warmUp != null && warmUp < 0)
-        || count() < LEAST_ENTRIES) {
+        || count(Contestant.PICSOU) < LEAST_ENTRIES) {
       throw new ParameterException(
           spec.commandLine(),
           "--bytes must be 1 to %d, --entries at least %d, --load and --warm-up at least 0, and --rounds at least 1"
@@ -119,32 +121,38 @@ final class ConnectCommand implements Callable<Integer> {
     return Interruption.guard(this::run);
   }
 
-  private long count() {
+  /** Two million small entries are so few packed records that a round would end as it begins. */
+  private long count(Contestant contestant) {
     if (entries != null) {
       return entries;
     }
-    return load > 0 ? (long) load * LATENCY_SECONDS : Math.min(MOST_ENTRIES, MOST_BYTES / bytes);
+    if (load > 0) {
+      return (long) load * LATENCY_SECONDS;
+    }
+    long single = Math.min(MOST_RECORDS, MOST_BYTES / bytes);
+    long packed = MOST_BYTES / (EntryCodec.OVERHEAD_BYTES + bytes);
+    return contestant == Contestant.PACKED ? Math.max(single, packed) : single;
   }
 
   private int run(Interruption interruption) throws IOException, InterruptedException {
-    ConnectBench.Load each = new ConnectBench.Load(bytes, count(), load);
     Path directory = TemporaryFiles.create(data, "picsou-connect");
     Map<Contestant, List<Results>> all = new EnumMap<>(Contestant.class);
     try (ConnectBench bench = ConnectBench.start(directory);
         Profiler profiler = profile == null ? null : bench.profiler(profile)) {
       int warmed = 0;
-      while (!isWarm(warmed, all) && measure(bench, each, null, all, interruption)) {
+      while (!isWarm(warmed, all)
+          && measure("warm-up " + (warmed + 1), bench, null, all, interruption)) {
         warmed++;
       }
       all.clear();
       for (int round = 1; round <= rounds; round++) {
-        if (!measure(bench, each, null, all, interruption)) {
+        if (!measure("round " + round + " of " + rounds, bench, null, all, interruption)) {
           spec.commandLine().getErr().println("interrupted; nothing was reported");
           return ExitCode.SOFTWARE;
         }
       }
       if (profiler != null) {
-        measure(bench, each, profiler, new EnumMap<>(Contestant.class), interruption);
+        measure("profile", bench, profiler, new EnumMap<>(Contestant.class), interruption);
       }
     } finally {
       TemporaryFiles.delete(directory);
@@ -172,8 +180,8 @@ final class ConnectCommand implements Callable<Integer> {
 
   /** Adds a round of each system; false if the user has interrupted it. */
   private boolean measure(
+      String round,
       ConnectBench bench,
-      ConnectBench.Load each,
       Profiler profiler,
       Map<Contestant, List<Results>> all,
       Interruption interruption)
@@ -182,8 +190,10 @@ final class ConnectCommand implements Callable<Integer> {
       if (interruption.requested()) {
         return false;
       }
-      all.computeIfAbsent(contestant, key -> new ArrayList<>())
-          .add(bench.run(contestant, each, profiler));
+      ConnectBench.Load each = new ConnectBench.Load(bytes, count(contestant), load);
+      Results results = bench.run(contestant, each, profiler);
+      all.computeIfAbsent(contestant, key -> new ArrayList<>()).add(results);
+      spec.commandLine().getErr().println(ConnectText.round(round, contestant, results));
     }
     return true;
   }

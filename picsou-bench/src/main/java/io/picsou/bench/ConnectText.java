@@ -25,7 +25,7 @@ final class ConnectText {
           line(
               "%-12s %12s %14s",
               each.getKey(),
-              rate == 0 ? NO_RATE : String.format(Locale.ROOT, "%,.0f", rate),
+              perSecond(rate),
               rate == 0 || base == 0 ? NO_RATE : String.format(Locale.ROOT, "%.2f", rate / base)));
     }
     if (unknown) {
@@ -43,6 +43,19 @@ final class ConnectText {
             text.append(
                 line("%-12s %,12d %,12d", contestant, millis(results, 50), millis(results, 99))));
     return text.toString();
+  }
+
+  /** One system's result of a round, for somebody who waits for the tables. */
+  static String round(String round, Contestant contestant, Results results) {
+    String figure =
+        results.millis().isEmpty()
+            ? perSecond(results.perSecond()) + " entries/s"
+            : "median " + results.percentile(50) + " ms";
+    return round + ": " + contestant + " " + figure;
+  }
+
+  private static String perSecond(double rate) {
+    return rate == 0 ? NO_RATE : String.format(Locale.ROOT, "%,.0f", rate);
   }
 
   private static String line(String format, Object... values) {

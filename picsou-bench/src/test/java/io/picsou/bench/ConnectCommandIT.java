@@ -30,6 +30,7 @@ class ConnectCommandIT {
             .execute(
                 ("bench connect --data " + directory + " " + String.join(" ", more)).split(" "));
     assertThat(exitCode).as("%s%s", out, err).isZero();
+    assertThat(err.toString()).contains("round 1 of 1: PACKED", "profile: MIRRORMAKER");
     assertThat(directory).isEmptyDirectory();
     return out.toString();
   }

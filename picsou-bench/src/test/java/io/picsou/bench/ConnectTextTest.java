@@ -44,6 +44,14 @@ class ConnectTextTest {
   }
 
   @Test
+  void aRoundShowsItsRateOrItsLatency() {
+    assertThat(ConnectText.round("warm-up 2", Contestant.PACKED, rate(12_345)))
+        .isEqualTo("warm-up 2: PACKED 12,345 entries/s");
+    assertThat(ConnectText.round("profile", Contestant.PICSOU, new Results(0, List.of(1L, 7L, 9L))))
+        .isEqualTo("profile: PICSOU median 7 ms");
+  }
+
+  @Test
   void latenciesAreShownWhereEntriesCameInSteps() {
     Results steps = new Results(0, List.of(1L, 2L, 3L, 1_000L));
     assertThat(ConnectText.latencies(Map.of(Contestant.PICSOU, List.of(steps))).lines())
