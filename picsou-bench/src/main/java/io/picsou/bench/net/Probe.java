@@ -152,6 +152,7 @@ final class Probe {
       throws IOException {
     readFor(in, warmNanos);
     long start = System.nanoTime();
+    in.skipNBytes(in.available()); // it came earlier, while this process waited for its turn
     long bytes = readFor(in, measuredNanos);
     out.writeLong(bytes);
     out.writeLong(System.nanoTime() - start);

@@ -36,25 +36,33 @@ class ShapedNetworkIT {
         .isZero();
   }
 
+  /** Without its own limit, a pair would carry 95 Mbit/s, and two pairs of one NIC 134. */
   @Test
-  void isAsFastAsAskedFor() throws Exception {
+  void hasEveryLimitThatWasAskedFor() throws Exception {
     JsonNode measured =
-        measure("--hosts=2", "--nic-mbit=100", "--pair-mbit=60", "--rtt-ms=40").get("measured");
+        measure("--hosts=2", "--nic-mbit=100", "--pair-mbit=70", "--rtt-ms=40").get("measured");
     assertThat(measured.at("/nicMbit/count").asInt()).isEqualTo(4);
-    assertThat(measured.at("/nicMbit/median").asDouble()).isBetween(90.0, 100.0);
-    assertThat(measured.at("/pairMbit/median").asDouble()).isBetween(50.0, 60.0);
-    // Two pairs of one NIC: more than one pair has, and no more than the NIC has.
-    assertThat(measured.at("/sharedNicMbit/total").asDouble()).isBetween(80.0, 105.0);
-    assertThat(measured.at("/acrossRttMillis").asDouble()).isBetween(40.0, 60.0);
-    assertThat(measured.at("/localRttMillis").asDouble()).isLessThan(20.0);
+    assertLimited(measured.at("/nicMbit/max"), 100);
+    assertLimited(measured.at("/pairMbit/max"), 70);
+    assertLimited(measured.at("/sharedNicMbit/total"), 100);
+    assertThat(measured.at("/acrossRttMillis").asDouble()).as("once").isBetween(40.0, 80.0);
+    assertThat(measured.at("/localRttMillis").asDouble()).isLessThan(40.0);
   }
 
   @Test
   void limitsPairsAlone() throws Exception {
     JsonNode measured = measure("--hosts=2", "--pair-mbit=30").get("measured");
-    assertThat(measured.at("/pairMbit/median").asDouble()).isBetween(25.0, 30.0);
-    assertThat(measured.at("/sharedNicMbit/total").asDouble()).isBetween(50.0, 60.0);
+    assertLimited(measured.at("/pairMbit/max"), 30);
+    assertLimited(measured.at("/sharedNicMbit/total"), 2 * 30);
     assertThat(measured.get("nicMbit").isNull()).isTrue();
+  }
+
+  /**
+   * A busy machine carries less than the limit, so the lower bound only finds wrong units. The
+   * upper bound leaves room for bytes in flight. {@link TrafficLimitsTest} has the exact rates.
+   */
+  private static void assertLimited(JsonNode mbit, double limit) {
+    assertThat(mbit.asDouble()).isBetween(limit / 7, limit * 1.2);
   }
 
   @Test
@@ -64,7 +72,7 @@ class ShapedNetworkIT {
             "compare --strategies=PICSOU,KAFKA --replicas=2 --bytes=10000 --nic-mbit=40"
                 + " --pair-mbit=30 --rtt-ms=10 --load=50 --warmup=1 --seconds=3 --rounds=1"
                 + " --java=-XX:+UseSerialGC --java=-XX:TieredStopAtLevel=1");
-    assertThat(result.at("/network/nicMbit/median").asDouble()).isBetween(30.0, 40.0);
+    assertLimited(result.at("/network/nicMbit/max"), 40);
     assertThat(result.at("/network/acrossRttMillis").asDouble()).isGreaterThan(10);
     assertThat(result.at("/ceiling/summary/megabytesPerSecond/median").asDouble())
         .as("one pair of hosts")
