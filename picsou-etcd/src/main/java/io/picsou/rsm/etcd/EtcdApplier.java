@@ -62,7 +62,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     int txnBytes = config.number(EtcdConfig.TXN_BYTES);
     this.waiting = new WaitingEntries(txnBytes);
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
-    this.writer = new TargetWriter(target, config, mark.key(), scope, patience);
+    ByteString begun = ByteString.copyFromUtf8(config.appliedPrefix() + "begun/" + rsmId);
+    this.writer = new TargetWriter(target, config, mark.key(), begun, scope, patience);
     this.foreign = new ForeignKeys(config, target, writer, mark, rsmId, scope);
     SnapshotGuard guard = new SnapshotGuard(config, target, writer, mark, foreign);
     this.parts = new PartApplier(config, writer, foreign, guard, reserved);
@@ -211,7 +212,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
           settle(last, last);
         }
         case MOVED -> settle(AppliedMark.sequence(writer.mark()), applied);
-        case REFUSED -> foreign.refused();
+        case REFUSED -> {} // the next check finds what others have written
       }
     }
   }

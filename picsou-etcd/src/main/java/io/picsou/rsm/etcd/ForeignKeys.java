@@ -33,8 +33,6 @@ final class ForeignKeys {
   private final ByteString listKey;
   private final KeyIntervals scope;
   private final Neighbours neighbours;
-  private final FirstMark firstMark;
-  private final int txnOps;
   private final boolean replaces;
 
   /** Null before it was read. */
@@ -67,8 +65,6 @@ final class ForeignKeys {
     this.listKey = ByteString.copyFromUtf8(config.appliedPrefix() + LISTS + log);
     this.scope = scope;
     this.neighbours = new Neighbours(config, target, log);
-    this.firstMark = new FirstMark(config, target, writer, log);
-    this.txnOps = config.number(EtcdConfig.TXN_OPS);
     this.replaces = config.replacesForeignKeys();
   }
 
@@ -194,7 +190,6 @@ final class ForeignKeys {
   }
 
   private OthersKeys read() throws InterruptedException {
-    firstMark.takeOver();
     String name = KeyText.of(listKey);
     KeyValue list = target.get("reading " + name, listKey, 0);
     try {
@@ -235,34 +230,20 @@ final class ForeignKeys {
 
   /** How many changes fit into a transaction beside the mark and {@link #save}. */
   int room() {
-    return txnOps - (writer.mark().getVersion() == 0 ? 3 : 2);
+    return writer.room() - 1;
   }
 
   /** Comparisons by which a transaction does not change what others have written meanwhile. */
   List<Compare> unchanged(Changes changes) {
-    if (mayBeChanged()) {
-      return List.of();
-    }
-    if (!firstMark.isContended()) {
-      return writer.unchanged(changes);
-    }
-    return changes.size() > room() ? List.of() : writer.eachUnchanged(changes);
-  }
-
-  /** Those comparisons have failed. */
-  void refused() {
-    if (!mayBeChanged()) {
-      firstMark.refused();
-    }
+    boolean nested = changed && changes.size() > room();
+    return mayBeChanged() || nested ? List.of() : writer.unchanged(changes);
   }
 
   /** What a transaction has to write beside its changes. */
   List<RequestOp> save() {
-    List<RequestOp> more = new ArrayList<>(firstMark.save());
-    if (changed) {
-      more.add(Changes.operation(listKey, ByteString.copyFromUtf8(others.toString())));
-    }
-    return more;
+    return changed
+        ? List.of(Changes.operation(listKey, ByteString.copyFromUtf8(others.toString())))
+        : List.of();
   }
 
   /** The transaction that had {@link #save} was written. */

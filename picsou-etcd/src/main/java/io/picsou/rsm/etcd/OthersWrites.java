@@ -132,16 +132,13 @@ final class OthersWrites implements AutoCloseable {
   }
 
   /**
-   * What others have written since this was asked last.
+   * What others have written behind {@link #known}, which must not be -1.
    *
    * @param mark as the writer has left it; of version 0 if there is none
    * @param newest the target's revision
    * @return the keys, and whether each was deleted
    */
   Map<ByteString, Boolean> find(KeyValue mark, long newest) throws InterruptedException {
-    if (known == UNKNOWN) {
-      known = mark.getVersion() == 0 ? newest : lastButOne(mark);
-    }
     // The last revision is often the writer's own, and need not come back over a slow line.
     long written = mark.getModRevision();
     long last = newest == written ? newest - 1 : newest;
@@ -155,20 +152,6 @@ final class OthersWrites implements AutoCloseable {
     met.clear();
     found.keySet().removeIf(key -> !scope.contains(key));
     return found;
-  }
-
-  /**
-   * The mark's last revision but one. Nobody has looked into the revisions between the two if the
-   * writer was killed.
-   */
-  private long lastButOne(KeyValue mark) throws InterruptedException {
-    long written = mark.getModRevision();
-    try {
-      KeyValue before = target.get("reading the last mark but one", mark.getKey(), written - 1);
-      return before.getVersion() == 0 ? written : before.getModRevision();
-    } catch (LostPlaceException e) {
-      return written;
-    }
   }
 
   private Map<ByteString, Boolean> look(long last, long written, long newest)
@@ -243,10 +226,13 @@ final class OthersWrites implements AutoCloseable {
   /**
    * Finds the keys that are newer than what is known. A writer that may watch looks before each
    * transaction, so only its last one is among them. Deletions leave no trace.
+   *
+   * <p>It reads the keys as they are now, because a compaction may remove any revision before the
+   * end. Keys that are newer than {@code newest} are left to the next look.
    */
   private Map<ByteString, Boolean> scan(long written, long newest) throws InterruptedException {
     Map<ByteString, Boolean> found = new HashMap<>();
-    Page.Reader all = pages.at(newest, scope, true);
+    Page.Reader all = pages.at(0, scope, true);
     long keys = 0;
     Page page;
     do {
@@ -254,6 +240,7 @@ final class OthersWrites implements AutoCloseable {
       keys += page.items().size();
       for (Page.Item each : page.items()) {
         if (each.revision() > known
+            && each.revision() <= newest
             && each.revision() != written
             && each.revision() != ownRevision(each.rest())) {
           found.put(each.rest(), false);

@@ -123,7 +123,6 @@ final class PartApplier {
         compares = true;
       } else if (outcome == Outcome.REFUSED) {
         contended = sequence;
-        foreign.refused();
       }
       return outcome;
     }

@@ -8,7 +8,6 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
-import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -32,15 +31,13 @@ public final class TargetWriter implements AutoCloseable {
   private final int txnOps;
   private final KeyPages pages;
   private final OthersWrites others;
-  private final KeyIntervals scope;
+  private final BegunNote begun;
 
   /** Of version 0 if there is none. */
   private KeyValue mark = KeyValue.getDefaultInstance();
 
   private long newest;
   private long moves;
-  private TxnRequest pending;
-  private ByteString pendingMark;
 
   /** What became of a transaction. */
   public enum Outcome {
@@ -55,6 +52,7 @@ public final class TargetWriter implements AutoCloseable {
   /**
    * Prepares to write; nothing is asked for yet.
    *
+   * @param begunKey the key of the {@link BegunNote}
    * @param scope the keys in which writes of others count
    * @param patience how long one call waits for the target's history
    */
@@ -62,12 +60,13 @@ public final class TargetWriter implements AutoCloseable {
       EtcdCaller target,
       EtcdConfig config,
       ByteString markKey,
+      ByteString begunKey,
       KeyIntervals scope,
       Duration patience) {
     this.target = target;
     this.markKey = markKey;
     this.txnOps = config.number(EtcdConfig.TXN_OPS);
-    this.scope = scope;
+    this.begun = new BegunNote(target, begunKey);
     this.pages = new KeyPages(next -> target.range("reading keys of the target", next.get()));
     this.others = new OthersWrites(target, config, pages, markKey, scope, patience);
   }
@@ -82,7 +81,7 @@ public final class TargetWriter implements AutoCloseable {
     return newest;
   }
 
-  /** How often {@link #read} has found another mark than expected, or the target set back. */
+  /** How often it has found another mark than expected, or the target set back. */
   long moves() {
     return moves;
   }
@@ -96,11 +95,15 @@ public final class TargetWriter implements AutoCloseable {
     long before = mark.getModRevision();
     mark = answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
     if (mark.getModRevision() != before || answer.getHeader().getRevision() < newest) {
-      others.forget();
-      moves++;
+      forget();
     }
     newest = answer.getHeader().getRevision();
     return mark;
+  }
+
+  private void forget() {
+    others.forget();
+    moves++;
   }
 
   /**
@@ -110,6 +113,9 @@ public final class TargetWriter implements AutoCloseable {
    * @return the keys, and whether each was deleted
    */
   public Map<ByteString, Boolean> others() throws InterruptedException {
+    if (others.known() < 0) {
+      lookFrom(mark.getVersion() == 0 ? newest : begun.read(mark));
+    }
     return others.find(mark, newest);
   }
 
@@ -125,26 +131,19 @@ public final class TargetWriter implements AutoCloseable {
 
   /**
    * Comparisons that hold unless others have written to the keys of some changes since {@link
-   * #others}. There are none for more changes than etcd compares in one transaction. For the first
-   * mark they are about all keys, because another writer looks only behind it.
+   * #others}. There are none for more changes than etcd compares in one transaction.
    */
   public List<Compare> unchanged(Changes changes) {
-    boolean first = known() >= 0 && mark.getVersion() == 0;
-    return first ? unchangedSince(scope, known()) : eachUnchanged(changes);
-  }
-
-  /** As {@link OthersWrites#known}. */
-  long known() {
-    return others.known();
-  }
-
-  /** As {@link #unchanged}, but about the changed keys alone, also for the first mark. */
-  List<Compare> eachUnchanged(Changes changes) {
-    long known = known();
-    if (known < 0 || changes.size() > txnOps - 2) {
+    long known = others.known();
+    if (known < 0 || changes.size() > room()) {
       return List.of();
     }
     return changes.keys().stream().map(key -> unchanged(key, known)).toList();
+  }
+
+  /** How many operations fit into a transaction beside the mark and its note, without nesting. */
+  int room() {
+    return txnOps - 2;
   }
 
   private Compare unchanged(ByteString key, long known) {
@@ -190,26 +189,19 @@ public final class TargetWriter implements AutoCloseable {
   public Outcome write(
       String what, ByteString value, Changes changes, List<Compare> unless, List<RequestOp> more)
       throws InterruptedException {
-    if (pending == null || !value.equals(pendingMark)) {
-      pendingMark = value;
-      pending = request(value, changes, unless, more);
-    }
-    try {
-      TxnResponse answer = target.call(what, pending);
-      boolean repeated = target.repeated();
-      pending = null;
-      return answer.getSucceeded()
-          ? written(value, answer.getHeader().getRevision(), changes)
-          : failed(value, repeated, changes);
-    } catch (RsmException e) {
-      pending = e.retriable() ? pending : null;
-      throw e;
-    }
+    TxnResponse answer = target.call(what, request(value, changes, unless, more));
+    return answer.getSucceeded()
+        ? written(value, answer.getHeader().getRevision(), changes)
+        : failed(value, target.repeated(), changes);
   }
 
   private TxnRequest request(
       ByteString value, Changes changes, List<Compare> unless, List<RequestOp> more) {
     List<RequestOp> operations = new ArrayList<>(more);
+    if (others.known() >= 0) {
+      // A writer that may not watch lags behind. The next one cannot tell its keys from others'.
+      operations.add(begun.put(Math.max(others.known(), mark.getModRevision())));
+    }
     operations.addAll(changes.operations());
     return TxnRequest.newBuilder()
         .addCompare(Changes.writtenAt(markKey, mark.getModRevision()))
@@ -229,7 +221,10 @@ public final class TargetWriter implements AutoCloseable {
             .setVersion(mark.getVersion() + 1)
             .build();
     others.wrote(revision, changes.keys());
-    newest = Math.max(newest, revision);
+    if (revision <= newest) {
+      forget(); // the target was restored from a backup that has the same mark
+    }
+    newest = revision;
     return Outcome.WRITTEN;
   }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +109,21 @@ class ApplierTurnsIT {
     }
   }
 
+  /** The applier has not heard from the target since the client wrote, and then ends. */
+  @Test
+  void aKeyFromJustBeforeTheLastTransactionOutlivesItsApplierAndTheHistory() throws Exception {
+    clear();
+    try (Turns turns = new Turns(0);
+        EtcdApplier first = Turns.open()) {
+      turns.apply(first, Turns.change("ours/0", "v"));
+      turns.clientWrites();
+      turns.apply(first, Turns.change("ours/1", "v"));
+      Turns.compact();
+      turns.appliers.add(Turns.open());
+      turns.check();
+    }
+  }
+
   private static void assertKnownToTheNextApplier(List<String> theirs) throws InterruptedException {
     try (EtcdApplier next = Turns.open()) {
       next.apply(Frame.of(List.of(Entry.of(2, Turns.change("ours/0", "w")))));
@@ -154,10 +170,11 @@ class ApplierTurnsIT {
       int rush = random.nextInt(25);
       for (int step = 0; step < 25; step++) {
         int who = random.nextInt(appliers.size());
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(12)) {
           case 0 -> appliers.set(who, open()).close();
           case 1, 2 -> appliers.get(who).refresh();
           case 3, 4 -> clientWrites();
+          case 5, 6 -> compact();
           default -> apply(appliers.get(who), draw());
         }
         if (step == rush) {
@@ -174,6 +191,11 @@ class ApplierTurnsIT {
         apply(appliers.get(random.nextInt(appliers.size())), part(source));
       }
       busy.keys().forEach(key -> theirs.put(key, BusyClients.VALUE));
+    }
+
+    /** The put makes sure that the last compaction was at another revision. */
+    private static void compact() {
+      client.compact(client.put("picsou/applied/compactor", "here"));
     }
 
     private void clientWrites() {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A writer learns of every key that the target's clients write, and at little cost. */
 class BusyTargetIT {
   private static final ByteString MARK = bytes("picsou/mark");
+  private static final ByteString BEGUN = bytes("picsou/begun");
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private EtcdCluster cluster;
@@ -40,7 +41,8 @@ class BusyTargetIT {
     EtcdConfig config = ReaderRun.config(proxy.endpoint(), EtcdConfig.STALL_TIMEOUT, "60000");
     target = new EtcdRequests(config, PATIENCE);
     writer =
-        new TargetWriter(target, config, MARK, KeyIntervals.ALL.without(List.of(MARK)), PATIENCE);
+        new TargetWriter(
+            target, config, MARK, BEGUN, KeyIntervals.ALL.without(List.of(MARK, BEGUN)), PATIENCE);
     assertThat(look()).isEmpty();
     write(1);
   }

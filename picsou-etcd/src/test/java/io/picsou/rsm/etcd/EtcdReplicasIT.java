@@ -191,6 +191,7 @@ class EtcdReplicasIT {
         EtcdClient theirs = new EtcdClient(b.endpoint(2))) {
       var copy = theirs.content();
       assertThat(copy.remove("picsou/applied/a")).isEqualTo(String.valueOf(last));
+      copy.remove("picsou/applied/begun/a");
       assertThat(copy).isEqualTo(ours.content()).isNotEmpty();
       assertThat(changes(b.endpoint(2), theirs.revision() - 1, "true"))
           .as("every change, once and in order, in B's own history")

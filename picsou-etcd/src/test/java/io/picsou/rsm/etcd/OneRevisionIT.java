@@ -81,7 +81,7 @@ class OneRevisionIT {
         applier.flush();
         assertThat(client.revision()).isEqualTo(before + 1);
         Map<String, String> content = client.content();
-        content.remove("picsou/applied/any");
+        content.keySet().removeAll(List.of("picsou/applied/any", "picsou/applied/begun/any"));
         assertThat(content).as("after %s", operations).isEqualTo(expected);
       }
     }
@@ -114,7 +114,9 @@ class OneRevisionIT {
       Operation data = Operation.put(EtcdClient.bytes("k"), EtcdClient.bytes("v"));
       applier.apply(Frame.of(List.of(Entry.of(1, new EtcdRevision(List.of(mark, data)).encode()))));
       applier.flush();
-      assertThat(client.content()).isEqualTo(Map.of("picsou/applied/own", "1", "k", "v"));
+      assertThat(client.content())
+          .isEqualTo(
+              Map.of("picsou/applied/own", "1", "picsou/applied/begun/own", "v1 1", "k", "v"));
     }
   }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TargetWriterIT {
   private static final ByteString MARK = EtcdClient.bytes("picsou/mark");
+  private static final ByteString BEGUN = EtcdClient.bytes("picsou/begun");
 
   /** A client is quicker than the writer: it writes after the writer has looked for such writes. */
   @Test
@@ -22,9 +23,9 @@ class TargetWriterIT {
         EtcdClient client = new EtcdClient(cluster.endpoint(0))) {
       EtcdConfig config = ReaderRun.config(cluster.endpoint(0));
       Duration patience = Duration.ofSeconds(20);
-      KeyIntervals scope = KeyIntervals.ALL.without(List.of(MARK));
+      KeyIntervals scope = KeyIntervals.ALL.without(List.of(MARK, BEGUN));
       try (EtcdRequests target = new EtcdRequests(config, patience);
-          TargetWriter writer = new TargetWriter(target, config, MARK, scope, patience)) {
+          TargetWriter writer = new TargetWriter(target, config, MARK, BEGUN, scope, patience)) {
         writer.read();
         writer.lookFrom(writer.revision());
         assertThat(write(writer, "k", "ours")).isEqualTo(Outcome.WRITTEN);
@@ -55,7 +56,7 @@ class TargetWriterIT {
       KeyIntervals scope = KeyIntervals.ofPrefixes(List.of(EtcdClient.bytes("copy/")));
       try (EtcdClient client = cluster.client(0);
           EtcdRequests target = new EtcdRequests(config, patience);
-          TargetWriter writer = new TargetWriter(target, config, MARK, scope, patience)) {
+          TargetWriter writer = new TargetWriter(target, config, MARK, BEGUN, scope, patience)) {
         writer.read();
         writer.lookFrom(writer.revision());
         assertThat(write(writer, "copy/k", "ours")).isEqualTo(Outcome.WRITTEN);

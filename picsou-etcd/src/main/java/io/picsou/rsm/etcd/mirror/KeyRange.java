@@ -22,6 +22,11 @@ record KeyRange(ByteString prefix, ByteString toPrefix) {
     return ReservedKeys.MIRRORS.concat(toPrefix);
   }
 
+  /** The key beside the mark that says at which revision its transaction began. */
+  ByteString begunKey() {
+    return ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/begun/")).concat(toPrefix);
+  }
+
   boolean hasSource(ByteString key) {
     return key.startsWith(prefix) && carries(key.substring(prefix.size()));
   }

@@ -42,7 +42,8 @@ final class Target implements AutoCloseable {
     this.control = control;
     this.range = range;
     this.scope = range.targetKeys();
-    this.writer = new TargetWriter(cluster, end.config(), range.markKey(), scope, PATIENCE);
+    this.writer =
+        new TargetWriter(cluster, end.config(), range.markKey(), range.begunKey(), scope, PATIENCE);
   }
 
   /** The mark as it is in the target; null if there is none. */

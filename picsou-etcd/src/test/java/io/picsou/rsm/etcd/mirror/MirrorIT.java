@@ -145,6 +145,22 @@ class MirrorIT {
         .hasMessageContaining("run/3");
   }
 
+  /** The mirror looks only once a second, so it mostly writes again before it sees the key. */
+  @Test
+  void stopsAgainAfterACompactionOfTheTarget() throws Exception {
+    fill("again/", 10);
+    MirrorRun mirror = MirrorRun.start(both.below("again/"));
+    both.awaitEqual("again/");
+    both.target.put("again/theirs", "1");
+    both.source.put("again/3", "1");
+    assertThatThrownBy(mirror::await).isInstanceOf(ForeignKeysException.class);
+    both.target.compact(both.target.put("elsewhere", "does not matter"));
+
+    assertThatThrownBy(() -> MirrorRun.sync(both.below("again/")))
+        .isInstanceOf(ForeignKeysException.class)
+        .hasMessageContaining("again/theirs");
+  }
+
   @Tag("slow")
   @Test
   void splitsWhatIsTooLargeForOneTransaction() throws Exception {

@@ -132,6 +132,10 @@ final class OneWayRound extends Round {
     }
     requireReason(failure);
     link.stopAll();
+    if (random.nextBoolean()) {
+      tell("compacted before the restart");
+      target.compact();
+    }
     link.start(false);
     await("started again, it stops again", () -> link.failure() != null);
     requireReason(link.failure());
