@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
@@ -226,31 +227,35 @@ final class OthersWrites implements AutoCloseable {
   /**
    * Finds the keys that are newer than what is known. A writer that may watch looks before each
    * transaction, so only its last one is among them. Deletions leave no trace.
-   *
-   * <p>It reads the keys as they are now, because a compaction may remove any revision before the
-   * end. Keys that are newer than {@code newest} are left to the next look.
    */
   private Map<ByteString, Boolean> scan(long written, long newest) throws InterruptedException {
-    Map<ByteString, Boolean> found = new HashMap<>();
+    Map<ByteString, Long> newer = newerKeys();
+    newer.entrySet().removeIf(each -> each.getValue() == ownRevision(each.getKey()));
+    newer.values().removeIf(revision -> revision == written);
+    if (newer.values().stream().anyMatch(revision -> revision > newest)
+        && target.get("reading the mark", markKey, 0).getModRevision() != written) {
+      newer.values().removeIf(revision -> revision > newest); // another writer has taken over
+    }
+    lookFrom(newest);
+    own.clear();
+    return new HashMap<>(Maps.transformValues(newer, revision -> false));
+  }
+
+  /** Reads the keys as they are now, because a compaction may remove any revision meanwhile. */
+  private Map<ByteString, Long> newerKeys() throws InterruptedException {
+    Map<ByteString, Long> newer = new HashMap<>();
     Page.Reader all = pages.at(0, scope, true);
     long keys = 0;
     Page page;
     do {
       page = all.next();
       keys += page.items().size();
-      for (Page.Item each : page.items()) {
-        if (each.revision() > known
-            && each.revision() <= newest
-            && each.revision() != written
-            && each.revision() != ownRevision(each.rest())) {
-          found.put(each.rest(), false);
-        }
-      }
+      page.items().stream()
+          .filter(each -> each.revision() > known)
+          .forEach(each -> newer.put(each.rest(), each.revision()));
     } while (!page.last());
     scannedKeys = keys;
-    lookFrom(newest);
-    own.clear();
-    return found;
+    return newer;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd;
 
 import static io.picsou.rsm.etcd.EtcdClient.bytes;
+import static io.picsou.rsm.etcd.EtcdClient.putOp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -96,6 +97,25 @@ class BusyTargetIT {
     client.compact(client.put("theirs/behind", "kept"));
 
     assertThat(look()).containsOnlyKeys(bytes("theirs/before"), bytes("theirs/behind"));
+  }
+
+  @Test
+  void aKeyThatKeepsChangingIsFoundAlsoIfACompactionPassesTheWriter() throws InterruptedException {
+    client.put("theirs/hot", "1");
+    writer.read();
+    client.compact(client.put("theirs/hot", "2"));
+
+    assertThat(writer.others()).containsOnlyKeys(bytes("theirs/hot"));
+  }
+
+  @Test
+  void keysOfAWriterThatHasJustTakenOverAreNotThoseOfClients() throws InterruptedException {
+    client.put("theirs/early", "kept");
+    writer.read();
+    client.txn(List.of(putOp(MARK.toStringUtf8(), "2"), putOp("ours/next", "v")));
+    client.compact(client.revision());
+
+    assertThat(writer.others()).containsOnlyKeys(bytes("theirs/early"));
   }
 
   /**
