@@ -62,6 +62,9 @@ enum Trouble {
       }),
   OTHERS_WITH_OWN_KEYS(
       round -> {
+        if (round.random.nextBoolean()) {
+          round.settle(); // else the first copy may not have begun
+        }
         round.target().clients.put(Clients.KEYS + "own/" + round.random.nextInt(9));
         round.source().clients.write(round.random.nextInt(30));
       }),
