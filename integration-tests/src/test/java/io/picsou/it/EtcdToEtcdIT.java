@@ -125,7 +125,9 @@ class EtcdToEtcdIT {
     List<Long> marks = new ArrayList<>();
     for (Entry entry : log(cluster, EtcdConfig.DEFAULT_APPLIED_PREFIX)) {
       for (EtcdRevision.Operation operation : EtcdRevision.decode(entry.payload()).operations()) {
-        marks.add(Long.parseLong(operation.value().toStringUtf8()));
+        if (!operation.key().toStringUtf8().contains("/begun/")) {
+          marks.add(Long.parseLong(operation.value().toStringUtf8()));
+        }
       }
     }
     assertThat(marks).isSorted().doesNotHaveDuplicates().endsWith(last);
