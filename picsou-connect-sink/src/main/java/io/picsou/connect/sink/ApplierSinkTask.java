@@ -134,12 +134,12 @@ abstract class ApplierSinkTask extends SinkTask {
       context.timeout(1);
     } catch (UnansweredException e) {
       LOG.debug("{}", e.getMessage());
-      hold(!log.isNew());
+      hold(waitsForTarget());
     } catch (RsmException e) {
       if (!e.retriable()) {
         throw SinkErrors.of(e);
       }
-      hold(!log.isNew());
+      hold(waitsForTarget());
       if (outage.tells(nanoTime.getAsLong())) {
         throw SinkErrors.of(e);
       }
@@ -257,6 +257,11 @@ abstract class ApplierSinkTask extends SinkTask {
       log.remove();
     }
     open.keepUp();
+  }
+
+  /** A task that has applied all its records reads one more batch, or it could not show a lag. */
+  private boolean waitsForTarget() {
+    return aligned ? log.peek() != null : !log.isNew();
   }
 
   /** Keeps the worker from reading on while something waits here. */

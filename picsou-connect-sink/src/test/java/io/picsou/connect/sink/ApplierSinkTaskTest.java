@@ -290,6 +290,26 @@ class ApplierSinkTaskTest {
     assertThat(target.applied).isEqualTo(20);
   }
 
+  /** Else it would never learn that it lags, and would show that it is 0 entries behind. */
+  @Test
+  void readsOneBatchIfItsTargetWentAwayWhileNothingWaited() {
+    run();
+    worker.append(1, 20);
+    worker.round();
+    target.silent = true;
+    worker.rounds(3);
+
+    worker.batch = 5;
+    worker.append(21, 40);
+    worker.rounds(10);
+    assertThat(worker.position).isEqualTo(25);
+    assertThat(worker.paused).isTrue();
+
+    target.silent = false;
+    worker.rounds(10);
+    assertThat(target.applied).isEqualTo(40);
+  }
+
   private void run() {
     worker.run(new Task(), Map.of("topics", "log", "file.path", "unused"));
   }
