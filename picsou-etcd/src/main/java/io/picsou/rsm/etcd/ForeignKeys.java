@@ -24,6 +24,9 @@ final class ForeignKeys {
   /** Behind the prefix of marks. */
   private static final String LISTS = "others/";
 
+  private static final String DOUBT =
+      ". Others have very many similar keys: after a compaction, the log's own may count as theirs";
+
   /** How long one call may look through the target. */
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -121,13 +124,14 @@ final class ForeignKeys {
       throw RsmException.fatal(
           ("somebody else has written to %s in etcd %s, and log %s is about to change that. Check"
                   + " that this is the right cluster. If clients use it now, stop the sink. If the log"
-                  + " may replace what others wrote, set %s=%s")
+                  + " may replace what others wrote, set %s=%s%s")
               .formatted(
                   KeyText.someOf(taken),
                   target,
                   mark,
                   EtcdConfig.FOREIGN_KEYS,
-                  EtcdConfig.REPLACE));
+                  EtcdConfig.REPLACE,
+                  taken.stream().allMatch(others::containsSurely) ? "" : DOUBT));
     }
   }
 
@@ -216,7 +220,7 @@ final class ForeignKeys {
         && (others.containsSurely(key) || !isOfLog(there.getModRevision()));
   }
 
-  /** Whether the log's applier has written in a revision; also if nobody can tell any more. */
+  /** Whether the log's applier has written in a revision; false if nobody can tell any more. */
   private boolean isOfLog(long revision) throws InterruptedException {
     if (writer.mark().getVersion() == 0 || revision < writer.mark().getCreateRevision()) {
       return false;
@@ -224,7 +228,7 @@ final class ForeignKeys {
     try {
       return target.get("reading " + mark, mark.key(), revision).getModRevision() == revision;
     } catch (LostPlaceException e) {
-      return true;
+      return false;
     }
   }
 

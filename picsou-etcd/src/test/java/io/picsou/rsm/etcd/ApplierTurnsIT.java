@@ -124,6 +124,29 @@ class ApplierTurnsIT {
     }
   }
 
+  /** The list has only beginnings of so many keys, and the history no longer tells their author. */
+  @Test
+  void oneOfVeryManyKeysOfClientsIsNotReplacedAfterACompaction() throws Exception {
+    clear();
+    try (Turns turns = new Turns(0);
+        EtcdApplier applier = Turns.open()) {
+      turns.apply(applier, Turns.change("ours/0", "v"));
+      for (int i = 0; i < 11; i++) {
+        String prefix = "theirs/" + i + "/";
+        client.txn(
+            IntStream.range(0, 100).mapToObj(k -> EtcdClient.putOp(prefix + k, "kept")).toList());
+      }
+      applier.refresh();
+      turns.apply(applier, Turns.change("ours/0", "w"));
+      Turns.compact();
+      turns.apply(applier, Turns.change("ours/0", "still the log's"));
+
+      assertThatThrownBy(() -> turns.apply(applier, Turns.change("theirs/0/0", "lost")))
+          .hasMessageContaining("no source");
+      assertThat(client.content()).containsEntry("theirs/0/0", "kept");
+    }
+  }
+
   private static void assertKnownToTheNextApplier(List<String> theirs) throws InterruptedException {
     try (EtcdApplier next = Turns.open()) {
       next.apply(Frame.of(List.of(Entry.of(2, Turns.change("ours/0", "w")))));
