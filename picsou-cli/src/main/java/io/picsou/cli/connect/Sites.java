@@ -76,6 +76,46 @@ final class Sites {
         .toList();
   }
 
+  /**
+   * Checks that the workers would accept all four connectors. Changes nothing.
+   *
+   * @throws RsmException with one line for each finding
+   */
+  void validate(ConnectMirror mirror) throws InterruptedException {
+    List<String> findings = new ArrayList<>();
+    for (Role role : Role.values()) {
+      String name = mirror.name(role);
+      workers
+          .get(mirror.at(role))
+          .validate(name, mirror.settings(role))
+          .forEach((key, error) -> findings.add("%s: %s: %s".formatted(name, key, error)));
+    }
+    if (!findings.isEmpty()) {
+      throw RsmException.fatal(String.join(System.lineSeparator(), findings));
+    }
+  }
+
+  /** Whether a registered connector has the settings that {@link #change} would give it. */
+  boolean isCurrent(ConnectMirror mirror, Role role, JsonNode connector)
+      throws InterruptedException {
+    return Workers.hasSettings(connector, mirror.settings(role));
+  }
+
+  /** The highest entry sequence in the committed offsets of a source connector; 0 if none. */
+  long lastSequence(ConnectMirror mirror, Role role) throws InterruptedException {
+    long last = 0;
+    for (JsonNode each : workers.get(mirror.at(role)).offsets(mirror.name(role))) {
+      last = Math.max(last, each.path("offset").path("seq").asLong());
+    }
+    return last;
+  }
+
+  /** Restarts all tasks of a connector, not only those that have failed. */
+  void restartTasks(ConnectMirror mirror, Role role) throws InterruptedException {
+    workers.get(mirror.at(role)).restartAll(mirror.name(role));
+    say("restarted", mirror, role);
+  }
+
   /** Whether what was found is a whole mirror, all of whose parts were started together. */
   static boolean isWhole(Map<Role, JsonNode> found) {
     return found.size() == Role.values().length

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.picsou.cli.status.RestErrors;
 import io.picsou.cli.status.RestLogin;
 import io.picsou.rsm.RsmException;
@@ -53,12 +54,56 @@ final class Workers {
     this.login = login.header();
   }
 
-  /** All connectors by name, each with its info and status, as the workers tell. */
+  /**
+   * All connectors by name, each with its info and status. It takes two requests, because Connect
+   * omits a connector that has no status yet from a list that expands the status.
+   */
   Map<String, JsonNode> connectors() throws InterruptedException {
-    JsonNode all = parse(send("GET", "/connectors?expand=info&expand=status", null));
+    JsonNode infos = parse(send("GET", "/connectors?expand=info", null));
+    JsonNode statuses = parse(send("GET", "/connectors?expand=status", null));
     Map<String, JsonNode> connectors = new TreeMap<>();
-    all.fields().forEachRemaining(each -> connectors.put(each.getKey(), each.getValue()));
+    for (Map.Entry<String, JsonNode> each : infos.properties()) {
+      String name = each.getKey();
+      JsonNode status = statuses.path(name).path("status");
+      ObjectNode connector = JSON.createObjectNode();
+      connector.set("info", each.getValue().path("info"));
+      connector.set("status", status.isObject() ? status : unassigned(name));
+      connectors.put(name, connector);
+    }
     return connectors;
+  }
+
+  private static JsonNode unassigned(String name) {
+    return JSON.valueToTree(
+        Map.of("name", name, "connector", Map.of("state", "UNASSIGNED"), "tasks", List.of()));
+  }
+
+  /** The errors that the workers find in a connector's settings, by setting. */
+  Map<String, String> validate(String name, Map<String, String> settings)
+      throws InterruptedException {
+    Map<String, String> named = new TreeMap<>(settings);
+    named.put("name", name);
+    String path = "/connector-plugins/" + settings.get("connector.class") + "/config/validate";
+    Map<String, String> errors = new TreeMap<>();
+    for (JsonNode config : parse(send("PUT", path, named)).path("configs")) {
+      JsonNode value = config.path("value");
+      for (JsonNode error : value.path("errors")) {
+        errors.putIfAbsent(value.path("name").asText(), error.asText());
+      }
+    }
+    return errors;
+  }
+
+  /** The committed offsets of a connector. */
+  JsonNode offsets(String name) throws InterruptedException {
+    return parse(send("GET", path(name) + "/offsets", null)).path("offsets");
+  }
+
+  /** Whether a connector in what {@link #connectors} returned has exactly these settings. */
+  static boolean hasSettings(JsonNode connector, Map<String, String> wanted) {
+    Map<String, String> settings = settings(connector);
+    settings.remove("name");
+    return settings.equals(wanted);
   }
 
   /** Whether a connector was stopped, and none of its tasks is still at work. */
@@ -76,10 +121,17 @@ final class Workers {
 
   /** Creates a connector that does not run yet. */
   void create(String name, Map<String, String> settings) throws InterruptedException {
-    send(
-        "POST",
-        "/connectors",
-        Map.of("name", name, "config", settings, "initial_state", "STOPPED"));
+    Object request = Map.of("name", name, "config", settings, "initial_state", "STOPPED");
+    if (send("POST", "/connectors", request).statusCode() != CONFLICT) {
+      return;
+    }
+    // It exists. That is a success only if this very request was sent before.
+    JsonNode existing = connectors().get(name);
+    if (existing == null || !hasSettings(existing, settings)) {
+      throw RsmException.fatal(
+          "connector %s already exists at %s with other settings. Run this command again"
+              .formatted(name, side.name()));
+    }
   }
 
   /** Gives a connector other settings. */
@@ -100,6 +152,11 @@ final class Workers {
   /** Starts what has failed of a connector. */
   void restart(String name) throws InterruptedException {
     send("POST", path(name) + "/restart?includeTasks=true&onlyFailed=true", null);
+  }
+
+  /** Restarts a connector and all of its tasks. */
+  void restartAll(String name) throws InterruptedException {
+    send("POST", path(name) + "/restart?includeTasks=true&onlyFailed=false", null);
   }
 
   /** Has a stopped connector forget its place. */
