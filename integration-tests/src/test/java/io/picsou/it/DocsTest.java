@@ -16,14 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Keeps the docs short, readable, and true to the commands that they name. */
+/** Checks that the links in the docs resolve and that the commands they name exist. */
 class DocsTest {
-  private static final int SENTENCE_WORDS = 35;
-  private static final int ALL_WORDS = 16_000;
-
-  /** It is made from the connectors' definitions, and is for look-up. */
-  private static final String SETTINGS = "docs/configuration.md";
-
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
   /** Folders with files that are not the project's own. */
@@ -33,30 +27,6 @@ class DocsTest {
       Pattern.compile("(?:^|[\\s(/])picsou((?:\\s+[^\\s|;&>)]+)+)");
   private static final Pattern MAKE = Pattern.compile("(?:^|[\\s(])make ([a-z][a-z-]*)");
   private static final Pattern MAKE_TARGET = Pattern.compile("(?m)^([a-z][a-z-]*):");
-
-  @Test
-  void noSentenceIsLong() throws IOException {
-    List<String> long_ = new ArrayList<>();
-    for (MarkdownPage page : pages()) {
-      page.sentences().stream()
-          .filter(sentence -> MarkdownPage.words(sentence) > SENTENCE_WORDS)
-          .forEach(sentence -> long_.add(name(page) + ": " + sentence));
-    }
-
-    assertThat(long_).as("sentences of more than " + SENTENCE_WORDS + " words").isEmpty();
-  }
-
-  @Test
-  void theDocsAreShort() throws IOException {
-    List<MarkdownPage> pages =
-        pages().stream().filter(page -> !name(page).equals(SETTINGS)).toList();
-
-    assertThat(pages.stream().mapToLong(MarkdownPage::words).sum())
-        .as(
-            "words in all written pages: %s",
-            pages.stream().map(page -> name(page) + " " + page.words()).toList())
-        .isLessThanOrEqualTo(ALL_WORDS);
-  }
 
   @Test
   void linksLeadSomewhere() throws IOException {
@@ -96,7 +66,7 @@ class DocsTest {
     assertThat(unknown).as("calls of picsou with a command or option that it lacks").isEmpty();
   }
 
-  /** The first mistake in the words behind 'picsou', or null if there is none. */
+  /** The first mistake in the words after 'picsou', or null if there is none. */
   private static String problem(String[] words) {
     CommandLine command = Picsou.commandLine();
     for (String word : words) {

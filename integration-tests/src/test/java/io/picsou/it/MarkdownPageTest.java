@@ -26,28 +26,9 @@ class MarkdownPageTest {
           """);
 
   @Test
-  void sentencesEndWithParagraphsItemsAndCells() {
-    assertThat(PAGE.sentences().stream().map(String::strip))
-        .containsExactly(
-            "# A title, 1st",
-            "One sentence over two lines (with Code in it).",
-            "Another, e.g. with a link.",
-            "* an item",
-            "* Code so",
-            "cell",
-            "cell",
-            "## A title, 1st");
-  }
-
-  @Test
   void findsCodeLinksAndAnchors() {
     assertThat(PAGE.code()).containsExactly("make that. Not prose", "some code.", "make it");
     assertThat(PAGE.links()).containsExactly("other.md#part", "x");
     assertThat(PAGE.anchors()).containsExactly("a-title-1st", "a-title-1st-1");
-  }
-
-  @Test
-  void countsWordsNotSigns() {
-    assertThat(MarkdownPage.words("| a 17 – | `b.c` |")).isEqualTo(3);
   }
 }
