@@ -1,5 +1,8 @@
 package io.picsou.rsm.algorand;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.transport.settings.PemFile;
 import io.picsou.transport.settings.Renewed;
@@ -19,8 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.config.ConfigException;
@@ -31,6 +32,7 @@ final class Algod {
   private static final int MAX_BODY = EntryCodec.MAX_ENTRY_BYTES - 1024;
 
   private static final int ERROR_CHARACTERS = 300;
+  private static final JsonFactory JSON = new JsonFactory();
 
   private final Supplier<HttpClient> http;
   private final URI endpoint;
@@ -55,18 +57,22 @@ final class Algod {
       return new String(body, StandardCharsets.UTF_8);
     }
 
-    /**
-     * A plain value of a JSON object, without its quotes; null if there is none. Names and values
-     * asked for here have no escapes.
-     */
+    /** A scalar field of the top-level JSON object, as text; null if there is none. */
     String field(String name) {
-      Matcher field =
-          Pattern.compile("\"" + name + "\"\\s*:\\s*(?:\"([^\"\\\\]*)\"|([\\w.-]+))")
-              .matcher(text());
-      if (!field.find()) {
+      try (JsonParser json = JSON.createParser(body)) {
+        if (json.nextToken() != JsonToken.START_OBJECT) {
+          return null;
+        }
+        for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+          if (json.nextToken().isScalarValue() && field.equals(name)) {
+            return json.getValueAsString();
+          }
+          json.skipChildren();
+        }
+        return null;
+      } catch (IOException notJson) {
         return null;
       }
-      return field.group(1) == null ? field.group(2) : field.group(1);
     }
 
     @Override
@@ -127,9 +133,9 @@ final class Algod {
   /**
    * Asks for something that the node may wait for.
    *
-   * @param patience the longest that the node itself waits
+   * @param wait the longest that the node itself waits
    */
-  CompletableFuture<Answer> get(String path, Duration patience) {
+  CompletableFuture<Answer> get(String path, Duration wait) {
     HttpRequest.Builder request = HttpRequest.newBuilder(endpoint.resolve(path)).GET();
     if (!token.isEmpty()) {
       request.header("X-Algo-API-Token", token);
@@ -138,10 +144,10 @@ final class Algod {
         http.get().sendAsync(request.build(), head -> new LimitedBody(MAX_BODY));
     CompletableFuture<Answer> answer =
         sent.thenApply(response -> new Answer(response.statusCode(), response.body()))
-            .orTimeout(timeout.plus(patience).toNanos(), TimeUnit.NANOSECONDS);
+            .orTimeout(timeout.plus(wait).toNanos(), TimeUnit.NANOSECONDS);
     open.add(answer);
     answer.whenComplete(
-        (given, trouble) -> {
+        (given, failure) -> {
           open.remove(answer);
           // Ends the exchange if it was given up.
           sent.cancel(true);
