@@ -69,9 +69,22 @@ public final class Picsou {
     return all.setExecutionStrategy(
             parsed -> {
               picsou.setUpLogging();
+              refuseUndecodedArguments(parsed);
               return new CommandLine.RunLast().execute(parsed);
             })
         .setExecutionExceptionHandler(new ErrorReport());
+  }
+
+  /** Java replaces bytes that the locale's encoding lacks. A prefix would then match no key. */
+  private static void refuseUndecodedArguments(CommandLine.ParseResult parsed) {
+    for (int i = 0; i < parsed.originalArgs().size(); i++) {
+      if (parsed.originalArgs().get(i).contains("\uFFFD")) {
+        throw new CommandLine.ParameterException(
+            parsed.commandSpec().commandLine(),
+            "Argument %d is not valid %s. Set LC_ALL to an installed locale with its encoding"
+                .formatted(i + 1, System.getProperty("native.encoding")));
+      }
+    }
   }
 
   /** Has to come before the first logger is made. */
