@@ -56,6 +56,7 @@
     <slf4j.version>1.7.36</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.16.2</jackson.version>
+    <prometheus.version>1.4.3</prometheus.version>
     <progressbar.version>0.10.1</progressbar.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <xchart.version>4.0.3</xchart.version>
@@ -245,6 +246,16 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
       </dependency>
       <dependency>
         <groupId>me.tongfei</groupId>

@@ -1,88 +1,99 @@
 package io.picsou.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.picsou.rsm.etcd.mirror.MirrorProgress;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
 
-/** How far a mirror has got, in the text format of Prometheus. Stateless. */
+/** The metrics of a mirror, in Prometheus' text format. */
 final class MirrorMetrics {
+  static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
+
   private static final double MILLIS = 1_000;
 
-  private final StringBuilder text = new StringBuilder();
+  private final MetricSnapshots.Builder metrics = MetricSnapshots.builder();
 
-  private MirrorMetrics() {}
-
-  static String text(MirrorProgress now) {
-    MirrorMetrics metrics = new MirrorMetrics();
-    metrics.add(
+  private MirrorMetrics(MirrorProgress now) {
+    gauge(
         "process_start_time_seconds",
-        "gauge",
-        "Start of the process, in seconds since 1970.",
+        "Start time of the process, in seconds since the Unix epoch.",
         ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS);
-    metrics.addPhase(now.phase());
-    metrics.add(
+    phase(now.phase());
+    gauge(
         "picsou_mirror_cluster_unanswered",
-        "gauge",
-        "1 while one of the clusters does not answer, else 0.",
+        "1 while the source or the target cluster is unreachable, else 0.",
         now.outage() == null ? 0 : 1);
-    metrics.add(
-        "picsou_mirror_keys_written_total",
-        "counter",
-        "Keys that were put or deleted in the target.",
-        (double) now.written());
+    counter("picsou_mirror_keys_written", "Keys put or deleted in the target.", now.written());
+    // A standby instance does not know the progress of the active one.
     if (now.phase() == Phase.COPYING || now.phase() == Phase.FOLLOWING) {
-      metrics.addProgress(now);
+      progress(now);
     }
-    return metrics.text.toString();
   }
 
-  /** An instance that waits for its turn cannot tell how far the active one is. */
-  private void addProgress(MirrorProgress now) {
-    add(
+  static String text(MirrorProgress now) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try {
+      PrometheusTextFormatWriter.create().write(text, new MirrorMetrics(now).metrics.build());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString(UTF_8);
+  }
+
+  private void progress(MirrorProgress now) {
+    gauge(
         "picsou_mirror_keys_compared",
-        "gauge",
-        "Keys of the source that the present copy has compared.",
+        "Source keys that the current copy has compared.",
         (double) now.compared());
-    add(
+    gauge(
         "picsou_mirror_revision",
-        "gauge",
-        "Revision of the source that the target shows.",
+        "The last source revision applied to the target.",
         (double) now.revision());
-    add(
+    gauge(
         "picsou_mirror_lag_revisions",
-        "gauge",
-        "Revisions of the source that the target does not show yet.",
+        "Source revisions not yet applied to the target.",
         (double) now.lagRevisions());
-    add(
+    gauge(
         "picsou_mirror_lag_seconds",
-        "gauge",
-        "For how long the source has been ahead of the target.",
+        "Age of the oldest source revision not yet applied to the target.",
         now.lagSeconds());
   }
 
-  private void addPhase(Phase now) {
-    head("picsou_mirror_phase", "gauge", "1 for what the mirror does now, else 0.");
+  private void phase(Phase now) {
+    GaugeSnapshot.Builder gauge =
+        GaugeSnapshot.builder()
+            .name("picsou_mirror_phase")
+            .help("1 for the current phase, else 0.");
     for (Phase each : Phase.values()) {
-      text.append("picsou_mirror_phase{phase=\"")
-          .append(each.name().toLowerCase(Locale.ROOT))
-          .append("\"} ")
-          .append(each == now ? 1 : 0)
-          .append('\n');
+      Labels phase = Labels.of("phase", each.name().toLowerCase(Locale.ROOT));
+      gauge.dataPoint(
+          GaugeDataPointSnapshot.builder().labels(phase).value(each == now ? 1 : 0).build());
     }
+    metrics.metricSnapshot(gauge.build());
   }
 
-  private void add(String name, String type, String help, double value) {
-    head(name, type, help);
-    boolean whole = value == Math.rint(value);
-    text.append(name)
-        .append(' ')
-        .append(whole ? Long.toString((long) value) : Double.toString(value))
-        .append('\n');
+  private void gauge(String name, String help, double value) {
+    GaugeDataPointSnapshot point = GaugeDataPointSnapshot.builder().value(value).build();
+    metrics.metricSnapshot(GaugeSnapshot.builder().name(name).help(help).dataPoint(point).build());
   }
 
-  private void head(String name, String type, String help) {
-    text.append("# HELP ").append(name).append(' ').append(help).append('\n');
-    text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
+  /** The client appends {@code _total} to the name. */
+  private void counter(String name, String help, long value) {
+    CounterDataPointSnapshot point =
+        CounterDataPointSnapshot.builder().value((double) value).build();
+    metrics.metricSnapshot(
+        CounterSnapshot.builder().name(name).help(help).dataPoint(point).build());
   }
 }

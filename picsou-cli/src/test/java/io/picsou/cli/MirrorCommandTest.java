@@ -43,7 +43,7 @@ class MirrorCommandTest {
         "mirror a:1 b:1 --user me | --password",
         "mirror a:1 b:1 --dest-user me | --dest-password",
         "mirror a:1 me@b:1 | --dest-user",
-        "mirror a:1 b:1 --listen 9100 | --listen: '9100' is no address",
+        "mirror a:1 b:1 --listen 9100 | --listen: '9100' is not an address",
         "mirror a:1 b:1 --listen a:99999 | --listen",
         "mirror a:1 b:1 --config missing.properties | missing.properties: there is no such file",
       })

@@ -12,6 +12,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What probes and Prometheus see of a mirror. */
 class MirrorServerTest {
-  private MirrorProgress progress = in(Phase.STARTING, null);
+  private volatile MirrorProgress progress = in(Phase.STARTING, null);
   private final MirrorServer server = MirrorServer.start("127.0.0.1:0", () -> progress);
 
   @AfterEach
@@ -60,22 +62,30 @@ class MirrorServerTest {
     assertThat(get("/metrics").body().lines())
         .contains(
             "# TYPE picsou_mirror_keys_written_total counter",
-            "picsou_mirror_keys_written_total 12",
-            "picsou_mirror_phase{phase=\"following\"} 1",
-            "picsou_mirror_phase{phase=\"waiting\"} 0",
-            "picsou_mirror_revision 812",
-            "picsou_mirror_lag_revisions 3",
+            "picsou_mirror_keys_written_total 12.0",
+            "picsou_mirror_phase{phase=\"following\"} 1.0",
+            "picsou_mirror_phase{phase=\"waiting\"} 0.0",
+            "picsou_mirror_revision 812.0",
+            "picsou_mirror_lag_revisions 3.0",
             "picsou_mirror_lag_seconds 0.25",
-            "picsou_mirror_cluster_unanswered 0");
+            "picsou_mirror_cluster_unanswered 0.0");
     assertThat(get("/metrics/more").statusCode()).isEqualTo(404);
   }
 
   @Test
-  void answersWhileAnotherClientIsSlowToAsk() throws Exception {
+  void answersWhileMoreClientsAreSlowThanItKeepsConnections() throws Exception {
     String[] address = server.address().split(":", -1);
-    try (Socket slow = new Socket(address[0], Integer.parseInt(address[1]))) {
-      slow.getOutputStream().write("GET /livez".getBytes(US_ASCII));
+    List<Socket> slow = new ArrayList<>();
+    try {
+      for (int i = 0; i < ProbeServer.MAX_CONNECTIONS + 20; i++) {
+        slow.add(new Socket(address[0], Integer.parseInt(address[1])));
+        slow.get(i).getOutputStream().write("GET /metr".getBytes(US_ASCII));
+      }
       assertThat(get("/livez").statusCode()).isEqualTo(200);
+    } finally {
+      for (Socket each : slow) {
+        each.close();
+      }
     }
   }
 
@@ -83,7 +93,7 @@ class MirrorServerTest {
   void hasNoLagOfAnInstanceThatWaits() throws Exception {
     progress = in(Phase.WAITING, null);
     assertThat(get("/metrics").body())
-        .contains("picsou_mirror_phase{phase=\"waiting\"} 1")
+        .contains("picsou_mirror_phase{phase=\"waiting\"} 1.0")
         .doesNotContain("lag");
   }
 }
