@@ -28,9 +28,9 @@ final class ConfigurationDoc {
       """
       # Configuration
 
-      The build writes this page from the connectors' definitions (`make docs`); do not edit it.
+      `make docs` generates this page from the connectors' definitions. Do not edit it.
 
-      | connector | from | to |
+      | Connector class | Reads from | Writes to |
       | --- | --- | --- |
       | `io.picsou.connect.source.EtcdSourceConnector` | an [etcd](etcd.md) cluster | its topic |
       | `io.picsou.connect.source.FileSourceConnector` | a [log file](log-format.md) | its topic |
@@ -45,32 +45,23 @@ final class ConfigurationDoc {
 
       ## Rules for every connector
 
-      * The connectors for etcd and the link run all replicas of their cluster: partition i of the
-        topic is replica i's copy of the log. `tasks.max` of a source is at least the number of replicas.
-      * All other connectors are one replica, with one task and one partition. So is a link's connector
+      * The etcd and Picsou connectors run all replicas of their cluster. Partition i of the topic is
+        replica i's copy of the log. Set a source's `tasks.max` to at least the number of replicas.
+      * Every other connector is one replica, with one task and one partition. So is a Picsou connector
         that has a `picsou.replica.id`.
-      * Sources name their topic in `topic`, sinks in `topics`.
-      * `key.converter` and `value.converter` are
+      * Sources name their topic in `topic`, and sinks in `topics`.
+      * Set `key.converter` and `value.converter` to
         `org.apache.kafka.connect.converters.ByteArrayConverter`.
-      * Sources keep `errors.tolerance=none`. With `all`, sinks skip what others wrote into their topic.
-      * Sinks read committed records only: `consumer.override.isolation.level=read_committed`.
-      * Sources keep `transaction.boundary=poll`, because a link acknowledges entries when their
-        transaction is committed.
-      * A misspelt setting is an error. Settings that end in `.ms` are milliseconds, those in `.bytes`
-        are bytes.
+      * Sources need the default `errors.tolerance=none`. With `errors.tolerance=all`, sinks skip records
+        that other producers wrote to their topic.
+      * Sinks must read committed records only: `consumer.override.isolation.level=read_committed`.
+      * Sources need the default `transaction.boundary=poll`, because a receiver acknowledges entries when
+        their transaction commits.
+      * A misspelled setting is an error. Settings that end in `.ms` are in milliseconds, and those that
+        end in `.bytes` are in bytes.
 
-      ## Records and offsets
-
-      The entry's key and payload are the record's key and value. The header `picsou.seq` has the
-      entry's number, `picsou.rsm` the name of its log, and `picsou.header.NAME` the entry's own header
-      NAME. With `records.packed`, a record of several entries has `picsou.frame`, the number of the
-      last one, instead of `picsou.seq`.
-
-      The offset of a source is `{"rsm": NAME}` → `{"seq": LAST}`, the last number in its topic. Replica
-      2 of a connector with several has `{"rsm": "NAME/2"}`. Some sources add more, such as `digest` or
-      `position`; you may leave that out. After a [snapshot](etcd.md#snapshots) etcd also adds `shift`,
-      which has to stay. You can change offsets while the connector is stopped, with
-      `PATCH /connectors/NAME/offsets`.
+      [Records and offsets](records.md) describes what the connectors write to Kafka. The
+      [glossary](glossary.md) defines terms such as link, stake and stripe.
       """;
 
   private static final String METRICS =
@@ -78,16 +69,16 @@ final class ConfigurationDoc {
 
       ## Metrics
 
-      Workers show these figures over JMX, and from Kafka 4.1 on also among their metrics of plugins.
-      [Does it keep up?](operations.md#does-it-keep-up) says which to watch.
+      Workers expose these metrics over JMX. From Kafka 4.1, they are also registered as plugin metrics.
+      [Monitoring](monitoring.md#metrics) lists the most important ones.
 
-      | type | name |
+      | Type | MBean name |
       | --- | --- |
       | source, sink | `io.picsou:type=sink,connector="NAME",partition=0` |
       | sender, receiver | `io.picsou:type=sender,link="LINK",replica=0` |
       | sender-peer, receiver-peer | `io.picsou:type=sender-peer,link="LINK",replica=0,peer=receiver-1` |
 
-      | type | figure | meaning |
+      | Type | Metric | Description |
       | --- | --- | --- |
       """;
 
@@ -120,7 +111,7 @@ final class ConfigurationDoc {
 
   private static void append(String group, String who, List<String> rows, StringBuilder out) {
     out.append("\n## ").append(group).append(": ").append(who).append("\n\n");
-    out.append("| setting | values | default | meaning |\n| --- | --- | --- | --- |\n");
+    out.append("| Setting | Values | Default | Description |\n| --- | --- | --- | --- |\n");
     rows.forEach(out::append);
   }
 

@@ -2,21 +2,28 @@ package io.picsou.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.cli.Picsou;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigValue;
+import org.apache.kafka.connect.connector.Connector;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** Checks that the links in the docs resolve and that the commands they name exist. */
+/** Checks the links, commands and connector settings in the docs. */
 class DocsTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
@@ -25,6 +32,7 @@ class DocsTest {
 
   private static final Pattern PICSOU =
       Pattern.compile("(?:^|[\\s(/])picsou((?:\\s+[^\\s|;&>)]+)+)");
+  private static final Pattern CURL_BODY = Pattern.compile("(?s)-d '(\\{.*?\n})'");
   private static final Pattern MAKE = Pattern.compile("(?:^|[\\s(])make ([a-z][a-z-]*)");
   private static final Pattern MAKE_TARGET = Pattern.compile("(?m)^([a-z][a-z-]*):");
 
@@ -109,6 +117,27 @@ class DocsTest {
     }
 
     assertThat(unknown).as("targets that the Makefile lacks").isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"README.md, 1", "docs/getting-started.md, 8"})
+  void connectorsAcceptTheSettingsShown(String page, int connectors) throws Exception {
+    String text = Files.readString(ROOT.resolve(page)).replace("'\"$PWD\"'", ROOT.toString());
+    List<String> bodies = CURL_BODY.matcher(text).results().map(match -> match.group(1)).toList();
+
+    assertThat(bodies).hasSize(connectors);
+    for (String body : bodies) {
+      Map<String, String> settings = new ObjectMapper().readValue(body, new TypeReference<>() {});
+      Connector connector =
+          Class.forName(settings.get("connector.class"))
+              .asSubclass(Connector.class)
+              .getConstructor()
+              .newInstance();
+      assertThat(connector.validate(settings).configValues())
+          .as(body)
+          .flatMap(ConfigValue::errorMessages)
+          .isEmpty();
+    }
   }
 
   private static String name(MarkdownPage page) {
