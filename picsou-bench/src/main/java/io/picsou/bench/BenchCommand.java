@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** {@code picsou bench}: measurements. */
 @Command(
     name = "bench",
-    description = "Measures Picsou and its rivals on the same source, network and sink.",
+    description = "Benchmarks Picsou and the baselines with the same source, network and sink.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       CompareCommand.class,

@@ -41,13 +41,19 @@ final class CompareArguments {
   @Option(
       names = "--replicas",
       paramLabel = "N",
-      description = "Replicas of either cluster, and members of etcd. Default: 4, with etcd 5")
+      description = "Number of replicas, or etcd members, in each cluster. Default: 4, with etcd 5")
   private Integer replicas;
 
-  @Option(names = "--senders", paramLabel = "N", description = "Replicas of A, if not the same.")
+  @Option(
+      names = "--senders",
+      paramLabel = "N",
+      description = "Number of replicas in A, if it differs.")
   private Integer senders;
 
-  @Option(names = "--receivers", paramLabel = "N", description = "Replicas of B, likewise.")
+  @Option(
+      names = "--receivers",
+      paramLabel = "N",
+      description = "Number of replicas in B, if it differs.")
   private Integer receivers;
 
   @Option(
@@ -68,15 +74,15 @@ final class CompareArguments {
       names = "--warmup",
       paramLabel = "S",
       description =
-          "How long it runs before, at least; while the virtual machines compile and it becomes"
-              + " faster, up to eight times as long. Default: 30, with limits 40")
+          "Minimum warm-up time. It is extended up to eightfold while the JIT compiler is"
+              + " busy or throughput is rising. Default: 30, on a shaped network 40")
   private Double warmup;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "3",
-      description = "How often; figures are medians. Default: ${DEFAULT-VALUE}")
+      description = "Number of rounds. The results are medians. Default: ${DEFAULT-VALUE}")
   private int rounds;
 
   @Option(
@@ -91,8 +97,8 @@ final class CompareArguments {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "What each replica and each broker can send, and receive, in Mbit/s: each gets a network"
-              + " namespace (Linux, as root). Default: no limit")
+          "Bandwidth of each replica and broker in each direction, in Mbit/s. Each gets a"
+              + " network namespace (Linux, as root). Default: no limit")
   private int nicMbit;
 
   @Option(
@@ -100,22 +106,22 @@ final class CompareArguments {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "What goes from one replica to one of the other cluster, in Mbit/s, likewise. Default: no"
-              + " limit")
+          "Bandwidth from one replica to one replica of the other cluster, in Mbit/s (Linux,"
+              + " as root). Default: no limit")
   private int pairMbit;
 
   @Option(
       names = "--rtt-ms",
       paramLabel = "N",
       defaultValue = "0",
-      description = "The round trip between the clusters, in ms, likewise. Default: no delay")
+      description =
+          "Round-trip time between the clusters, in ms (Linux, as root). Default: no delay")
   private int rttMillis;
 
   @Option(
       names = "--bootstrap",
       paramLabel = "HOST:PORT",
-      description =
-          "Brokers for KAFKA to use, which are not stopped. Default: three, started for each run")
+      description = "Existing brokers to use for KAFKA. Default: three new brokers for each run")
   private String bootstrap;
 
   @Option(names = "--duplex", description = "B sends to A as well.")
@@ -125,8 +131,9 @@ final class CompareArguments {
       names = "--acks",
       paramLabel = "memory|durable",
       description =
-          "What receivers acknowledge, and what counts: what has come, or what is in their log"
-              + " file or in etcd. Default: memory, to etcd durable")
+          "When receivers acknowledge and count an entry: on arrival (memory), or when it is"
+              + " in their log file or in etcd (durable). Default: memory, with an etcd"
+              + " target durable")
   private String acks;
 
   @Option(
@@ -134,17 +141,18 @@ final class CompareArguments {
       paramLabel = "generator|file|etcd",
       defaultValue = "generator",
       description =
-          "Where the log of the senders comes from: made up, a log file, or an etcd cluster that is"
-              + " started, and that clients put values into, for each run. Default: ${DEFAULT-VALUE}")
+          "Source of the senders' log: a generator, a log file, or a new etcd cluster that"
+              + " clients write to during each run. Default: ${DEFAULT-VALUE}")
   private String source;
 
   @Option(
       names = "--target",
       paramLabel = "log|etcd|reconcile",
       description =
-          "Where entries go: to receivers' logs; to another etcd cluster, which becomes a copy; or"
-              + " (with --duplex) to etcd clusters that share keys and compare each other's updates."
-              + " Default: log, with --source etcd etcd, with --duplex reconcile")
+          "Target of the entries: the receivers' logs (log), a second etcd cluster (etcd),"
+              + " or, with --duplex, two etcd clusters that reconcile shared keys"
+              + " (reconcile). Default: log; etcd with --source etcd; reconcile if --duplex"
+              + " is also given")
   private String target;
 
   @Option(
@@ -152,8 +160,8 @@ final class CompareArguments {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "Commit so many entries per second, whether or not they are taken, and tell how long they"
-              + " took. Default: as many as are taken")
+          "Commit this many entries per second, regardless of backpressure, and report their"
+              + " latency. Default: as many as possible")
   private double load;
 
   @Option(
@@ -165,42 +173,43 @@ final class CompareArguments {
       names = "--byzantine",
       paramLabel = "MODE",
       description =
-          "Receivers with index mod 3 = 2 lie about what they have: ack-inf, ack-zero, ack-delay.")
+          "Receivers with index mod 3 = 2 send false acknowledgments: ack-inf, ack-zero or"
+              + " ack-delay.")
   private String byzantine;
 
   @Option(
       names = "--stake",
       split = ",",
       paramLabel = "N",
-      description = "Stakes of the first replicas of either cluster; the others have 1.")
+      description = "Stakes of the first replicas of each cluster. The others have a stake of 1.")
   private List<Long> stakes = new ArrayList<>();
 
   @Option(
       names = "--thresholds",
       paramLabel = "crash|byzantine",
       description =
-          "How many failures the clusters are set up for: r=0 and u=(n-1)/2, or u=r=(n-1)/3."
-              + " Default: crash, with --byzantine byzantine")
+          "Fault thresholds: crash is r=0 and u=(n-1)/2, byzantine is u=r=(n-1)/3. Default:"
+              + " crash, or byzantine with --byzantine")
   private String thresholds;
 
-  @Option(names = "--u", paramLabel = "N", description = "Instead of that u, in stake.")
+  @Option(names = "--u", paramLabel = "N", description = "Override u, in stake.")
   private Long u;
 
-  @Option(names = "--r", paramLabel = "N", description = "Instead of that r, in stake.")
+  @Option(names = "--r", paramLabel = "N", description = "Override r, in stake.")
   private Long r;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A setting of the link that is not to have its default, as in picsou.phi=256.")
+      description = "Override a link setting, as in picsou.phi=256.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(
       names = "--java",
       paramLabel = "OPTION",
       description =
-          "An option of the processes that host replicas, instead of those that the documentation of"
-              + " the benchmarks names.")
+          "A JVM option for the replicas' processes. It replaces the defaults in"
+              + " docs/benchmarks.md.")
   private List<String> java = new ArrayList<>();
 
   private List<String> javaOptions(Limits limits) {

@@ -30,10 +30,10 @@ import picocli.CommandLine.Spec;
     name = "compare",
     sortOptions = false,
     description = {
-      "Runs systems side by side, round by round, and compares what arrives at every correct"
-          + " receiver.",
-      "After each run every receiver's entries are compared with what was sent, by digest; if"
-          + " anything differs from what the system promises, the command fails."
+      "Runs the systems in alternating rounds, and compares their throughput at the correct"
+          + " receivers.",
+      "After each run, every receiver's entries are verified by digest. The command fails if"
+          + " a system violates its guarantee."
     })
 final class CompareCommand implements Callable<Integer> {
   private static final String TEMPORARY = "picsou-bench";
@@ -50,8 +50,8 @@ final class CompareCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Where log files, and the data of brokers and etcd, are while it runs. Default: the"
-              + " system's directory for temporary files")
+          "Directory for log files and the data of brokers and etcd. Default: the system's"
+              + " temporary directory")
   private Path data;
 
   @Spec private CommandSpec spec;

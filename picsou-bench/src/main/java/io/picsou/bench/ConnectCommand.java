@@ -29,11 +29,11 @@ import picocli.CommandLine.Spec;
     name = "connect",
     sortOptions = false,
     description = {
-      "Carries a topic to another one through real Connect workers: by a link of one replica on"
-          + " each side, with packed and with single records, and by MirrorMaker 2.",
-      "All get the same producer and consumer settings. Rounds that are not counted warm the"
-          + " workers up, for Java is slow until it has compiled what they do. That takes some"
-          + " minutes; each round is shown on standard error."
+      "Benchmarks topic replication through real Connect workers: over a link with one"
+          + " replica per side, with packed and with single records, and with MirrorMaker 2.",
+      "All use the same producer and consumer settings. Uncounted rounds warm up the JIT"
+          + " compiler first, which takes a few minutes. Each round is reported on standard"
+          + " error."
     })
 final class ConnectCommand implements Callable<Integer> {
   private static final long MOST_RECORDS = 2_000_000;
@@ -50,7 +50,7 @@ final class ConnectCommand implements Callable<Integer> {
       names = "--systems",
       paramLabel = "NAME",
       split = ",",
-      description = "Which ones: ${COMPLETION-CANDIDATES}. Default: all")
+      description = "The systems to compare: ${COMPLETION-CANDIDATES}. Default: all")
   private Set<Contestant> systems = EnumSet.allOf(Contestant.class);
 
   @Option(
@@ -64,8 +64,8 @@ final class ConnectCommand implements Callable<Integer> {
       names = "--entries",
       paramLabel = "N",
       description =
-          "How many of them. Default: 1 GB, in at most 2,000,000 records;"
-              + " with --load, 20 seconds' worth")
+          "Number of entries. Default: 1 GB, in at most 2,000,000 records; with --load, 20"
+              + " seconds' worth")
   private Long entries;
 
   @Option(
@@ -78,29 +78,29 @@ final class ConnectCommand implements Callable<Integer> {
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "3",
-      description = "How often each is measured. Default: ${DEFAULT-VALUE}")
+      description = "Number of measured rounds. Default: ${DEFAULT-VALUE}")
   private int rounds;
 
   @Option(
       names = "--warm-up",
       paramLabel = "N",
       description =
-          "How many rounds are not counted. Default: as many as still make one of them a tenth"
-              + " faster, 10 at most; with --load, 1")
+          "Number of warm-up rounds. Default: until no system gets a tenth faster, at most"
+              + " 10; with --load, 1")
   private Integer warmUp;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where topics are while it runs. Default: the directory for temporary files")
+      description = "Directory for the broker's data. Default: the system's temporary directory")
   private Path data;
 
   @Option(
       names = "--profile",
       paramLabel = "DIR",
       description =
-          "Adds a round that is not counted, and writes what Java's flight recorder sees of both"
-              + " workers over its measured time")
+          "Add an uncounted round, and write Java Flight Recorder profiles of both workers to"
+              + " this directory.")
   private Path profile;
 
   @Spec private CommandSpec spec;

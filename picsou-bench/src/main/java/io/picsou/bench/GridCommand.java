@@ -32,12 +32,14 @@ import picocli.CommandLine.Spec;
     name = "run",
     sortOptions = false,
     description = {
-      "Measures every point of the published evaluation that the results directory does not have.",
-      "It can be interrupted at any time and started again: what was measured stays. Points that"
-          + " fail are written down with the reason and measured again by the next start; so are"
-          + " damaged files. 'bench report' draws what there is.",
-      "With --simulated the protocol's own classes run in virtual time on the published testbed,"
-          + " 15 Gbit/s and 8 vCPU a replica, also with more replicas than a machine bears."
+      "Measures every data point of the published evaluation that is not in the results"
+          + " directory yet.",
+      "You can interrupt and restart it at any time without losing results. Failed points are"
+          + " recorded with their reason. The next run repeats them, and those with corrupt"
+          + " files. 'bench report' plots the results.",
+      "With --simulated, the protocol runs in virtual time on a model of the published"
+          + " testbed, with 15 Gbit/s and 8 vCPUs per replica. This allows more replicas than"
+          + " one machine can run."
     })
 final class GridCommand implements Callable<Integer> {
   private static final Timing THOROUGH = new Timing(3, 10, 3);
@@ -47,13 +49,13 @@ final class GridCommand implements Callable<Integer> {
   @Option(
       names = "--results",
       paramLabel = "DIR",
-      description = "The results directory; made if it is not there.")
+      description = "The results directory. It is created if necessary.")
   private Path directory;
 
   @Option(
       names = "--graph",
       paramLabel = "NAME",
-      description = "Only this graph: its name or a part of it. Default: all")
+      description = "Only the graph whose name contains this. Default: all")
   private String graph;
 
   @Option(
@@ -69,7 +71,7 @@ final class GridCommand implements Callable<Integer> {
 
   @Option(
       names = "--simulated",
-      description = "Simulate instead of measuring; both kinds of results are drawn together.")
+      description = "Simulate instead of measuring. Both kinds of results are plotted together.")
   private boolean simulated;
 
   @Option(
@@ -84,14 +86,14 @@ final class GridCommand implements Callable<Integer> {
       names = "--warmup",
       paramLabel = "S",
       description =
-          "How long it runs before, at least; while the virtual machines compile and it becomes"
-              + " faster, up to eight times as long. Default: 3, with --quick 2, simulated 3")
+          "Minimum warm-up time. It is extended up to eightfold while the JIT compiler is"
+              + " busy or throughput is rising. Default: 3, with --quick 2, simulated 3")
   private Double warmup;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "How often; figures are medians. Default: 3, with --quick 1")
+      description = "Number of rounds. The results are medians. Default: 3, with --quick 1")
   private Integer rounds;
 
   @Option(names = "--list", description = "Print all graphs and points, and how long they take.")
@@ -133,7 +135,7 @@ final class GridCommand implements Callable<Integer> {
     require(rounds == null || rounds >= 1, "--rounds must be at least 1");
     require(
         rounds == null || !simulated,
-        "--rounds: what is simulated comes out the same every time; leave it out");
+        "--rounds: simulated results are deterministic; leave it out");
     return new Timing(
         warmup == null ? usual.warmupSeconds() : warmup,
         seconds == null ? usual.seconds() : seconds,
@@ -179,14 +181,14 @@ final class GridCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       out()
           .printf(
-              "interrupted after %d of %d points; start it again to go on%n",
+              "interrupted after %d of %d points; run it again to resume%n",
               watch.finished(), missing.size());
       out().flush();
       return ExitCode.SOFTWARE;
     }
     failed.forEach(
         result -> out().printf("FAILED: %s: %s%n", result.point().name(), result.failure()));
-    out().printf("done; 'picsou bench report --results %s' draws it%n", directory);
+    out().printf("done; 'picsou bench report --results %s' plots the results%n", directory);
     out().flush();
     return failed.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }

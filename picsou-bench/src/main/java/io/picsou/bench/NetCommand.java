@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "net",
     description = {
-      "Builds a network of limited speed, measures it, and removes it again.",
+      "Builds a shaped network, measures it, and removes it.",
       "Each host is a network namespace of its own, in two regions A and B. Linux only, as root."
     })
 final class NetCommand implements Callable<Integer> {
@@ -30,14 +30,14 @@ final class NetCommand implements Callable<Integer> {
       names = "--hosts",
       paramLabel = "N",
       defaultValue = "4",
-      description = "How many hosts either region has. Default: ${DEFAULT-VALUE}")
+      description = "Number of hosts in each region. Default: ${DEFAULT-VALUE}")
   private int hosts;
 
   @Option(
       names = "--nic-mbit",
       paramLabel = "N",
       defaultValue = "0",
-      description = "What each host can send, and receive, in Mbit/s. Default: no limit")
+      description = "Bandwidth of each host in each direction, in Mbit/s. Default: no limit")
   private int nicMbit;
 
   @Option(
@@ -45,17 +45,18 @@ final class NetCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "What goes from one host of a region to one of the other, in Mbit/s. Default: no limit")
+          "Bandwidth from one host to one host in the other region, in Mbit/s. Default: no"
+              + " limit")
   private int pairMbit;
 
   @Option(
       names = "--rtt-ms",
       paramLabel = "N",
       defaultValue = "0",
-      description = "The round trip between the regions, in ms. Default: ${DEFAULT-VALUE}")
+      description = "Round-trip time between the regions, in ms. Default: ${DEFAULT-VALUE}")
   private int rttMillis;
 
-  @Option(names = "--json", description = "Print the figures as JSON.")
+  @Option(names = "--json", description = "Print the results as JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec;

@@ -10,7 +10,7 @@ import picocli.CommandLine.ExitCode;
 @Command(
     name = "replica",
     hidden = true,
-    description = "Hosts replicas of a benchmark; told what to do by standard input.")
+    description = "Hosts the replicas of a benchmark. It is controlled through standard input.")
 final class ReplicaCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {

@@ -23,9 +23,9 @@ import picocli.CommandLine.Spec;
     name = "report",
     sortOptions = false,
     description = {
-      "Draws what a results directory has: graphs/*.png, one for each graph, report.html, which has"
-          + " them all and needs no other file, and tables.",
-      "What is missing is listed with the reason. Simulated results have dashed lines."
+      "Plots the results in a directory. It writes one image per graph to graphs/*.png, and a"
+          + " self-contained report.html with all graphs and tables.",
+      "Missing results are listed with the reason. Simulated results have dashed lines."
     })
 final class ReportCommand implements Callable<Integer> {
   @Option(
@@ -35,7 +35,7 @@ final class ReportCommand implements Callable<Integer> {
       description = "The directory that 'bench run' has written to.")
   private Path directory;
 
-  @Option(names = "--json", description = "Print all that the report tells as JSON.")
+  @Option(names = "--json", description = "Print the report as JSON.")
   private boolean json;
 
   @Spec private CommandSpec spec;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "brokers",
     description = {
-      "Runs a Kafka cluster on this machine, on free ports and with new data, and prints where.",
+      "Runs a new Kafka cluster on free ports of this machine, and prints its addresses.",
       "Stops it on SIGINT and SIGTERM."
     })
 final class ShimBrokersCommand implements Callable<Integer> {
@@ -32,20 +32,21 @@ final class ShimBrokersCommand implements Callable<Integer> {
       names = "--brokers",
       paramLabel = "N",
       defaultValue = "3",
-      description = "How many. Default: ${DEFAULT-VALUE}")
+      description = "Number of brokers. Default: ${DEFAULT-VALUE}")
   private int brokers;
 
   @Option(
       names = "--heap",
       paramLabel = "SIZE",
       defaultValue = "512m",
-      description = "The largest heap of each. Default: ${DEFAULT-VALUE}")
+      description = "Maximum heap of each broker. Default: ${DEFAULT-VALUE}")
   private String heap;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Where their data goes, and stays. Default: a directory that is removed")
+      description =
+          "Directory for the brokers' data, which is kept. Default: a temporary directory")
   private Path directory;
 
   @Mixin private StopConditions stop;

@@ -6,8 +6,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "shim",
     description = {
-      "Carries a log over a Kafka cluster by plain clients, without Connect: the baseline to compare"
-          + " with.",
+      "Replicates a log through Kafka with plain clients, without Connect. This is the"
+          + " benchmarks' baseline.",
       "Each replica of the sending side runs `produce`, each of the receiving side `consume`."
     },
     synopsisSubcommandLabel = "COMMAND",

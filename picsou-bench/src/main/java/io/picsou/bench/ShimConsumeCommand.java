@@ -12,7 +12,8 @@ import picocli.CommandLine.Mixin;
     name = "consume",
     description = {
       "Reads all partitions, restores the order of the log and applies it to a target.",
-      "Goes on where the target is. Stops on SIGINT and SIGTERM, with nothing lost."
+      "Resumes after the last entry in the target. SIGINT and SIGTERM stop it without losing"
+          + " data."
     })
 final class ShimConsumeCommand implements Callable<Integer> {
   @Mixin private ShimSettings settings;

@@ -13,7 +13,8 @@ import picocli.CommandLine.Mixin;
     name = "produce",
     description = {
       "Publishes one replica's share of a log to its partition, and follows the log as it grows.",
-      "Goes on where the partition ends. Stops on SIGINT and SIGTERM, with nothing lost."
+      "Resumes after the last record in the partition. SIGINT and SIGTERM stop it without"
+          + " losing data."
     })
 final class ShimProduceCommand implements Callable<Integer> {
   @Mixin private ShimSettings settings;

@@ -40,7 +40,7 @@ final class ShimRun {
 
   @Mixin private StopConditions stop;
 
-  @Option(names = "--json", description = "Print the figures as one JSON object at the end.")
+  @Option(names = "--json", description = "Print the results as one JSON object at the end.")
   private boolean json;
 
   @Spec(Target.MIXEE)

@@ -21,13 +21,13 @@ final class ShimSettings {
   @Option(
       names = "--bootstrap",
       paramLabel = "HOST:PORT",
-      description = "Brokers to begin with, instead of the file's bootstrap.servers.")
+      description = "Bootstrap brokers. This overrides bootstrap.servers in the file.")
   private String bootstrap;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A setting over the file's; may be repeated.")
+      description = "Override a setting in the file. May be repeated.")
   private Map<String, String> over = Map.of();
 
   /**

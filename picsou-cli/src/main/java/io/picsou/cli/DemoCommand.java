@@ -28,59 +28,61 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "demo",
     description = {
-      "Carries the log of a cluster A to every replica of a cluster B and proves that it arrived.",
-      "Two clusters of 3 file replicas, each replica a process with its connectors, real gRPC on"
-          + " the loopback interface. A's log grows meanwhile, and one replica of either cluster is"
-          + " killed (kill -9) on the way."
+      "Replicates a log from cluster A to every replica of cluster B, and verifies the"
+          + " copies.",
+      "Each cluster has 3 replicas with a log file. Each replica is a process that runs its"
+          + " connectors and uses gRPC on the loopback interface. While A's log grows, one"
+          + " replica of each cluster is killed with kill -9."
     })
 final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--entries",
       paramLabel = "N",
       defaultValue = "100000",
-      description = "How many entries are committed on A. Default: ${DEFAULT-VALUE}")
+      description = "Number of entries to commit on A. Default: ${DEFAULT-VALUE}")
   private long entries;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Chooses the sizes and contents of the entries. Default: ${DEFAULT-VALUE}")
+      description =
+          "Random seed for the sizes and contents of the entries. Default: ${DEFAULT-VALUE}")
   private long seed;
 
   @Option(
       names = "--limit",
       paramLabel = "SECONDS",
       defaultValue = "180",
-      description = "Fail if it takes longer. Default: ${DEFAULT-VALUE}")
+      description = "Fail if the demo takes longer than this. Default: ${DEFAULT-VALUE}")
   private long limitSeconds;
 
   @Option(
       names = "--keep",
       paramLabel = "DIR",
-      description = "Work in this directory, which must be new or empty, and keep everything.")
+      description = "Work in this directory, which must be new or empty, and keep all files.")
   private Path keep;
 
   @Option(
       names = "--page",
       paramLabel = "FILE",
       description =
-          "Write the HTML page there. Default: picsou-demo.html in the directory of --keep, or a"
-              + " new file among the temporary ones")
+          "Write the HTML report to this file. Default: picsou-demo.html in the directory of"
+              + " --keep, or a new temporary file")
   private Path page;
 
   @Option(
       names = "--liar",
       description =
-          "Use clusters of 4. Instead of being killed, a replica of A forges entries: no replica of"
-              + " B may have them.")
+          "Use clusters of 4 replicas. Instead of being killed, one replica of A forges"
+              + " entries, which no replica of B may deliver.")
   private boolean liar;
 
   @Option(
       names = "--compare",
       description =
-          "Then compare Picsou with the other strategies and plain Kafka, which takes about a"
-              + " minute more.")
+          "Afterwards, compare Picsou with the baseline strategies and plain Kafka. This"
+              + " takes about one more minute.")
   private boolean compare;
 
   @Option(names = "--json", description = "Print the report as JSON.")
@@ -102,7 +104,8 @@ final class DemoCommand implements Callable<Integer> {
     }
     if (compare && headToHead().isEmpty()) {
       throw new ParameterException(
-          spec.commandLine(), "--compare needs picsou-bench, which a checkout of the sources has");
+          spec.commandLine(),
+          "--compare needs picsou-bench; run it from a checkout of the sources");
     }
     return Interruption.guard(this::run);
   }

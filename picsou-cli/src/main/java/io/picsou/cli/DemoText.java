@@ -20,13 +20,13 @@ final class DemoText {
         report.bytes() / 1e6);
     line(
         out,
-        "Throughput      %,.0f entries/s over the best second; %,.0f entries/s, %.1f MB/s with the kills",
+        "Throughput      %,.0f entries/s at peak; %,.0f entries/s, %.1f MB/s overall",
         report.bestEntriesPerSecond(),
         report.entriesPerSecond(),
         report.megabytesPerSecond());
     line(
         out,
-        "Copies          %.3f for each entry between the clusters; %.3f with the kills",
+        "Copies          %.3f per entry between the clusters before the kills; %.3f overall",
         report.copiesBeforeKill(),
         report.copiesInAll());
     for (Kill kill : report.kills()) {
@@ -55,7 +55,7 @@ final class DemoText {
   private static void print(LogReport log, PrintWriter out) {
     String verdict = log.identical() ? "identical to A's" : "DIFFERENT";
     if (log.killed()) {
-      verdict = "killed; " + (log.identical() ? "a beginning of A's" : "DIFFERENT");
+      verdict = "killed; " + (log.identical() ? "a prefix of A's" : "DIFFERENT");
     }
     line(
         out,

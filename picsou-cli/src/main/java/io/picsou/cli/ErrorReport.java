@@ -20,8 +20,8 @@ public final class ErrorReport implements IExecutionExceptionHandler {
       Map.of(
           NoSuchFileException.class, "no such file or directory",
           AccessDeniedException.class, "permission denied",
-          FileAlreadyExistsException.class, "exists already",
-          NotDirectoryException.class, "is no directory",
+          FileAlreadyExistsException.class, "already exists",
+          NotDirectoryException.class, "is not a directory",
           DirectoryNotEmptyException.class, "is not empty");
 
   @Override

@@ -50,7 +50,7 @@ final class OptionsFile implements IParameterPreprocessor {
       if (!known.contains(name)) {
         throw new ParameterException(
             command.commandLine(),
-            "%s: there is no option '%s'; it may have from, to, %s"
+            "%s: there is no option '%s'; valid options are from, to, %s"
                 .formatted(file, name, String.join(", ", known)));
       }
       arguments.push("--" + name + "=" + given.getProperty(name).strip());

@@ -15,7 +15,7 @@ import picocli.CommandLine.ScopeType;
 /** The {@code picsou} command. */
 @Command(
     name = "picsou",
-    description = "Carries the committed log of one replicated state machine to another.",
+    description = "Replicates the committed log of one replicated state machine to another.",
     mixinStandardHelpOptions = true,
     version = "picsou 1.0.0",
     scope = ScopeType.INHERIT,
@@ -31,9 +31,9 @@ import picocli.CommandLine.ScopeType;
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:it worked",
-      "1:it failed, or what was checked is not as it should be",
-      "2:wrong usage or configuration"
+      "0:success",
+      "1:the command or its check failed",
+      "2:invalid usage or configuration"
     })
 public final class Picsou {
   private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
@@ -44,7 +44,7 @@ public final class Picsou {
   @Option(
       names = {"-v", "--verbose"},
       scope = ScopeType.INHERIT,
-      description = "Log more, to standard error; twice for debugging.")
+      description = "Log more to standard error. Repeat it for debug output.")
   private boolean[] verbose = {};
 
   private Picsou() {}

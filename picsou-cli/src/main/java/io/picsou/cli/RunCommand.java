@@ -24,23 +24,28 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "run",
     description = {
-      "Runs connectors without a broker, from the properties files of Connect's standalone mode.",
-      "A topic joins the sources and sinks of this process that name it. Stops on SIGINT and"
-          + " SIGTERM, with nothing lost.",
-      "A connector that fails is reported at once and ends alone; the exit code is 1 in the end."
+      "Runs connectors without a broker, from properties files like those of Connect's"
+          + " standalone mode.",
+      "An in-memory topic connects the sources and sinks that name it. SIGINT and SIGTERM"
+          + " stop the process without losing data.",
+      "A failed connector is reported immediately, and the others keep running. The exit code"
+          + " is then 1."
     })
 final class RunCommand implements Callable<Integer> {
   /** How often statistics are written and the conditions to stop looked at. */
   private static final Duration TICK = Duration.ofMillis(100);
 
-  @Parameters(arity = "1..*", paramLabel = "FILE", description = "One connector's settings each.")
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "FILE",
+      description = "Properties files, one per connector.")
   private List<Path> files;
 
   @Option(
       names = "--offsets",
       paramLabel = "FILE",
       defaultValue = "picsou.offsets",
-      description = "Where the sources' offsets are kept. Default: ${DEFAULT-VALUE}")
+      description = "File that stores the source offsets. Default: ${DEFAULT-VALUE}")
   private Path offsets;
 
   @Mixin private StopConditions stop;
@@ -48,14 +53,14 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--stats",
       paramLabel = "FILE",
-      description = "Write the counters to this file as JSON, again and again.")
+      description = "Periodically write the metrics to this file, as JSON.")
   private Path statistics;
 
   @Option(
       names = "--commit-interval",
       paramLabel = "MS",
       defaultValue = "50",
-      description = "The longest pause between two commits of a sink. Default: ${DEFAULT-VALUE}")
+      description = "Maximum time between two offset commits of a sink. Default: ${DEFAULT-VALUE}")
   private long commitMillis;
 
   /** Whether it was said that they cannot be written. */
@@ -136,7 +141,11 @@ final class RunCommand implements Callable<Integer> {
       withoutStatistics = false;
     } catch (IOException e) {
       if (!withoutStatistics) {
-        say("--stats " + statistics + " cannot be written; the connectors go on without it: " + e);
+        say(
+            "--stats "
+                + statistics
+                + " cannot be written; the connectors continue without it: "
+                + e);
       }
       withoutStatistics = true;
     }

@@ -27,16 +27,17 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "sim",
     description = {
-      "Runs the protocol in virtual time under randomly drawn faults and checks every invariant.",
-      "Each seed stands for one history: clusters, stakes, settings, network, faults and liars."
-          + " With --seed one history is replayed bit for bit and, if it fails, made smaller."
+      "Simulates the protocol in virtual time with random faults, and checks its invariants.",
+      "Each seed determines one history: clusters, stakes, settings, network, faults and"
+          + " Byzantine behavior. --seed replays one history exactly, and shrinks it if it"
+          + " fails."
     })
 final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--seeds",
       paramLabel = "N",
       defaultValue = "200",
-      description = "How many histories. Default: ${DEFAULT-VALUE}")
+      description = "Number of histories. Default: ${DEFAULT-VALUE}")
   private long seeds;
 
   @Option(
@@ -46,7 +47,7 @@ final class SimCommand implements Callable<Integer> {
       description = "The first seed. Default: ${DEFAULT-VALUE}")
   private long from;
 
-  @Option(names = "--seed", paramLabel = "S", description = "Replay this seed alone.")
+  @Option(names = "--seed", paramLabel = "S", description = "Replay only this seed.")
   private Long seed;
 
   @Option(
@@ -54,20 +55,21 @@ final class SimCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "Draw from these: ${COMPLETION-CANDIDATES}. Default: those whose promises are known")
+          "Strategies to choose from: ${COMPLETION-CANDIDATES}. Default: all whose guarantees"
+              + " can be checked")
   private Strategy[] strategies = Campaign.CHECKED.toArray(Strategy[]::new);
 
   @Option(
       names = "--faults",
       split = ",",
       paramLabel = "KIND",
-      description = "Draw from these kinds of trouble: ${COMPLETION-CANDIDATES}. Default: all")
+      description = "Kinds of faults to choose from: ${COMPLETION-CANDIDATES}. Default: all")
   private Profile[] profiles = Profile.values();
 
   @Option(
       names = "--threads",
       paramLabel = "N",
-      description = "How many histories at a time. Default: one for each processor")
+      description = "Number of histories to run in parallel. Default: one per CPU")
   private int threads = Runtime.getRuntime().availableProcessors();
 
   @Option(names = "--json", description = "Print the report as JSON.")

@@ -16,8 +16,8 @@ public final class StopConditions {
       names = "--until-idle",
       paramLabel = "SECONDS",
       description =
-          "Stop once the log of every source has answered, everything read is confirmed, and"
-              + " nothing has come for this long. A failed connector is not waited for.")
+          "Stop when every source has reached its log, all records are acknowledged, and no"
+              + " new record has arrived for this long. Failed connectors are ignored.")
   private Double idleSeconds;
 
   @Option(
@@ -25,19 +25,20 @@ public final class StopConditions {
       paramLabel = "SECONDS",
       defaultValue = "60",
       description =
-          "With --until-idle: fail when nothing moves for this long, but a source cannot reach its"
-              + " log or something read is not confirmed. Default: ${DEFAULT-VALUE}")
+          "With --until-idle: fail if there is no progress for this long while a source"
+              + " cannot reach its log or records are unacknowledged. Default:"
+              + " ${DEFAULT-VALUE}")
   private double giveUpSeconds;
 
   @Option(
       names = "--until-eof",
-      description = "Stop at the end of standard input: when the process that runs this one ends.")
+      description =
+          "Stop when standard input is closed, for example when the parent process exits.")
   private boolean untilEndOfInput;
 
   @Option(
       names = "--until-failure",
-      description =
-          "Stop when a connector fails, so that a supervisor can start the process again.")
+      description = "Stop when a connector fails, so that a supervisor can restart the process.")
   private boolean untilFailure;
 
   private final long start = System.nanoTime();
@@ -103,14 +104,16 @@ public final class StopConditions {
     if (!stuck) {
       return null;
     }
-    return ("nothing has moved for %.0f s, but work is left: %s."
-            + " Nothing is lost: remove the cause, then start again to go on")
+    return ("nothing has moved for %.0f s, but work is left: %s. Nothing is lost: fix the cause, then"
+            + " restart to resume")
         .formatted(giveUpSeconds, unfinished);
   }
 
   private static String unfinished(Pipeline pipeline) {
     List<String> unfinished = new ArrayList<>();
-    pipeline.outages().forEach((source, why) -> unfinished.add(source + " cannot read on: " + why));
+    pipeline
+        .outages()
+        .forEach((source, why) -> unfinished.add(source + " cannot read its log: " + why));
     for (ConnectorProgress connector : pipeline.progress()) {
       long left = connector.records() - connector.confirmed();
       if (left > 0) {

@@ -168,11 +168,11 @@ class BadInputIT {
       assertThat(run.awaitEnd()).isEqualTo(1);
       messages.assertSeen("not reachable", run.output());
       messages.assertSeen("that are not confirmed", run.output());
-      messages.assertSeen("cannot read on", run.output());
+      messages.assertSeen("cannot read its log", run.output());
       assertThat(run.output())
           .contains("senders-a-0-sink has " + ENTRIES + " records")
-          .contains("etcd-source cannot read on: etcd member " + nobody)
-          .contains("receivers-b-0-source cannot read on: no sender of link receivers has");
+          .contains("etcd-source cannot read its log: etcd member " + nobody)
+          .contains("receivers-b-0-source cannot read its log: no sender of link receivers has");
     }
   }
 

@@ -60,6 +60,6 @@ class DemoIT {
     assertThat(err.toString()).contains(why);
     Path page = directory.resolve("picsou-demo.html");
     assertThat(out.toString()).startsWith("Page: " + page);
-    assertThat(page).content().contains("FAILED", why, "did not come to its end");
+    assertThat(page).content().contains("FAILED", why, "did not finish");
   }
 }

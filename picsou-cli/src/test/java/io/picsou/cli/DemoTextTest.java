@@ -29,7 +29,7 @@ class DemoTextTest {
     assertThat(page).startsWith("<!DOCTYPE html>").contains("<style>").endsWith("</html>\n");
     assertThat(page).doesNotContain("PROBLEM", "FAILED");
     assertThat(page).contains("<td>B replica 1</td>").contains("abcdef0123456789abcdef");
-    assertThat(page).contains("1.000 before the kills, 1.100 in all");
+    assertThat(page).contains("1.000 before the kills, 1.100 overall");
     assertThat(page).contains("<svg ", ">B replica 1 killed</text>", "50 entries/s");
     assertThat(page).contains("7 entries by A replica 3; accused by B replica 0, B replica 2");
     assertThat(page).contains("A summary.", "<td>12,000</td>");

@@ -21,7 +21,7 @@ class ErrorReportTest {
     assertThat(ErrorReport.describe(catchThrowable(() -> Files.readString(absent))))
         .isEqualTo(absent + ": no such file or directory");
     assertThat(ErrorReport.describe(catchThrowable(() -> Files.createDirectory(directory))))
-        .isEqualTo(directory + ": exists already");
+        .isEqualTo(directory + ": already exists");
   }
 
   @Test

@@ -116,7 +116,7 @@ class RunCommandTest {
     FakeConnectors.probe("source").limit = 0;
     FakeConnectors.probe("source").outage = "no answer from a:1";
     assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=0.5")).isEqualTo(1);
-    assertThat(err.toString()).contains("source cannot read on: no answer from a:1");
+    assertThat(err.toString()).contains("source cannot read its log: no answer from a:1");
   }
 
   @Test
@@ -125,14 +125,14 @@ class RunCommandTest {
     FakeConnectors.probe("source").outage = "connection lost";
     assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=0.5")).isEqualTo(1);
     assertThat(FakeConnectors.probe("sink").values).hasSize(100);
-    assertThat(err.toString()).contains("source cannot read on: connection lost");
+    assertThat(err.toString()).contains("source cannot read its log: connection lost");
   }
 
   @Test
   void aSourceThatOnlyFailsForNowHasNotAnswered() throws IOException {
     FakeConnectors.probe("source").failuresToCome.set(Integer.MAX_VALUE);
     assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=0.5")).isEqualTo(1);
-    assertThat(err.toString()).contains("source cannot read on: not now");
+    assertThat(err.toString()).contains("source cannot read its log: not now");
   }
 
   @Test
@@ -148,7 +148,7 @@ class RunCommandTest {
             "file.path=" + log);
     assertThat(run(source, sink(), "--until-idle=0.1", "--give-up=3")).isEqualTo(1);
     assertThat(err.toString())
-        .contains("absent cannot read on: log " + log + " does not exist yet");
+        .contains("absent cannot read its log: log " + log + " does not exist yet");
   }
 
   @Test

@@ -93,7 +93,7 @@ final class OffsetsFile implements AutoCloseable {
       problem = e.getOriginalMessage();
     }
     throw new InvalidConfigurationException(
-        List.of(file + ": the offsets cannot be read; mend or delete the file: " + problem));
+        List.of(file + ": the offsets cannot be read; fix or delete the file: " + problem));
   }
 
   private void put(String connector, Map<String, ?> partition, Map<String, ?> offset) {

@@ -209,7 +209,7 @@ public final class Pipeline implements AutoCloseable {
   private void join(Worker worker) {
     try {
       if (!worker.join(options.stopTimeout())) {
-        log.warn("{} does not stop; going on without it", worker.name());
+        log.warn("{} did not stop in time; continuing without it", worker.name());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

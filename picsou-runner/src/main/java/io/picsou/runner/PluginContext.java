@@ -24,7 +24,8 @@ final class PluginContext implements SourceConnectorContext {
 
   @Override
   public void requestTaskReconfiguration() {
-    log.warn("{}: asked for other tasks; without a Connect worker they stay as they are", name);
+    log.warn(
+        "{}: requested a task reconfiguration, which is ignored without a Connect worker", name);
   }
 
   @Override

@@ -113,7 +113,8 @@ final class PluginLoader {
       if (made instanceof SourceConnector || made instanceof SinkConnector) {
         return (Connector) made;
       }
-      problem(file, ConnectorFile.CONNECTOR_CLASS, className + " is no source or sink connector");
+      problem(
+          file, ConnectorFile.CONNECTOR_CLASS, className + " is not a source or sink connector");
     } catch (ClassNotFoundException e) {
       problem(file, ConnectorFile.CONNECTOR_CLASS, e.getMessage());
     } catch (ReflectiveOperationException | LinkageError e) {
@@ -156,7 +157,7 @@ final class PluginLoader {
           && !isFramework(key)
           && !OwnClass.takes(known, key)
           && !complaints.contains(key)) {
-        problem(file, key, "is no setting of " + file.connectorClass());
+        problem(file, key, "is not a setting of " + file.connectorClass());
       }
     }
   }

@@ -164,7 +164,7 @@ final class SourceWorker extends Worker {
     try {
       tell(released);
     } catch (RuntimeException e) {
-      log.error("{} failed to take note of confirmed records", name(), e);
+      log.error("{} failed to commit acknowledged records", name(), e);
     }
     released.forEach(run -> committed.addAndGet(run.records().size()));
   }

@@ -115,7 +115,7 @@ class OffsetsFileTest {
       assertThatThrownBy(() -> OffsetsFile.open(file))
           .isInstanceOf(InvalidConfigurationException.class)
           .hasMessageContaining(file.toString())
-          .hasMessageContaining("mend or delete");
+          .hasMessageContaining("fix or delete");
     }
   }
 

@@ -210,6 +210,6 @@ public final class Simulation {
         return frame.toString();
       }
     }
-    return stack.length == 0 ? "an unknown place" : stack[0].toString();
+    return stack.length == 0 ? "an unknown location" : stack[0].toString();
   }
 }

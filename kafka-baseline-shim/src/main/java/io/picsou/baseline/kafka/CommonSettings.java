@@ -45,28 +45,29 @@ final class CommonSettings {
             ConfigDef.NO_DEFAULT_VALUE,
             new NonEmptyString(),
             Importance.HIGH,
-            "Brokers to begin with: host:port, separated by commas.")
+            "Bootstrap brokers, as a comma-separated list of host:port.")
         .define(
             TOPIC,
             Type.STRING,
             "picsou-baseline",
             new NonEmptyString(),
             Importance.HIGH,
-            "The topic that carries the log. It is this log's alone.")
+            "The topic that carries the log. It must contain only this log.")
         .define(
             REPLICAS,
             Type.INT,
             ConfigDef.NO_DEFAULT_VALUE,
             Range.between(1, 1000),
             Importance.HIGH,
-            "How many replicas send: the topic has as many partitions, and entry k is in partition"
-                + " (k-1) mod so many.")
+            "The number of senders, n. The topic has n partitions, and entry k is in"
+                + " partition (k-1) mod n.")
         .define(
             CREATE,
             Type.BOOLEAN,
             true,
             Importance.MEDIUM,
-            "Whether to create the topic if it is not there. An existing one is left as it is.")
+            "Whether to create the topic if it does not exist. An existing topic is not"
+                + " changed.")
         .define(
             REPLICATION,
             Type.INT,
@@ -95,16 +96,15 @@ final class CommonSettings {
             -1L,
             atLeast(-1),
             Importance.LOW,
-            "retention.bytes of a topic that is created: how much each partition keeps. -1 keeps"
-                + " everything; a replica that is further behind than this misses entries for"
-                + " good.")
+            "retention.bytes of a topic that is created. -1 keeps everything. A replica that"
+                + " lags by more than this misses entries permanently.")
         .define(
             UNREACHABLE,
             Type.LONG,
             30_000L,
             atLeast(1_000),
             Importance.MEDIUM,
-            "How long the cluster may give no answer before the shim reports an error.");
+            "How long to wait for a response from Kafka before the shim reports an error.");
   }
 
   /**

@@ -57,38 +57,39 @@ public final class ConsumerSettings {
             32L << 20,
             atLeast(1),
             Importance.MEDIUM,
-            "About how many bytes of entries may wait for earlier ones, all partitions together."
-                + " A partition that has its part of it waiting is paused; what was fetched of it"
-                + " by then still comes.")
+            "Approximate size of the buffer for entries that arrive out of order, for all"
+                + " partitions together. A partition that has used up its share is paused,"
+                + " but records that were already fetched are still added.")
         .define(
             RUN_BYTES,
             Type.INT,
             256 << 10,
             atLeast(1),
             Importance.LOW,
-            "About how many bytes of entries the target is given at once.")
+            "Approximate number of bytes in each write to the target.")
         .define(
             FETCH_BYTES,
             Type.INT,
             4 << 20,
             atLeast(1),
             Importance.MEDIUM,
-            "Kafka's max.partition.fetch.bytes: how much is fetched of a partition at once.")
+            "Kafka's max.partition.fetch.bytes: the largest fetch from one partition.")
         .define(
             FLUSH_INTERVAL,
             Type.LONG,
             200L,
             atLeast(0),
             Importance.LOW,
-            "The longest time until what was applied is made durable in the target.")
+            "The longest time until applied entries are durable in the target.")
         .define(
             GROUP,
             Type.STRING,
             "",
             Importance.MEDIUM,
-            "If set, the position is committed under this group whenever the target was flushed, so"
-                + " that Kafka's tools show the lag, and target=count goes on from there. One"
-                + " consumer shim to a group. A file or etcd target remembers for itself.");
+            "The consumer group in which to commit offsets after each flush of the target, so"
+                + " that Kafka's tools show the lag. Use one group per shim. With"
+                + " target=count, the shim resumes from these offsets. A file or etcd target"
+                + " stores its own checkpoint.");
   }
 
   CommonSettings common() {

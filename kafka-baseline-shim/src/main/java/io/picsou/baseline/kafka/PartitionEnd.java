@@ -32,7 +32,8 @@ final class PartitionEnd {
     }
     if (consumer.beginningOffsets(List.of(partition), timeout).get(partition) == end) {
       throw new ShimException(
-          "the records of %s are gone, so nobody can tell where to go on: set retention.ms=-1 and"
+          ("the records of %s are gone, so the position to resume from is unknown: set"
+                      + " retention.ms=-1 and")
                   .formatted(partition)
               + " begin with a new topic");
     }

@@ -60,31 +60,32 @@ public final class ProducerSettings {
             ConfigDef.NO_DEFAULT_VALUE,
             atLeast(0),
             Importance.HIGH,
-            "Which of the replicas this is, from 0: it publishes its share of the log to the"
-                + " partition of the same number.")
+            "The ID of this replica, starting at 0. It publishes its share of the log to the"
+                + " partition with the same number.")
         .define(
             BATCH_BYTES,
             Type.INT,
             256 << 10,
             atLeast(1),
             Importance.MEDIUM,
-            "Kafka's batch.size: a batch goes out once it has so many bytes; a larger entry is a"
-                + " batch of its own. The default is Picsou's.")
+            "Kafka's batch.size. A larger entry is sent in its own batch. The default matches"
+                + " Picsou's.")
         .define(
             LINGER,
             Type.LONG,
             1L,
             atLeast(0),
             Importance.MEDIUM,
-            "Kafka's linger.ms: how long a smaller batch waits for more. The default is Picsou's.")
+            "Kafka's linger.ms: how long an incomplete batch waits for more entries. The"
+                + " default matches Picsou's.")
         .define(
             IN_FLIGHT,
             Type.LONG,
             32L << 20,
             atLeast(1),
             Importance.MEDIUM,
-            "Kafka's buffer.memory: how many bytes may be sent and not acknowledged. Then the log"
-                + " is not read on.");
+            "Kafka's buffer.memory: the limit on unacknowledged bytes. At the limit, the shim"
+                + " stops reading the log.");
   }
 
   CommonSettings common() {

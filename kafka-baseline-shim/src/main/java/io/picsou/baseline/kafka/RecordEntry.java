@@ -22,7 +22,7 @@ final class RecordEntry {
     try {
       int size = EntryCodec.verifyAt(value, value.position());
       if (size != value.remaining()) {
-        throw broken(record, "there are bytes behind it");
+        throw broken(record, "it has trailing bytes");
       }
     } catch (CorruptEntryException e) {
       throw broken(record, e.getMessage());

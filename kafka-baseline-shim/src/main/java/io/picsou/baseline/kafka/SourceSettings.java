@@ -38,8 +38,9 @@ final class SourceSettings {
         NONE,
         ValidString.in(NONE, FILE, GENERATOR, ETCD),
         Importance.HIGH,
-        "Where the log comes from: a log file, an etcd member, or made up as fast as it is read."
-            + " Takes the settings of that source: file.path, etcd.*, generator.*.");
+        "The source of the log: a log file, an etcd member, or a generator that produces"
+            + " entries as fast as they are read. Configure it with file.path, etcd.* or"
+            + " generator.*.");
     return switch (settings.getOrDefault(SOURCE, NONE)) {
       case FILE -> FileConfig.define(def);
       case ETCD -> EtcdConfig.defineReader(EtcdConfig.defineConnection(def));

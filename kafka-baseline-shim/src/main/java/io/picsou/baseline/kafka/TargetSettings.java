@@ -34,8 +34,8 @@ final class TargetSettings {
         NONE,
         ValidString.in(NONE, FILE, COUNT, ETCD),
         Importance.HIGH,
-        "What the log is applied to: a log file, an etcd cluster, or nothing but a count. Takes"
-            + " the settings of that target: file.path, etcd.* and rsm.id.");
+        "The target of the log: a log file, an etcd cluster, or a counter that discards the"
+            + " entries. Configure it with file.path, or with etcd.* and rsm.id.");
     return switch (settings.getOrDefault(TARGET, NONE)) {
       case FILE -> FileConfig.define(def);
       case ETCD -> defineEtcd(def);
@@ -51,8 +51,7 @@ final class TargetSettings {
             ConfigDef.NO_DEFAULT_VALUE,
             new NonEmptyString(),
             Importance.HIGH,
-            "Name of the replicated state machine whose log this is; what was applied of it is"
-                + " kept under that name.");
+            "Name of the log. The target stores its checkpoint under this name.");
   }
 
   static EntryApplier open(ConsumerSettings settings, AbstractConfig config)

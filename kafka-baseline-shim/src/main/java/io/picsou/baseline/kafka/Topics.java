@@ -71,7 +71,7 @@ final class Topics implements AutoCloseable {
       if (e.getCause() instanceof UnknownTopicOrPartitionException) {
         return Optional.empty();
       }
-      throw refused("be looked at", e);
+      throw refused("be described", e);
     }
   }
 
@@ -87,7 +87,7 @@ final class Topics implements AutoCloseable {
         return get(look.ask());
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-          throw refused("be looked at", e);
+          throw refused("be described", e);
         }
         if (System.nanoTime() > deadline) {
           throw unreachable(e.getCause());

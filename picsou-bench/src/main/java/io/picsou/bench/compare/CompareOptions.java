@@ -156,12 +156,12 @@ public record CompareOptions(
     }
     require(
         clusters.faults() != Conduct.CRASHED || !systems.contains(KafkaContender.NAME),
-        "KAFKA does not bear crashed senders: nobody else publishes their share of the log."
-            + " Leave it out with --strategies");
+        "KAFKA does not tolerate crashed senders: nobody else publishes their share of the"
+            + " log. Leave it out with --strategies");
     checkEtcd();
     if (hosting.limits().shaped()) {
       require(hosting.each(), "a shaped network needs --processes each");
-      require(hosting.bootstrap() == null, "nothing leads from a shaped network to --bootstrap");
+      require(hosting.bootstrap() == null, "--bootstrap is not reachable from a shaped network");
       ShapedSites.shape(this);
     }
   }

@@ -46,11 +46,11 @@ public final class CompareText {
   public static String summary(CompareResult result) {
     CompareOptions options = result.parameters();
     return text(
-        "Head to head, a first look: %d+%d replicas, %,d B, acknowledged from memory. All strategies"
-            + " by turns in one process that they warmed up together, %d slices of %.1f s each;"
-            + " then KAFKA with %d brokers that were cold, %d of %.1f s; warm ones bring two"
-            + " to four times as much."
-            + " `picsou bench compare --bytes %d` gives each fresh processes, and more time.",
+        "Head to head, a first look: %d+%d replicas, %,d B, acknowledged from memory. The"
+            + " strategies alternate in one process after a shared warm-up, for %d slices of"
+            + " %.1f s each. KAFKA follows with %d cold brokers, for %d slices of %.1f s;"
+            + " warm brokers are two to four times as fast. `picsou bench compare --bytes %d`"
+            + " gives each system fresh processes and more time.",
         options.clusters().senders(),
         options.clusters().receivers(),
         options.workload().bytes(),
@@ -92,7 +92,7 @@ public final class CompareText {
         clusters.receivers(),
         tolerated.u(),
         tolerated.r(),
-        clusters.duplex() ? ", duplex (figures per direction)" : "",
+        clusters.duplex() ? ", duplex (results per direction)" : "",
         options.workload().bytes(),
         options.workload().source().name().toLowerCase(Locale.ROOT),
         target(options.workload().target()),
@@ -229,13 +229,14 @@ public final class CompareText {
     for (SystemResult system : result.systems()) {
       long lost = system.rounds().stream().mapToLong(round -> round.verdict().lost()).sum();
       if (lost > 0) {
-        line(out, "%s lost %,d entries, which its promise allows.", system.name(), lost);
+        line(out, "%s lost %,d entries, which its guarantee allows.", system.name(), lost);
       }
     }
     result.problems().forEach(problem -> line(out, "PROBLEM: %s", problem));
     out.println(
         result.problems().isEmpty()
-            ? "OK: in every round each correct receiver had what its system promises (digests)."
+            ? "OK: in every round each correct receiver had what its system guarantees"
+                + " (digests)."
             : "FAILED: see above.");
   }
 

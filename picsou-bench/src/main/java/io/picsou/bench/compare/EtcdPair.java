@@ -172,7 +172,7 @@ final class EtcdPair implements RsmPair {
       return EtcdContent.differences(
               new EtcdContent(a, revision, marks), new EtcdContent(b, 0, marks))
           .stream()
-          .map(difference -> "etcd of B is not as that of A: " + difference)
+          .map(difference -> "etcd of B differs from that of A: " + difference)
           .toList();
     }
   }

@@ -183,7 +183,7 @@ public final class ConnectBench implements AutoCloseable {
       }
       if (System.nanoTime() - moved > STALLED.toNanos()) {
         throw new IOException(
-            "nothing arrives behind entry %d of %d; see the workers' logs".formatted(last, entry));
+            "nothing arrives after entry %d of %d; see the workers' logs".formatted(last, entry));
       }
     }
   }

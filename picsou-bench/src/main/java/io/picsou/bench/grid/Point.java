@@ -130,7 +130,7 @@ public record Point(
 
   private Optional<String> obstacle() {
     if (replicas > MOST_REPLICAS) {
-      return Optional.of("simulated only: one machine does not bear as many replicas");
+      return Optional.of("simulated only: one machine cannot run so many replicas");
     }
     if (!Contenders.names().contains(system)) {
       return Optional.of("bench compare does not run " + system + " yet");

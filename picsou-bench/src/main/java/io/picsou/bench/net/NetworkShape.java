@@ -37,7 +37,7 @@ public record NetworkShape(List<List<String>> regions, int nicMbit, int pairMbit
     check("rtt-ms", rttMillis, 0, MAX_RTT_MILLIS);
     if (regions.size() == 1 && (pairMbit > 0 || rttMillis > 0)) {
       throw new IllegalArgumentException(
-          "pair-mbit and rtt-ms need two regions: they lie between them");
+          "pair-mbit and rtt-ms need two regions: they apply between them");
     }
   }
 

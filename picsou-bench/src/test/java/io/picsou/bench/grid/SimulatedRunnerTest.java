@@ -63,7 +63,7 @@ class SimulatedRunnerTest {
 
   @Test
   void roundsMakeNoSense() {
-    assertThat(run(2, "--rounds", "3")).contains("--rounds: what is simulated comes out the same");
+    assertThat(run(2, "--rounds", "3")).contains("--rounds: simulated results are deterministic");
   }
 
   @Test

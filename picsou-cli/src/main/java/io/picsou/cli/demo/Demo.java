@@ -114,7 +114,7 @@ public final class Demo implements AutoCloseable {
   /** The report of a demo that failed, as far as it got. */
   public DemoReport unfinished() throws IOException {
     double seconds = start == 0 ? 0 : seconds();
-    return report(0, List.of(), seconds, List.of("The demo did not come to its end."));
+    return report(0, List.of(), seconds, List.of("The demo did not finish."));
   }
 
   private DemoReport report(

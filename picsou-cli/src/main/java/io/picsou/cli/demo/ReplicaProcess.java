@@ -80,7 +80,7 @@ final class ReplicaProcess implements AutoCloseable {
   void check() throws IOException {
     if (!killed && !process.isAlive()) {
       throw new DemoFailure(
-          "%s ended by itself with exit code %d: %s"
+          "%s exited unexpectedly with exit code %d: %s"
               .formatted(name, process.exitValue(), lastOutput()));
     }
   }

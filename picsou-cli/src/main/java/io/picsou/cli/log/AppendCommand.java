@@ -27,11 +27,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "append",
     description = {
-      "Appends entries to a log file, which is made if need be: the given texts, or else --count"
-          + " entries of random bytes, or else the lines of standard input.",
-      "An entry holds its line byte for byte, without the LF at its end. A CR before the LF, as"
-          + " Windows writes it, stays in the entry unless --crlf is given. An entry has room for"
-          + " 64 MiB with its key.",
+      "Appends entries to a log file, and creates the file if necessary. The entries are the"
+          + " given texts, --count random payloads, or the lines of standard input.",
+      "An entry holds its line byte for byte, without the trailing LF. A CR before the LF"
+          + " stays in the entry unless --crlf is given. An entry can have up to 64 MiB,"
+          + " including its key.",
       "Returns once the entries are durable."
     })
 final class AppendCommand implements Callable<Integer> {
@@ -47,7 +47,7 @@ final class AppendCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "FILE", description = "The log file.")
   private Path file;
 
-  @Parameters(index = "1..*", paramLabel = "TEXT", description = "One entry's payload each.")
+  @Parameters(index = "1..*", paramLabel = "TEXT", description = "Payloads, one per entry.")
   private List<String> texts = List.of();
 
   @Option(names = "--key", description = "The key of every entry. Default: none")
@@ -56,27 +56,30 @@ final class AppendCommand implements Callable<Integer> {
   @Option(names = "--crlf", description = "Lines of standard input may end in CR LF.")
   private boolean crlf;
 
-  @Option(names = "--count", paramLabel = "N", description = "How many entries to make up.")
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      description = "Number of random entries to generate.")
   private long count;
 
   @Option(
       names = "--bytes",
       paramLabel = "N",
       defaultValue = "100",
-      description = "The size of made-up payloads. Default: ${DEFAULT-VALUE}")
+      description = "Size of each random payload. Default: ${DEFAULT-VALUE}")
   private int bytes;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Chooses the made-up payloads. Default: ${DEFAULT-VALUE}")
+      description = "Seed for the random payloads. Default: ${DEFAULT-VALUE}")
   private long seed;
 
   @Option(
       names = "--sign",
       paramLabel = "DIRECTORY",
-      description = "Give every entry a commit proof, with the keys of 'log keygen'.")
+      description = "Add a commit proof to every entry, signed with the keys from 'log keygen'.")
   private Path keys;
 
   @Spec private CommandSpec spec;

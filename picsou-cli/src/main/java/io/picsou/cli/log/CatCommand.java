@@ -21,9 +21,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cat",
     description = {
-      "Prints the entries of a log file, one a line: sequence, key, payload, with tabs between.",
-      "What is not UTF-8 text, or not of one line, is printed in Base64 behind 'base64:'; a key or"
-          + " payload that is not there as '-'."
+      "Prints the entries of a log file, one per line: sequence number, key and payload,"
+          + " separated by tabs.",
+      "A value that is not a single line of UTF-8 text is printed in Base64 after 'base64:'."
+          + " A missing key or payload is printed as '-'."
     })
 final class CatCommand implements Callable<Integer> {
   private static final int READ_BYTES = 1 << 20;
@@ -41,7 +42,7 @@ final class CatCommand implements Callable<Integer> {
   @Option(names = "--to", paramLabel = "SEQUENCE", description = "The last entry to print.")
   private long to = Long.MAX_VALUE;
 
-  @Option(names = "--json", description = "Print one JSON object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   @Spec private CommandSpec spec;

@@ -97,7 +97,9 @@ final class KeyDirectory {
       return KeyFactory.getInstance(ALGORITHM).generatePrivate(new PKCS8EncodedKeySpec(encoded));
     } catch (IllegalArgumentException | GeneralSecurityException e) {
       throw invalid(
-          file, "this is no Ed25519 key in PKCS#8 and Base64; make new keys with 'log keygen'");
+          file,
+          "this is not an Ed25519 key in PKCS#8 and Base64; generate new keys with 'log"
+              + " keygen'");
     }
   }
 

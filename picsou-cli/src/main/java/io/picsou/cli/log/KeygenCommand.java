@@ -18,11 +18,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "keygen",
     description = {
-      "Makes Ed25519 keys for the replicas of a file RSM, of equal stakes, in a new directory for"
-          + " 'log append --sign', and prints the receivers' setting that belongs to them."
+      "Generates Ed25519 keys for 'log append --sign' in a new directory, for a cluster with"
+          + " equal stakes, and prints the matching setting for the receivers."
     })
 final class KeygenCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "DIRECTORY", description = "Where the keys go.")
+  @Parameters(paramLabel = "DIRECTORY", description = "The directory for the keys.")
   private Path directory;
 
   @Option(names = "--rsm", required = true, description = "The id of the sending cluster.")
@@ -37,12 +37,13 @@ final class KeygenCommand implements Callable<Integer> {
   @Option(
       names = "--replicas",
       defaultValue = "4",
-      description = "How many replicas it has. Default: ${DEFAULT-VALUE}")
+      description = "Number of replicas in the cluster. Default: ${DEFAULT-VALUE}")
   private int replicas;
 
   @Option(
       names = "--signers",
-      description = "How many of them sign: u + r + 1. Default: that of u = r = ⌊(n-1)/3⌋")
+      description =
+          "Number of replicas that sign: u + r + 1. Default: the value for u = r = ⌊(n-1)/3⌋")
   private int signers;
 
   @Spec private CommandSpec spec;

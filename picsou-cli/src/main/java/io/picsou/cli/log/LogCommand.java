@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** {@code picsou log}: the log files of file RSMs. */
 @Command(
     name = "log",
-    description = "Writes, prints and checks the log files of file RSMs.",
+    description = "Writes, prints and verifies log files.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       AppendCommand.class,

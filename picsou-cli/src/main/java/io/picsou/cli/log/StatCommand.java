@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "stat",
     description = {
-      "Tells what a log file holds: entries, bytes of their records, sizes, and a digest of the"
-          + " records, which is equal for equal logs."
+      "Summarizes a log file: the number of entries, their sizes, and a digest that is equal"
+          + " for equal logs."
     })
 final class StatCommand implements Callable<Integer> {
   /** The form of {@code --json}. */

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
     name = "verify",
     description = {
       "Checks every record of a log file: length, checksum, sequence.",
-      "Ends with 0 if the log is intact, with 1 if it has a torn tail or is damaged."
+      "Exits with 0 if the log is intact, and with 1 if it has a torn tail or is corrupt."
     })
 final class VerifyCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The log file.")

@@ -25,7 +25,7 @@ public final class DemoPage {
     html.line("<section><h2>From A to B</h2>");
     html.line(
         "<p>%,d entries (%.1f MB) were committed on cluster A, and delivered to B in %.1f s:"
-            + " %,.0f entries/s, %.1f MB/s, and %,.0f entries/s over the best second.</p>",
+            + " %,.0f entries/s, %.1f MB/s, and %,.0f entries/s at peak.</p>",
         report.entries(),
         report.bytes() / 1e6,
         report.seconds(),
@@ -37,8 +37,8 @@ public final class DemoPage {
     html.line("<ul>");
     for (DemoReport.Kill kill : report.kills()) {
       html.line(
-          "<li>%s was killed after %.1f s. The other replicas went on; their longest pause was"
-              + " %.1f s.</li>",
+          "<li>%s was killed after %.1f s. The other replicas continued; their longest pause"
+              + " was %.1f s.</li>",
           HtmlDocument.escape(kill.replica()), kill.atSeconds(), kill.pauseSeconds());
     }
     if (report.forgery() != null) {
@@ -47,7 +47,7 @@ public final class DemoPage {
     html.line("</ul>");
     if (report.countedEntries() > 0) {
       html.line(
-          "<p>Copies between the clusters for each entry: %.3f before the kills, %.3f in all.</p>",
+          "<p>Copies between the clusters per entry: %.3f before the kills, %.3f overall.</p>",
           report.copiesBeforeKill(), report.copiesInAll());
     }
     verdict(report.problems(), "Every surviving log on B is byte-identical to A's.");
@@ -90,7 +90,7 @@ public final class DemoPage {
               (log.killed() ? "killed; " : "") + (log.identical() ? "identical" : "DIFFERENT")));
     }
     html.line("<section><h2>Logs</h2>");
-    html.line("<p>A killed replica's log is compared with the beginning of A's.</p>");
+    html.line("<p>A killed replica's log must be a prefix of A's.</p>");
     html.table(rows);
     html.line("</section>");
   }

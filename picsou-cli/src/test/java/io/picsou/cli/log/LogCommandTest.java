@@ -151,7 +151,7 @@ class LogCommandTest {
     Files.writeString(keys.resolve("cluster.properties"), "rsm=a\nepoch=0\nsigners=1\n");
     Files.writeString(keys.resolve("replica-0.key"), "no key");
     assertThat(picsou("append", "one", "--sign=" + keys)).isEqualTo(2);
-    assertThat(err.toString()).contains("replica-0.key: this is no Ed25519 key");
+    assertThat(err.toString()).contains("replica-0.key: this is not an Ed25519 key");
   }
 
   @Test

@@ -91,7 +91,7 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
       Replica replica = replicas.get(i);
       if (replica.id() != i) {
         throw new IllegalArgumentException(
-            "cluster %s: replica ids must be 0 to %d, each once; found %d in place %d"
+            "cluster %s: replica ids must be 0 to %d, each once; found %d at position %d"
                 .formatted(id, replicas.size() - 1, replica.id(), i));
       }
       Integer twin = replica.address().isEmpty() ? null : addresses.put(replica.address(), i);

@@ -13,7 +13,7 @@ public record Thresholds(long u, long r) {
     }
     if (r > u) {
       throw new IllegalArgumentException(
-          "r=" + r + " is above u=" + u + ": liars count as failures too");
+          "r=" + r + " is above u=" + u + ": Byzantine replicas count as failures too");
     }
   }
 

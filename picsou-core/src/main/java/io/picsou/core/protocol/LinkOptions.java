@@ -52,7 +52,8 @@ public record LinkOptions(
     require(receiveWindowBytes > 0, "the receive window must be positive");
     require(
         sendWindowBytes <= roomFor(receiveWindowBytes),
-        "the receive window of %d B must be at least twice the send window of %d B, or what is sent behind a gap is dropped and sent again for ever"
+        ("the receive window of %d B must be at least twice the send window of %d B; otherwise"
+                + " entries after a gap could be dropped and resent forever")
             .formatted(receiveWindowBytes, sendWindowBytes));
     require(retentionBytes >= 0, "the retention must not be negative");
     require(ackInterval.toNanos() > 0, "the ack interval must be positive");

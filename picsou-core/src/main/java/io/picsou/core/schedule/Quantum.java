@@ -40,7 +40,7 @@ final class Quantum {
         return replica;
       }
     }
-    throw new IllegalStateException("nobody has turn " + turn + " of " + length);
+    throw new IllegalStateException("no replica owns stripe " + turn + " of " + length);
   }
 
   /** How many places are in front of a replica's place, of which the first has number 0. */

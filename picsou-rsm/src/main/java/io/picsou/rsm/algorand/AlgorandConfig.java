@@ -41,7 +41,9 @@ public final class AlgorandConfig {
     SERVER.check(config);
     if (!token().chars().allMatch(c -> c > ' ' && c < 0x7f)) {
       throw new ConfigException(
-          TOKEN, "[hidden]", "has characters that no token has; give the content of algod.token");
+          TOKEN,
+          "[hidden]",
+          "contains characters that are invalid in a token; use the content of algod.token");
     }
     if (!config.getString(SSL_CA).isEmpty()) {
       if (!endpoint.getScheme().equals("https")) {

@@ -19,40 +19,43 @@ final class AlgorandDefinition {
             ConfigDef.NO_DEFAULT_VALUE,
             new ConfigDef.NonEmptyString(),
             Importance.HIGH,
-            "Address of the node that is this replica: http://host:port or https://host:port.")
+            "Address of this replica's node, as http://host:port or https://host:port.")
         .define(
             AlgorandConfig.TOKEN,
             Type.PASSWORD,
             ConfigDef.NO_DEFAULT_VALUE,
             Importance.HIGH,
-            "Content of the node's file algod.token. Empty if the node asks for none.")
+            "Content of the node's algod.token file. Leave it empty if the node requires no"
+                + " token.")
         .define(
             AlgorandConfig.SSL_CA,
             Type.STRING,
             "",
             Importance.MEDIUM,
-            "PEM file with the authorities to trust for https. Empty means those that Java trusts.")
+            "PEM file with the CA certificates to trust for https. If empty, the JVM's trust"
+                + " store is used.")
         .define(
             AlgorandConfig.BASE_ROUND,
             Type.LONG,
             0L,
             atLeast(0),
             Importance.MEDIUM,
-            "The round before entry 1. Give every replica the same value and never change it.")
+            "The round before entry 1. Use the same value for every replica, and never change"
+                + " it.")
         .define(
             AlgorandConfig.CATCH_UP_REQUESTS,
             Type.INT,
             8,
             between(1, 64),
             Importance.LOW,
-            "How many blocks the connector asks for at once while it is behind.")
+            "Number of blocks that the connector requests in parallel while it catches up.")
         .define(
             AlgorandConfig.ON_PRUNED,
             Type.STRING,
             "fail",
             ValidString.in("fail"),
             Importance.LOW,
-            "What to do when the node has deleted the next round. fail: stop with an error.");
+            "What to do if the node has pruned the next round. fail: stop with an error.");
     return AlgorandConfig.SERVER.define(def, "the node");
   }
 }

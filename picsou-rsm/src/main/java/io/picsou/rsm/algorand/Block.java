@@ -125,7 +125,7 @@ record Block(
     try {
       return MessageDigest.getInstance("SHA-512/256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-512/256", e);
+      throw new IllegalStateException("this Java runtime lacks SHA-512/256", e);
     }
   }
 }

@@ -242,9 +242,9 @@ final class BlockFetcher {
                   answer -> {
                     if (answer.isGood()) {
                       LOG.warn(
-                          "Algorand node {} follows others and pauses at round {}, its sync round."
-                              + " Have it moved (POST /v2/ledger/sync/ROUND), or name a node that"
-                              + " does not follow",
+                          "Algorand node {} is in follower mode and paused at its sync round"
+                              + " {}. Advance the sync round (POST /v2/ledger/sync/ROUND), or"
+                              + " use a node that is not a follower",
                           node,
                           answer.field("round"));
                     }
@@ -265,7 +265,7 @@ final class BlockFetcher {
     outage = "Algorand node " + node + " does not answer: " + why;
     long now = System.nanoTime();
     pause(backoff.failed(now));
-    LOG.info("{}; asking again soon", outage);
+    LOG.info("{}; retrying", outage);
     if (backoff.exhausted(now)) {
       backoff.succeeded();
       throw trouble.away(backoff.limit(), why);

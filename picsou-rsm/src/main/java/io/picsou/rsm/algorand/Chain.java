@@ -12,9 +12,9 @@ final class Chain {
   static final String BLOCK_HASH = "block_hash";
 
   private static final String REMEDY =
-      " The address has another network now, or the network was created anew. Name a node of the"
-          + " old"
-          + " one in algorand.endpoint; or begin a new log with another rsm.id.";
+      " The address now belongs to another network, or the network was recreated. Set"
+          + " algorand.endpoint to a node of the old network, or start a new log with another"
+          + " rsm.id.";
 
   private final String node;
   private String genesis;
@@ -71,8 +71,8 @@ final class Chain {
 
   private RsmException wrong(String how) {
     return RsmException.fatal(
-        ("Algorand node %s gave a wrong block for round %d: it %s. Repair that node, or name"
-                + " another in algorand.endpoint.")
+        ("Algorand node %s returned a wrong block for round %d: it %s. Repair that node, or"
+                + " set algorand.endpoint to another one.")
             .formatted(node, next(), how));
   }
 

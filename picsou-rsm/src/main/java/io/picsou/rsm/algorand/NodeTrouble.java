@@ -29,8 +29,8 @@ record NodeTrouble(String node) {
     }
     if (answer.status() == 400) {
       throw RsmException.fatal(
-          ("Algorand node %s refuses to go on (%s). Install a newer release of the node if its"
-                  + " network has a new protocol.")
+          ("Algorand node %s refuses to continue (%s). Install a newer release of the node if"
+                  + " its network has a new protocol.")
               .formatted(node, answer));
     }
   }
@@ -56,23 +56,23 @@ record NodeTrouble(String node) {
 
   RsmException deleted(long wanted, long newest) {
     return RsmException.fatal(
-        ("Algorand node %s is at round %d and has deleted round %d, which comes next. Name a node"
-                + " in %s that still has it: one with Archival=true, or with a larger"
+        ("Algorand node %s is at round %d and has deleted round %d, which comes next. Set %s"
+                + " to a node that still has it: one with Archival=true, or with a larger"
                 + " MaxBlockHistoryLookback. Nodes keep about 1,300 rounds by default.")
             .formatted(node, newest, wanted, AlgorandConfig.ENDPOINT));
   }
 
   RsmException malformed(long round, IOException why) {
     return RsmException.fatal(
-        ("Algorand node %s gave something else than a block for round %d: %s. Check that %s names"
-                + " an algod.")
+        ("Algorand node %s returned something other than a block for round %d: %s. Check that"
+                + " %s names an algod.")
             .formatted(node, round, why.getMessage(), AlgorandConfig.ENDPOINT));
   }
 
   RsmException away(Duration since, String why) {
     return new RsmException(
-        ("Algorand node %s has not answered for %d ms, last error: %s. Check %s and that the node"
-                + " runs.")
+        ("Algorand node %s has not answered for %d ms, last error: %s. Check %s and that the"
+                + " node is running.")
             .formatted(node, since.toMillis(), why, AlgorandConfig.ENDPOINT),
         true,
         null);

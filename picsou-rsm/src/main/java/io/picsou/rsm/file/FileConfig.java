@@ -29,7 +29,8 @@ public final class FileConfig {
         ConfigDef.NO_DEFAULT_VALUE,
         NonEmptyStringWithoutControlChars.nonEmptyStringWithoutControlChars(),
         Importance.HIGH,
-        "The log file, on a local disk of the worker that runs the task. Its directory must exist.");
+        "Path of the log file, on a local disk of the worker that runs the task. Its"
+            + " directory must exist.");
   }
 
   public Path path() {

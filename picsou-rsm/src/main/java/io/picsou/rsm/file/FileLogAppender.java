@@ -196,7 +196,8 @@ public final class FileLogAppender implements AutoCloseable {
       failed = false;
     } catch (IOException e) {
       throw new RsmException(
-          "cannot %s log %s: %s. Entries up to %d are safe. Free or repair the disk, then start again"
+          ("cannot %s log %s: %s. Entries up to %d are safe. Free disk space or repair the"
+                  + " disk, then restart")
               .formatted(what, path, e, durable.sequence()),
           false,
           e);

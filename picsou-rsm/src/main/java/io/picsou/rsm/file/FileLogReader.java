@@ -168,7 +168,7 @@ public final class FileLogReader implements CommittedLogReader {
 
   private RsmException unreadable(IOException e) {
     return new RsmException(
-        "cannot read %s behind entry %d: %s".formatted(path, place.sequence(), e), true, e);
+        "cannot read %s after entry %d: %s".formatted(path, place.sequence(), e), true, e);
   }
 
   private boolean isClosed() {

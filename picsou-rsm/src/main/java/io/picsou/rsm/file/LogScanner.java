@@ -182,7 +182,7 @@ final class LogScanner {
     boolean hasGaps = LogHeader.version(channel) == LogHeader.VERSION_WITH_GAPS;
     long behind = LogSearch.intactBehind(channel, blockOffset + 1, fileEnd, nextSequence, hasGaps);
     if (behind >= 0) {
-      return what + ", with an intact record behind it at byte " + behind;
+      return what + ", with an intact record after it at byte " + behind;
     }
     tail = new TornTail(blockOffset, rest, nextSequence, what);
     return null;

@@ -37,7 +37,7 @@ final class TailWatch {
     if (found == null || logged || nowNanos - since < STAYS_NANOS) {
       return false;
     }
-    LOG.warn("{} ends in a {}; waiting for its writer to cut it off and go on", path, found);
+    LOG.warn("{} ends in a {}; waiting for its writer to truncate it and continue", path, found);
     logged = true;
     return true;
   }

@@ -32,30 +32,30 @@ public record ServerSettings(String prefix) {
             5_000L,
             atLeast(1),
             Importance.LOW,
-            "Longest time for one request to " + server + ". Raise it for a slow or distant one.")
+            "Timeout of one request to " + server + ". Raise it if the server is slow or far away.")
         .define(
             prefix + UNREACHABLE_TIMEOUT,
             Type.LONG,
             120_000L,
             atLeast(1),
             Importance.MEDIUM,
-            "Time without an answer from "
+            "Time without a response from "
                 + server
-                + " until the connector logs an error. It goes on trying.")
+                + " after which the connector logs an error. It keeps retrying.")
         .define(
             prefix + BACKOFF,
             Type.LONG,
             50L,
             atLeast(1),
             Importance.LOW,
-            "Pause before the first retry. It doubles each time, and varies at random.")
+            "Backoff before the first retry. It doubles with each retry, with random jitter.")
         .define(
             prefix + BACKOFF_MAX,
             Type.LONG,
             2_000L,
             atLeast(1),
             Importance.LOW,
-            "Longest pause between retries.");
+            "Maximum backoff between retries.");
   }
 
   /**

@@ -81,7 +81,7 @@ final class ReplicaQuery implements BatchSource {
       out.flush();
       long size = length.clear().put(read(socket, Long.BYTES, deadline)).flip().getLong();
       if (size < 0) {
-        throw new IOException("an answer with a length of " + size + "; this is no replica");
+        throw new IOException("an answer with a length of " + size + "; this is not a replica");
       }
       return size > MAX_ANSWER ? null : read(socket, (int) size, deadline);
     }

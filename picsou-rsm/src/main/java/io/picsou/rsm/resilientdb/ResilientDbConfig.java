@@ -47,7 +47,9 @@ public final class ResilientDbConfig {
       refuse(ENDPOINT);
       if (config.getInt(REPLICAS) == 0) {
         throw new ConfigException(
-            REPLICAS, 0, "tell how many replicas the cluster has, from which the quorum follows");
+            REPLICAS,
+            0,
+            "set it to the number of replicas in the cluster, which determines the quorum");
       }
       if (Files.exists(logPath()) && !Files.isDirectory(logPath())) {
         throw new ConfigException(LOG_PATH, logPath(), "name the directory, not one of its files");

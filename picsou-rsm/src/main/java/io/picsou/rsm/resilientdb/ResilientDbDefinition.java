@@ -19,8 +19,9 @@ final class ResilientDbDefinition {
             ConfigDef.NO_DEFAULT_VALUE,
             ValidString.in(ResilientDbConfig.QUERY, ResilientDbConfig.LOG),
             Importance.HIGH,
-            "How to read the replica. query: ask it, for releases up to 1.11 only; a newer one may"
-                + " crash. log: read its log files, for 1.12.")
+            "How to read the replica. query: send it queries. Use this only up to ResilientDB"
+                + " 1.11, because queries can crash newer replicas. log: read its log files,"
+                + " for 1.12.")
         .define(
             ResilientDbConfig.ENDPOINT,
             Type.STRING,
@@ -39,7 +40,7 @@ final class ResilientDbDefinition {
             0,
             atLeast(0),
             Importance.HIGH,
-            "For log: how many replicas the cluster has.");
+            "For log: the number of replicas in the cluster.");
     return ResilientDbConfig.SERVER.define(addPace(def), "the replica");
   }
 
@@ -50,20 +51,21 @@ final class ResilientDbDefinition {
             50L,
             atLeast(1),
             Importance.LOW,
-            "Pause after which the connector looks again when there was nothing new.")
+            "Time between polls while there are no new batches.")
         .define(
             ResilientDbConfig.QUERY_ENTRIES,
             Type.INT,
             256,
             between(1, 65_536),
             Importance.LOW,
-            "How many batches the connector asks for at once.")
+            "Maximum number of batches in one query.")
         .define(
             ResilientDbConfig.STALL_TIMEOUT,
             Type.LONG,
             60_000L,
             atLeast(1),
             Importance.LOW,
-            "Time without a new batch after which the connector looks for a gap, and warns.");
+            "Time without a new batch after which the connector checks for a gap and logs a"
+                + " warning.");
   }
 }

@@ -113,18 +113,19 @@ final class ResilientDbLogReader implements CommittedLogReader {
   private void accept(Batch batch) {
     if (batch.sequence() != next || !batch.isIntact()) {
       throw RsmException.fatal(
-          "%s gave a wrong batch %d: %s. Read another replica."
+          "%s returned a wrong batch %d: %s. Read another replica."
               .formatted(
                   source,
                   next,
                   batch.sequence() == next
-                      ? "its content does not have its hash"
+                      ? "its content does not match its hash"
                       : "it has the number " + batch.sequence()));
     }
     if (known != null && !Arrays.equals(known, batch.hash())) {
       throw RsmException.fatal(
-          ("%s has another batch %d than this log: the cluster began anew, or it is another one."
-                  + " Name a replica of the old cluster, or begin a new log with another rsm.id.")
+          ("%s has a different batch %d than this log: the cluster was recreated, or it is"
+                  + " another cluster. Read a replica of the old cluster, or start a new log with"
+                  + " another rsm.id.")
               .formatted(source, batch.sequence()));
     }
     next++;
@@ -150,9 +151,9 @@ final class ResilientDbLogReader implements CommittedLogReader {
     }
     warned = true;
     LOG.warn(
-        "{} has had no batch {} for {} ms. That is normal if nobody writes. A replica that was"
-            + " restarted also needs recovery_enabled or enable_viewchange to have its batches"
-            + " again",
+        "{} has not returned batch {} for {} ms. That is normal on an idle cluster. A"
+            + " restarted replica needs recovery_enabled or enable_viewchange to recover its"
+            + " batches",
         source,
         next,
         TimeUnit.NANOSECONDS.toMillis(stallNanos));
@@ -165,12 +166,12 @@ final class ResilientDbLogReader implements CommittedLogReader {
     outage = source + " cannot be read: " + e;
     long now = System.nanoTime();
     resumeNanos = now + backoff.failed(now);
-    LOG.info("{}; trying again soon", outage);
+    LOG.info("{}; retrying", outage);
     if (backoff.exhausted(now)) {
       backoff.succeeded();
       throw new RsmException(
-          ("%s could not be read for %d ms, last error: %s. Check the settings resilientdb.* and"
-                  + " that the replica runs.")
+          ("%s could not be read for %d ms, last error: %s. Check the resilientdb.* settings"
+                  + " and that the replica is running.")
               .formatted(source, backoff.limit().toMillis(), e),
           true,
           e);

@@ -169,7 +169,7 @@ class AlgorandLogReaderIT {
     } finally {
       System.setErr(before);
     }
-    assertThat(log.toString(UTF_8)).contains(node.endpoint(), "pauses at round 7");
+    assertThat(log.toString(UTF_8)).contains(node.endpoint(), "paused at its sync round 7");
   }
 
   @Test
@@ -202,7 +202,7 @@ class AlgorandLogReaderIT {
     readTo(20);
     node.become(FakeAlgod.GENESIS, MadeChain.of(2, LAST).answers());
     node.moveTo(LAST);
-    assertFails("Round 21", "does not follow round 20", "created anew");
+    assertFails("Round 21", "does not follow round 20", "recreated");
   }
 
   @Test

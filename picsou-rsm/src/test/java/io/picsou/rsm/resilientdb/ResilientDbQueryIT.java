@@ -115,7 +115,7 @@ class ResilientDbQueryIT {
     open();
     assertThatThrownBy(() -> readTo(56))
         .isInstanceOf(RsmException.class)
-        .hasMessageContainingAll("another batch 55", "began anew", "rsm.id");
+        .hasMessageContainingAll("a different batch 55", "was recreated", "rsm.id");
   }
 
   @Test

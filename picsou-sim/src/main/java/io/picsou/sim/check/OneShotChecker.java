@@ -33,11 +33,7 @@ final class OneShotChecker extends Checker {
   public void delivered(ReceiverNode at, Frame run) {
     delivered[at.peer().replica()] += run.count();
     require(
-        run.first() > at.applied(),
-        "%s delivered %s behind entry %d",
-        at.peer(),
-        run,
-        at.applied());
+        run.first() > at.applied(), "%s delivered %s after entry %d", at.peer(), run, at.applied());
   }
 
   @Override

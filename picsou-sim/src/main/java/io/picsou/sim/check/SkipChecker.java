@@ -28,7 +28,7 @@ final class SkipChecker extends Checker {
     }
     require(
         history.log().isStart(last + 1),
-        "%s gives up %d-%d, but no snapshot starts behind them",
+        "%s skips %d-%d, but no snapshot starts after them",
         at.peer(),
         first,
         last);
@@ -55,7 +55,7 @@ final class SkipChecker extends Checker {
     }
     require(
         stake < (proofs() ? 1 : cluster.honestStake()),
-        "%s gives up entry %d, which correct replicas of %s can still give",
+        "%s skips entry %d, which correct replicas of %s can still supply",
         at.peer(),
         entry,
         cluster.id());
@@ -85,7 +85,7 @@ final class SkipChecker extends Checker {
       }
       require(
           stake < senders.honestStake(),
-          "%s gives up %d-%d, but could have gone on at %d",
+          "%s skips %d-%d, but could have resumed at %d",
           at.peer(),
           first,
           last,

@@ -47,7 +47,7 @@ final class Broker {
       return Path.of(BrokerMain.class.getProtectionDomain().getCodeSource().getLocation().toURI())
           .toString();
     } catch (URISyntaxException e) {
-      throw new IllegalStateException("the class path has a malformed place", e);
+      throw new IllegalStateException("the class path has a malformed entry", e);
     }
   }
 

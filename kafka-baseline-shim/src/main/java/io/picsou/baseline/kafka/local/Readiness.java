@@ -63,7 +63,8 @@ interface Readiness extends AutoCloseable {
         return false;
       }
       if (process.exitValue() != 0) {
-        throw new IOException("what waits for the brokers ended with " + process.exitValue());
+        throw new IOException(
+            "the readiness check of the brokers exited with " + process.exitValue());
       }
       return true;
     }
