@@ -41,9 +41,6 @@ final class AppendCommand implements Callable<Integer> {
   /** More than a commit proof takes. */
   private static final int PROOF_BYTES = 64 << 10;
 
-  /** Java puts it in the place of bytes that it cannot decode. */
-  private static final char NO_TEXT = '\uFFFD';
-
   @Parameters(index = "0", paramLabel = "FILE", description = "The log file.")
   private Path file;
 
@@ -91,7 +88,7 @@ final class AppendCommand implements Callable<Integer> {
           spec.commandLine(), "give texts or --count, and neither --count nor --bytes below 0");
     }
     if (!texts.isEmpty()) {
-      append(texts.stream().map(this::utf8).toList().iterator());
+      append(texts.stream().map(AppendCommand::utf8).toList().iterator());
     } else if (count > 0) {
       SplittableRandom random = new SplittableRandom(seed);
       append(LongStream.range(0, count).mapToObj(i -> payload(random)).iterator());
@@ -128,12 +125,7 @@ final class AppendCommand implements Callable<Integer> {
     return payload;
   }
 
-  private byte[] utf8(String text) {
-    if (text.indexOf(NO_TEXT) >= 0) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "'" + text + "' has bytes that are no text in this locale; give it on standard input");
-    }
+  private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 

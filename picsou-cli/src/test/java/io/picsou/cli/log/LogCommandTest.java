@@ -120,7 +120,7 @@ class LogCommandTest {
   @Test
   void textThatTheLocaleCouldNotDecodeIsRefused() {
     assertThat(picsou("append", "caf\uFFFD")).isEqualTo(2);
-    assertThat(err.toString()).contains("standard input");
+    assertThat(err.toString()).contains("is not valid", "LC_ALL");
     assertThat(log).doesNotExist();
   }
 
