@@ -23,6 +23,16 @@ final class BatchCodec {
   /** What a message costs on the wire beyond its frame and φ-list, rounded up. */
   static final int MESSAGE_OVERHEAD_BYTES = 64;
 
+  /** After so many corrupt messages the rest of a batch is dropped unread. */
+  private static final int MAX_CORRUPT = 100;
+
+  /**
+   * A few bytes of run lengths decode to a φ-list of up to 128 kB. A sender counts the decoded size
+   * against its batch size, which is 256 kB by default. Messages beyond this limit are dropped, and
+   * are sent again like any that were lost.
+   */
+  static final int MAX_PHI_BYTES = 8 << 20;
+
   private static final int MAX_VARINT_BYTES = CodedOutputStream.computeUInt64SizeNoTag(-1);
 
   /**
@@ -95,9 +105,17 @@ final class BatchCodec {
     List<Message> messages = new ArrayList<>(batch.getMessagesCount());
     int corrupt = 0;
     String problem = null;
+    long phiBytes = 0;
     for (Wire.Message message : batch.getMessagesList()) {
+      if (corrupt >= MAX_CORRUPT || phiBytes > MAX_PHI_BYTES) {
+        corrupt = batch.getMessagesCount() - messages.size();
+        problem = problem == null ? "a batch with too many φ-lists" : problem;
+        break;
+      }
       try {
-        messages.add(decode(message));
+        Message decoded = decode(message);
+        phiBytes += phiBytes(decoded);
+        messages.add(decoded);
       } catch (CorruptEntryException | IllegalArgumentException e) {
         corrupt++;
         problem = problem == null ? e.getMessage() : problem;
@@ -245,6 +263,15 @@ final class BatchCodec {
     }
     boolean whole = output.pieces == 1 && output.array.hasArray();
     return whole ? output.array : ByteBuffer.wrap(bytes.toByteArray());
+  }
+
+  private static int phiBytes(Message message) {
+    if (message instanceof Message.Forward forward) {
+      return phiBytes(forward.ack());
+    } else if (message instanceof Message.Acknowledge acknowledge) {
+      return phiBytes(acknowledge.ack());
+    }
+    return message instanceof Message.Fetch fetch ? phiBytes(fetch.ack()) : 0;
   }
 
   private static int phiBytes(Ack ack) {

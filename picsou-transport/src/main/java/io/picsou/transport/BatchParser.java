@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,15 +34,18 @@ final class BatchParser {
   private static final int FORWARD_FRAME = delimited(Wire.Forward.FRAME_FIELD_NUMBER);
 
   private final CodedInputStream in;
+  private final ObjectBudget budget;
 
-  private BatchParser(CodedInputStream in) {
+  private BatchParser(CodedInputStream in, int bytes) {
     this.in = in;
+    this.budget = new ObjectBudget(bytes);
   }
 
   /**
    * Reads a stream to its end. All of it must be {@link InputStream#available}, as gRPC's are.
    *
-   * @throws InvalidProtocolBufferException if the batch is malformed
+   * @throws InvalidProtocolBufferException if the batch is malformed, or exceeds its {@link
+   *     ObjectBudget}
    */
   static Wire.Batch parse(InputStream stream) throws IOException {
     int bytes = stream.available();
@@ -51,7 +54,7 @@ final class BatchParser {
     }
     CodedInputStream in = CodedInputStream.newInstance(stream, BUFFER_BYTES);
     in.pushLimit(bytes);
-    return whole(new BatchParser(in).batch(), stream);
+    return whole(new BatchParser(in, bytes).batch(), stream);
   }
 
   private static Wire.Batch whole(Wire.Batch batch, InputStream stream) throws IOException {
@@ -65,6 +68,7 @@ final class BatchParser {
     Wire.Batch.Builder batch = Wire.Batch.newBuilder();
     for (int tag = in.readTag(); tag != END; tag = in.readTag()) {
       if (tag == MESSAGE) {
+        budget.spend(1);
         batch.addMessages(message());
       } else if (tag == SENDING_EPOCH) {
         batch.setSendingEpoch(in.readUInt64());
@@ -96,8 +100,9 @@ final class BatchParser {
   }
 
   /** Reads a nested message whose first field is a frame, as a rule. */
-  private void mergeWithFrame(int frameTag, Consumer<ByteString> frame, MessageLite.Builder others)
+  private void mergeWithFrame(int frameTag, Consumer<ByteString> frame, Message.Builder others)
       throws IOException {
+    budget.spend(1);
     int outer = in.pushLimit(length());
     int tag = in.readTag();
     if (tag == frameTag) {
@@ -109,7 +114,7 @@ final class BatchParser {
   }
 
   /** Hands Protobuf the field whose tag was just read, and the rest of its message. */
-  private void mergeRest(int tag, MessageLite.Builder builder) throws IOException {
+  private void mergeRest(int tag, Message.Builder builder) throws IOException {
     if (tag == END) {
       return;
     }
@@ -118,6 +123,7 @@ final class BatchParser {
     CodedOutputStream out = CodedOutputStream.newInstance(fields);
     out.writeUInt32NoTag(tag);
     out.writeRawBytes(rest);
+    budget.spendOn(fields, builder.getDescriptorForType());
     builder.mergeFrom(fields);
   }
 

@@ -266,6 +266,7 @@ final class Dialer implements Session.Owner {
         status.getDescription() == null
             ? status.getCode().name()
             : status.getDescription().lines().findFirst().orElse("");
-    return status.getCause() == null ? text : text + ": " + status.getCause().getMessage();
+    String whole = status.getCause() == null ? text : text + ": " + status.getCause().getMessage();
+    return PeerText.safe(whole, PeerText.MESSAGE_CHARACTERS);
   }
 }

@@ -108,7 +108,8 @@ final class EndpointLoop implements Driver.Work, Network.Inlet {
     String owner = identity.self() + " of link " + identity.link().id();
     TlsFiles tls = identity.options().tls();
     SslContext context = tls == null ? null : tls.server();
-    return Grpc.serve(reception, address, owner, identity.options().connection(), context);
+    return Grpc.serve(
+        reception, address, owner, identity.options().connection(), context, reception.limits());
   }
 
   void start(Application toServe) {

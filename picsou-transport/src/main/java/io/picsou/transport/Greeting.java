@@ -8,7 +8,7 @@ import javax.net.ssl.SSLSession;
 
 /**
  * Compares a peer's {@link Wire.Hello} with one's own. What differs is reported by the name of the
- * setting, with both values, because the one who reads it has to mend a configuration file.
+ * setting, with both values, because the one who reads it has to fix a configuration file.
  */
 final class Greeting {
   private final Identity identity;
@@ -121,7 +121,7 @@ final class Greeting {
         + " at "
         + identity.self()
         + ", "
-        + other
+        + PeerText.safe(other, PeerText.VALUE_CHARACTERS)
         + " at "
         + peer(theirs);
   }

@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.DecompressorRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -31,6 +32,7 @@ import io.picsou.transport.settings.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
@@ -48,6 +50,15 @@ public final class Grpc {
    * cycles, so this is what a connection can carry meanwhile.
    */
   public static final int READY_BYTES = 1 << 20;
+
+  /** How long a connection may have no call. A peer opens a new connection for each call. */
+  private static final int IDLE_SECONDS = 30;
+
+  /** How many calls a connection may cancel in that time. */
+  private static final int MAX_RESETS = 20;
+
+  /** The caller of a service method. */
+  static final Context.Key<SocketAddress> CALLER = Context.key("caller");
 
   /** Of the stream that a service method is called for; null without TLS. */
   static final Context.Key<SSLSession> TLS_SESSION = Context.key("tls-session");
@@ -88,7 +99,10 @@ public final class Grpc {
   private static <Q, R> ServerCall.Listener<Q> prepare(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     call.setOnReadyThreshold(READY_BYTES);
-    Context context = Context.current().withValue(TLS_SESSION, tlsSession(call.getAttributes()));
+    Context context =
+        Context.current()
+            .withValue(TLS_SESSION, tlsSession(call.getAttributes()))
+            .withValue(CALLER, call.getAttributes().get(io.grpc.Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     return Contexts.interceptCall(context, call, headers, next);
   }
 
@@ -136,6 +150,21 @@ public final class Grpc {
       String owner,
       ConnectionOptions options,
       SslContext tls) {
+    return serve(service, address, owner, options, tls, null);
+  }
+
+  /**
+   * The same for a service with a handshake.
+   *
+   * @param limits apply to each connection until the service lifts them; null for none
+   */
+  static Server serve(
+      BindableService service,
+      String address,
+      String owner,
+      ConnectionOptions options,
+      SslContext tls,
+      HandshakeLimits limits) {
     HostPort own = HostPort.parse(address);
     InetSocketAddress local = new InetSocketAddress(own.host(), own.port());
     if (local.isUnresolved()) {
@@ -145,7 +174,9 @@ public final class Grpc {
         NettyServerBuilder.forAddress(local)
             .bossEventLoopGroup(LOOPS)
             .workerEventLoopGroup(LOOPS)
-            .channelFactory(() -> serverChannel(tls == null ? new Strangers(owner) : null));
+            .channelFactory(
+                () ->
+                    serverChannel(tls == null ? new NonGrpcConnectionFilter(owner) : null, limits));
     Server server =
         (tls == null ? builder : builder.sslContext(tls))
             .directExecutor()
@@ -155,6 +186,9 @@ public final class Grpc {
             .keepAliveTimeout(options.keepAliveTimeout().toNanos(), TimeUnit.NANOSECONDS)
             .permitKeepAliveTime(PERMIT_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .maxConcurrentCallsPerConnection(1)
+            .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
+            .maxRstFramesPerWindow(MAX_RESETS, IDLE_SECONDS)
+            .decompressorRegistry(DecompressorRegistry.emptyInstance())
             .flowControlWindow(options.flowWindowBytes())
             .maxInboundMessageSize(options.maxMessageBytes())
             .build();
@@ -165,12 +199,16 @@ public final class Grpc {
     }
   }
 
-  private static ServerChannel serverChannel(Strangers strangers) {
+  private static ServerChannel serverChannel(
+      NonGrpcConnectionFilter filter, HandshakeLimits limits) {
     ServerChannel server =
         LargeFrames.onAccepted(
             EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel());
-    if (strangers != null) {
-      server.pipeline().addLast(strangers);
+    if (filter != null) {
+      server.pipeline().addLast(filter);
+    }
+    if (limits != null) {
+      server.pipeline().addLast(limits.acceptor());
     }
     return server;
   }

@@ -61,7 +61,7 @@ final class PeerCertificate {
               "picsou.tls.cert of "
                   + name
                   + " is for "
-                  + names
+                  + PeerText.safe(names, PeerText.VALUE_CHARACTERS)
                   + "; give every replica a certificate with its own URI name, and its own"
                   + " picsou.replica.id");
     } catch (SSLPeerUnverifiedException e) {

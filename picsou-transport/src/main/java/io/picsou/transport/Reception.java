@@ -8,6 +8,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reception implements BindableService, Session.Owner {
   /** The most streams that have not introduced themselves yet. */
-  static final int MAX_PENDING = 256;
+  static final int MAX_PENDING = HandshakeLimits.MAX_CONNECTIONS;
 
   private static final int MAX_REPORTED = 64;
 
@@ -34,9 +35,10 @@ final class Reception implements BindableService, Session.Owner {
 
   private final Network network;
   private final Driver driver;
-  private final long patienceNanos;
+  private final long timeoutNanos;
+  private final HandshakeLimits limits;
 
-  /** Streams without a hello, oldest first, and when they lose patience with them. */
+  /** Streams without a hello, oldest first, with their deadlines. */
   private final Map<Session, Long> pending = new LinkedHashMap<>();
 
   /** For what reason callers were refused last; only so many have their reason in the log. */
@@ -47,7 +49,18 @@ final class Reception implements BindableService, Session.Owner {
   Reception(Network network, Driver driver) {
     this.network = network;
     this.driver = driver;
-    this.patienceNanos = network.identity().options().connection().connectTimeout().toNanos();
+    this.timeoutNanos = network.identity().options().connection().connectTimeout().toNanos();
+    // Twice the timeout, so that a caller whose call has no hello gets a status first.
+    this.limits =
+        new HandshakeLimits(
+            network.identity().self() + " of link " + network.identity().link().id(),
+            Duration.ofNanos(2 * timeoutNanos),
+            network.identity().options().tls() != null);
+  }
+
+  /** What a connection may do until its caller is admitted. */
+  HandshakeLimits limits() {
+    return limits;
   }
 
   @Override
@@ -59,6 +72,7 @@ final class Reception implements BindableService, Session.Owner {
 
   private StreamObserver<Wire.Batch> exchange(StreamObserver<Wire.Batch> responses) {
     Session session = network.newSession(this);
+    session.calledFrom(Grpc.CALLER.get());
     driver.post(now -> opened(session, now));
     session.serve((ServerCallStreamObserver<Wire.Batch>) responses, Grpc.TLS_SESSION.get());
     return session;
@@ -123,16 +137,18 @@ final class Reception implements BindableService, Session.Owner {
 
   private void opened(Session session, long nowNanos) {
     if (pending.size() >= MAX_PENDING) {
-      session.close(Status.RESOURCE_EXHAUSTED.withDescription("too many connections at once"));
-    } else {
-      pending.put(session, nowNanos + patienceNanos);
+      Session oldest = pending.keySet().iterator().next();
+      pending.remove(oldest);
+      oldest.close(Status.RESOURCE_EXHAUSTED.withDescription("too many connections at once"));
     }
+    pending.put(session, nowNanos + timeoutNanos);
   }
 
   private void admit(Session session, Wire.Hello hello) {
     RemotePeer remote = network.remote(Greeting.peer(hello));
     reported.remove(remote.peer());
     remote.close(Status.ABORTED.withDescription("replaced by a newer connection"));
+    limits.lift(session.caller());
     session.send(network.identity().greeting());
     remote.connected(session, hello);
     network.connected(hello);
@@ -157,7 +173,7 @@ final class Reception implements BindableService, Session.Owner {
     RemotePeer remote = network.remote(peer);
     if (remote.session() == null
         || remote.isIncarnation(incarnation)
-        || remote.silentFor(patienceNanos, nowNanos)) {
+        || remote.silentFor(timeoutNanos, nowNanos)) {
       return null;
     }
     remote.challenge(nowNanos);
@@ -166,7 +182,7 @@ final class Reception implements BindableService, Session.Owner {
             + " is connected already; give every link its own picsou.link.id, and every replica of"
             + " a cluster its own picsou.replica.id (if this is that replica after a crash, it is"
             + " let in once the old connection has been silent for "
-            + patienceNanos / 1_000_000
+            + timeoutNanos / 1_000_000
             + " ms)");
   }
 }

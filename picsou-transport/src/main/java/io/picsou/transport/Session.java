@@ -8,6 +8,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.picsou.core.proof.ProofVerifier;
 import io.picsou.core.protocol.Peer;
+import java.net.SocketAddress;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
@@ -42,6 +43,7 @@ final class Session implements ClientResponseObserver<Wire.Batch, Wire.Batch> {
   private final ProofVerifier proofs;
   private CallStreamObserver<Wire.Batch> stream;
   private boolean greeted;
+  private SocketAddress caller;
 
   /** Asked only once the peer has answered. */
   private Supplier<SSLSession> tlsSession = () -> null;
@@ -75,6 +77,16 @@ final class Session implements ClientResponseObserver<Wire.Batch, Wire.Batch> {
     tlsSession = () -> Grpc.tlsSession(call.getAttributes());
   }
 
+  /** The accepting end; before the driver sees the session. */
+  void calledFrom(SocketAddress address) {
+    caller = address;
+  }
+
+  /** The remote address of an accepted connection. */
+  SocketAddress caller() {
+    return caller;
+  }
+
   /** The accepting end. */
   void serve(ServerCallStreamObserver<Wire.Batch> responses, SSLSession tls) {
     stream = responses;
@@ -91,7 +103,6 @@ final class Session implements ClientResponseObserver<Wire.Batch, Wire.Batch> {
       greeted = true;
       Wire.Hello hello = batch.getHello();
       driver.post(now -> owner.greeted(this, hello, now));
-      stream.request(1);
       return;
     }
     int bytes = batch.getSerializedSize();
@@ -148,8 +159,10 @@ final class Session implements ClientResponseObserver<Wire.Batch, Wire.Batch> {
     return peer;
   }
 
+  /** The hello was accepted. Only now are further batches read. */
   void accept(Peer accepted) {
     peer = accepted;
+    stream.request(1);
   }
 
   /** Ends the stream; a peer that dialled is told the status. */

@@ -87,6 +87,9 @@ class NetworkTest {
     network.remote(OTHER_SENDER).connected(other, HELLO);
     network.remote(SLOW).connected(slow, HELLO);
     network.remote(FAST).connected(toFast.session(driver), HELLO);
+    assertThat(fromSender.requested).as("batches are read once the hello is accepted").isOne();
+    fromSender.requested = 0;
+    fromOther.requested = 0;
   }
 
   @Test

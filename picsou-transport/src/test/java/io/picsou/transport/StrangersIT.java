@@ -3,7 +3,12 @@ package io.picsou.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.picsou.core.cluster.Link;
+import io.picsou.core.protocol.Peer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,6 +18,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Handler;
@@ -92,6 +98,63 @@ class StrangersIT {
   void aPlaintextPortMentionsThemOnce() throws Exception {
     assertQuiet(Loopback.options(), Loopback.options());
     assertThat(log.toString(StandardCharsets.UTF_8)).contains("does not speak gRPC");
+  }
+
+  @Test
+  void aLargeFirstMessageEndsTheConnection() throws Exception {
+    Wire.Hello hello = Wire.Hello.newBuilder().setLink("x".repeat(5 << 20)).build();
+    assertThat(logAfter(hello)).contains("bytes before a valid hello").hasSizeLessThan(2_000);
+  }
+
+  @Test
+  void textOfAHelloIsShortenedAndEscaped() throws Exception {
+    Wire.Hello hello =
+        Identity.of(link, Peer.sender(0), Loopback.options()).hello().toBuilder()
+            .setLink("x\nERROR forged\n" + "y".repeat(5_000))
+            .build();
+    assertThat(logAfter(hello))
+        .contains("ERROR forged")
+        .doesNotContain("\nERROR forged")
+        .hasSizeLessThan(2_000);
+  }
+
+  private String logAfter(Wire.Hello hello) {
+    ManagedChannel channel = Grpc.channel("127.0.0.1:" + port(), Loopback.QUICK, null);
+    try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, Loopback.options(), 0)) {
+      Wire.Batch first = Wire.Batch.newBuilder().setHello(hello).build();
+      ClientCall<Wire.Batch, Wire.Batch> call =
+          channel.newCall(BatchMarshaller.EXCHANGE, CallOptions.DEFAULT);
+      call.start(new ClientCall.Listener<>() {}, new Metadata());
+      call.sendMessage(first);
+      await().until(() -> log.toString(StandardCharsets.UTF_8).contains("refused"));
+      assertThat(receiver.failure()).isNull();
+    } finally {
+      channel.shutdownNow();
+    }
+    return log.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void idleConnectionsAreClosedAndKeepNoPeerOut() throws Exception {
+    List<Socket> idle = new ArrayList<>();
+    try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, Loopback.options(), 0)) {
+      for (int i = 0; i < HandshakeLimits.MAX_CONNECTIONS + 50; i++) {
+        idle.add(new Socket(InetAddress.getLoopbackAddress(), port()));
+      }
+      try (SenderEndpoint sender = SenderEndpoint.open(link, 0, Loopback.options(), 0)) {
+        await().atMost(Duration.ofSeconds(20)).until(() -> sender.network().connections() == 1);
+        for (Socket each : idle) {
+          each.setSoTimeout(20_000);
+          each.getInputStream().readAllBytes(); // returns when the receiver closes the connection
+        }
+        assertThat(sender.network().connections()).isOne();
+      }
+      assertThat(receiver.failure()).isNull();
+    } finally {
+      for (Socket each : idle) {
+        each.close();
+      }
+    }
   }
 
   @Test

@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hangs up on callers of a plaintext port that do not speak HTTP/2, such as health checks. gRPC
- * would do so with a stack trace for each. Goes into the pipeline of a server.
+ * Closes the connections of callers of a plaintext port that do not speak HTTP/2, such as health
+ * checks. gRPC would do so with a stack trace for each. Goes into the pipeline of a server.
  */
-final class Strangers extends ChannelInboundHandlerAdapter {
-  private static final Logger LOG = LoggerFactory.getLogger(Strangers.class);
+final class NonGrpcConnectionFilter extends ChannelInboundHandlerAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(NonGrpcConnectionFilter.class);
 
   /** How HTTP/2 begins: with this text, and a frame of settings of any length. */
   private static final byte[] BEGINNING =
@@ -31,7 +31,7 @@ final class Strangers extends ChannelInboundHandlerAdapter {
   /**
    * @param owner of the port, for the log
    */
-  Strangers(String owner) {
+  NonGrpcConnectionFilter(String owner) {
     this.owner = owner;
   }
 
@@ -45,8 +45,8 @@ final class Strangers extends ChannelInboundHandlerAdapter {
   private void hangUp(Channel caller) {
     if (reported.compareAndSet(false, true)) {
       LOG.warn(
-          "{} was called by {}, which does not speak gRPC. Let health checks only connect to this"
-              + " port. More such calls are not reported",
+          "{} was called by {}, which does not speak gRPC. Use a TCP health check on this"
+              + " port, not HTTP. More such calls are not reported",
           owner,
           caller.remoteAddress());
     }
