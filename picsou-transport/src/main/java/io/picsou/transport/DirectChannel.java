@@ -11,6 +11,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Collection;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * gRPC channels that connect to a host directly. gRPC's own way to a host refuses names with
@@ -29,8 +31,10 @@ public final class DirectChannel {
   /** Starts a channel to an address. It looks the host up whenever it connects. */
   public static NettyChannelBuilder builder(HostPort address) {
     try {
-      return NettyChannelBuilder.forTarget(
-          new URI(SCHEME, "", "/" + address, null).toASCIIString());
+      // A random start, because a link makes a new channel for each attempt.
+      AtomicInteger lookUps = new AtomicInteger(ThreadLocalRandom.current().nextInt(1 << 16));
+      return NettyChannelBuilder.forTarget(new URI(SCHEME, "", "/" + address, null).toASCIIString())
+          .setNameResolverArg(DirectResolver.LOOK_UPS, lookUps);
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException("not an address: " + address, e);
     }

@@ -9,20 +9,29 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Looks up the addresses of one host by Java's own means. gRPC calls it in the channel's
  * synchronization context only; the look-up itself blocks, so another thread does it.
  */
 final class DirectResolver extends NameResolver {
+  /** Counts the look-ups of a channel, which makes a new resolver each time it leaves idleness. */
+  static final Args.Key<AtomicInteger> LOOK_UPS = Args.Key.create("look-ups");
+
+  private final AtomicInteger lookUps;
   private final HostPort target;
   private final Args args;
   private Listener2 listener;
   private boolean busy;
 
   DirectResolver(HostPort target, Args args) {
+    this.lookUps = args.getArg(LOOK_UPS);
     this.target = target;
     this.args = args;
   }
@@ -71,10 +80,27 @@ final class DirectResolver extends NameResolver {
             });
   }
 
+  /**
+   * gRPC stays with the first address that accepts a connection, even if the server there hangs. So
+   * each look-up starts at another address, within the address family that Java prefers.
+   */
+  static List<InetAddress> rotated(InetAddress[] found, int distance) {
+    List<InetAddress> preferred = new ArrayList<>();
+    List<InetAddress> others = new ArrayList<>();
+    for (InetAddress each : found) {
+      (each.getClass() == found[0].getClass() ? preferred : others).add(each);
+    }
+    // A name server may rotate them too, which could undo this rotation.
+    preferred.sort(Comparator.comparing(InetAddress::getAddress, Arrays::compareUnsigned));
+    Collections.rotate(preferred, -distance);
+    preferred.addAll(others);
+    return preferred;
+  }
+
   private StatusOr<List<EquivalentAddressGroup>> addresses() {
     try {
       return StatusOr.fromValue(
-          Stream.of(InetAddress.getAllByName(target.host()))
+          rotated(InetAddress.getAllByName(target.host()), lookUps.getAndIncrement()).stream()
               .map(address -> new InetSocketAddress(address, target.port()))
               .map(EquivalentAddressGroup::new)
               .toList());
