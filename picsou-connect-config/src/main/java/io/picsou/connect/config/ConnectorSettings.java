@@ -9,6 +9,7 @@ import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigTransformer;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
@@ -57,6 +58,7 @@ public final class ConnectorSettings {
       RuleErrors.find(group, settings, invalid(group, values))
           .forEach((key, message) -> value(values, settings, key).addErrorMessage(message));
     }
+    settings.forEach((key, value) -> refuseUnresolvedSecret(values.get(key), value));
     // The worker counts errors at defined keys only, so these are put at the nearest one.
     UnknownSettings.find(definition.names(), settings.keySet())
         .forEach(
@@ -65,6 +67,19 @@ public final class ConnectorSettings {
                     .get(UnknownSettings.nearest(definition.names(), key))
                     .addErrorMessage(message));
     return new Config(new ArrayList<>(values.values()));
+  }
+
+  /** A worker leaves a reference as it is if it lacks the provider, or the provider the key. */
+  private void refuseUnresolvedSecret(ConfigValue defined, String value) {
+    ConfigKey key = defined == null ? null : definition.configKeys().get(defined.name());
+    if (key != null
+        && key.type == ConfigDef.Type.PASSWORD
+        && value != null
+        && ConfigTransformer.DEFAULT_PATTERN.matcher(value).matches()) {
+      defined.addErrorMessage(
+          "The reference to a config provider was not resolved. Add the provider to"
+              + " config.providers of each worker, and check that it has this key.");
+    }
   }
 
   /** Kafka also calls the value null that it could not parse, or that is missing. */

@@ -1,5 +1,8 @@
 package io.picsou.connect.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -15,6 +18,10 @@ public final class RecordSettings {
   public static final String MAX_BYTES = "poll.max.bytes";
   public static final String MAX_RECORDS = "poll.max.records";
   public static final String PACKED = "records.packed";
+  public static final String LINK_ID = "topic.link.id";
+
+  /** The record header that carries {@link #LINK_ID}. */
+  public static final String LINK_HEADER = "picsou.link";
 
   private static final String GROUP = "Records";
   private static final Pattern TOPIC_NAME = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9._-]{1,249}");
@@ -58,16 +65,41 @@ public final class RecordSettings {
                 "Packs small entries into records of up to 512 kB, so that workers carry several"
                     + " times as many. Only Picsou's sinks can read the topic, and only those of"
                     + " a release with this setting.");
-    return new SettingsGroup(GROUP, def, RecordSettings::checkOutput);
+    return new SettingsGroup(GROUP, defineLinkId(def), RecordSettings::checkOutput);
   }
 
-  /** Where a sink's records come from; these keys are Connect's own. */
+  /** Which records a sink reads. Connect itself defines the keys that name the topic. */
   public static SettingsGroup sink() {
-    return new SettingsGroup(GROUP, new ConfigDef(), RecordSettings::checkInput);
+    return new SettingsGroup(GROUP, defineLinkId(new ConfigDef()), RecordSettings::checkInput);
+  }
+
+  private static ConfigDef defineLinkId(ConfigDef def) {
+    return def.define(
+        LINK_ID,
+        ConfigDef.Type.STRING,
+        "",
+        Importance.LOW,
+        "Allows a new link to reuse a topic. A source writes this id into the header "
+            + LINK_HEADER
+            + " of each record, and a sink skips the records of other links. Give the source and"
+            + " the sink of a topic the same value, and each new link another one.");
+  }
+
+  /**
+   * The value of {@link #LINK_HEADER} for an id, in a form that no header converter parses; null if
+   * the id is empty.
+   */
+  public static String linkHeader(String id) {
+    return id.isBlank() ? null : "x" + HexFormat.of().formatHex(id.strip().getBytes(UTF_8));
+  }
+
+  /** Whether Kafka accepts a name for a topic. */
+  public static boolean isTopicName(String name) {
+    return TOPIC_NAME.matcher(name).matches();
   }
 
   private static void checkTopic(String key, Object value) {
-    if (value == null || !TOPIC_NAME.matcher((String) value).matches()) {
+    if (value == null || !isTopicName((String) value)) {
       throw new ConfigException(
           key, value, "a topic name has 1 to 249 of the characters a-z, A-Z, 0-9, '.', '_', '-'");
     }

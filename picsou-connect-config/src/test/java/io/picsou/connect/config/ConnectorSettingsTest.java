@@ -154,11 +154,32 @@ class ConnectorSettingsTest {
     ConnectorSettings sink = ConnectorSettings.of(RecordSettings.sink());
     Map<String, String> settings = Map.of("topics", "a,b", "value.converter", "StringConverter");
 
-    for (ConfigValue value : sink.validate(settings).configValues()) {
+    List<ConfigValue> wrong =
+        sink.validate(settings).configValues().stream()
+            .filter(value -> !value.errorMessages().isEmpty())
+            .toList();
+    for (ConfigValue value : wrong) {
       assertThat(value.errorMessages()).hasSize(1);
       ConfigDef.convertToString(value.value(), TYPES.get(value.name()));
     }
-    assertThat(sink.validate(settings).configValues()).hasSize(2);
+    assertThat(wrong).hasSize(2);
+  }
+
+  @Test
+  void aPasswordThatNoProviderHasResolvedIsAnError() {
+    ConfigDef login =
+        new ConfigDef()
+            .define("password", ConfigDef.Type.PASSWORD, "", ConfigDef.Importance.LOW, "");
+    ConnectorSettings settings = ConnectorSettings.of(new SettingsGroup("Login", login, all -> {}));
+
+    assertThat(
+            settings.validate(Map.of("password", "${env:X}")).configValues().get(0).errorMessages())
+        .singleElement()
+        .asString()
+        .contains("config.providers");
+    assertThat(
+            settings.validate(Map.of("password", "pa$${x}")).configValues().get(0).errorMessages())
+        .isEmpty();
   }
 
   @Test

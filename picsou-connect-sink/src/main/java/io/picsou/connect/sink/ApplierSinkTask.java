@@ -127,6 +127,7 @@ abstract class ApplierSinkTask extends SinkTask {
         health.succeeded(applier.applied());
       }
       outage.ended();
+      health.stalled(null);
       hold(false);
     } catch (SetBackException e) {
       LOG.warn("{}. The task does that by itself", e.getMessage());
@@ -134,11 +135,13 @@ abstract class ApplierSinkTask extends SinkTask {
       context.timeout(1);
     } catch (UnansweredException e) {
       LOG.debug("{}", e.getMessage());
+      health.failed(e.getMessage());
       hold(waitsForTarget());
     } catch (RsmException e) {
       if (!e.retriable()) {
         throw SinkErrors.of(e);
       }
+      health.failed(e.getMessage());
       hold(waitsForTarget());
       if (outage.tells(nanoTime.getAsLong())) {
         throw SinkErrors.of(e);
@@ -204,7 +207,7 @@ abstract class ApplierSinkTask extends SinkTask {
     if (position > applied) {
       long offset = search.lookBack(position, now);
       if (offset != TopicSearch.NOWHERE) {
-        context.offset(log.partition(), offset);
+        context.offset(log.partition(), Math.max(offset, strays.linkStart()));
       }
     }
     position = 0;
@@ -246,7 +249,7 @@ abstract class ApplierSinkTask extends SinkTask {
     TopicPartition partition = log.partition();
     log = new TopicLog(RUN_BYTES);
     log.assign(Set.of(partition));
-    context.offset(partition, offset);
+    context.offset(partition, Math.max(offset, strays.linkStart()));
     return false;
   }
 

@@ -144,7 +144,7 @@ public final class PicsouSinkTask extends SinkTask {
   }
 
   private void connect(long after) {
-    LOG.info("link {}: sending behind entry {}", link.link().id(), after);
+    LOG.info("link {}: sending entries after sequence {}", link.link().id(), after);
     Sender opened = opener.open(link, after);
     boolean liars = link.link().sending().thresholds().r() > 0;
     StartSearch starts = new StartSearch(liars);
@@ -157,7 +157,7 @@ public final class PicsouSinkTask extends SinkTask {
   }
 
   private void seek(long offset) {
-    context.offset(log.partition(), offset);
+    context.offset(log.partition(), Math.max(offset, strays.linkStart()));
     pause(false);
   }
 
@@ -210,6 +210,7 @@ public final class PicsouSinkTask extends SinkTask {
     long now = nanoTime.getAsLong();
     health.confirmed(open.quacked(), log.last());
     stall.check(open, log.last(), now);
+    health.stalled(stall.reason(now));
     replay.leaveIfWanted(now);
   }
 

@@ -1,9 +1,11 @@
 package io.picsou.connect.sink;
 
+import io.picsou.transport.internal.StallMetrics;
 import io.picsou.transport.metrics.Backlog;
 import io.picsou.transport.metrics.Lag;
 import io.picsou.transport.metrics.Shown;
 import io.picsou.transport.metrics.TaskMetrics;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ final class SinkHealth {
   private Map<String, String> settings;
   private ConsumerLag unread;
   private volatile Shown shown = Shown.NOTHING;
+  private volatile StallMetrics stall;
   private volatile Backlog backlog;
   private volatile long safe;
   private volatile long successNanos;
@@ -53,6 +56,7 @@ final class SinkHealth {
     backlog = null;
     safe = 0;
     successNanos = nanoTime.getAsLong();
+    stall = new StallMetrics(settings, partition.partition(), SinkTaskContext.class, context);
     unread = new ConsumerLag(settings, partition);
     shown =
         TaskMetrics.show(
@@ -89,6 +93,20 @@ final class SinkHealth {
     successNanos = nanoTime.getAsLong();
   }
 
+  /** The target has not taken what it was given. That is a stall once it lasts. */
+  void failed(String reason) {
+    if (nanoTime.getAsLong() - successNanos >= StallWatch.FIRST_PAUSE.toNanos()) {
+      stalled(reason);
+    }
+  }
+
+  /** Reports why there is no progress; null if there is. */
+  void stalled(String reason) {
+    if (stall != null) {
+      stall.update(reason, Duration.ofNanos(nanoTime.getAsLong() - successNanos));
+    }
+  }
+
   /** Nothing has come yet that the target could take. */
   void idle() {
     successNanos = nanoTime.getAsLong();
@@ -111,6 +129,9 @@ final class SinkHealth {
 
   /** The partition goes elsewhere, or the task ends. */
   void close() {
+    if (stall != null) {
+      stall.close();
+    }
     shown.close();
     shown = Shown.NOTHING;
   }

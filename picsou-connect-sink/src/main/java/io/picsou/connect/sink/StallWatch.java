@@ -51,13 +51,20 @@ final class StallWatch {
       throw new ConnectException(
           message(wanted, nowNanos, sender)
               + "\nStart enough receivers, or correct picsou.receiving.replicas. The task fails because"
-              + " picsou.on.stall is fail; with retry it would go on by itself. Nothing is lost.");
+              + " picsou.on.stall is fail; with retry it would resume by itself. Nothing is lost.");
     }
     if (nowNanos - warnedNanos >= pauseNanos) {
       warnedNanos = nowNanos;
       pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE.toNanos());
       LOG.warn("{}\nThe sender keeps trying.", message(wanted, nowNanos, sender));
     }
+  }
+
+  /** Why the link has made no progress since the first warning; null if it has. */
+  String reason(long nowNanos) {
+    return nowNanos - progressNanos < FIRST_PAUSE.toNanos()
+        ? null
+        : "too few receivers acknowledge entries. Start them, or check picsou.receiving.places";
   }
 
   private void progress(long reached, long nowNanos) {

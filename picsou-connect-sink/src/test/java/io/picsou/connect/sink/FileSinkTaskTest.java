@@ -2,6 +2,7 @@ package io.picsou.connect.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.connect.config.RecordSettings;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.file.FileLogAppender;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +104,39 @@ class FileSinkTaskTest {
     task.stop();
 
     assertThat(file).hasBinaryContent(whole);
+  }
+
+  @Test
+  void skipsTheRecordsOfEarlierLinksAlsoWhenItSearchesTheTopic() throws IOException {
+    FakeWorker expected = new FakeWorker();
+    expected.append(1, 10);
+    Path whole = directory.resolve("expected.log");
+    FileSinkTask reference = start(expected, whole);
+    expected.round();
+    reference.stop();
+
+    FakeWorker worker = new FakeWorker();
+    worker.append(1, 30); // of a link without an id
+    worker.append(1, 20);
+    worker.append(1, 10);
+    worker.topic.subMap(30L, 50L).values().forEach(record -> stamp(record, "old"));
+    worker.topic.tailMap(50L).values().forEach(record -> stamp(record, "new"));
+    Path file = directory.resolve("b.log");
+    FileSinkTask task = new FileSinkTask();
+    worker.run(task, Map.of("topics", "log", "file.path", "" + file, "topic.link.id", "new"));
+    worker.round();
+    assertThat(file).hasSameBinaryContentAs(whole);
+
+    Files.delete(file);
+    worker.commit();
+    worker.rounds(8);
+    task.stop();
+    assertThat(file).hasSameBinaryContentAs(whole);
+    assertThat(worker.seeks).isNotEmpty().allMatch(offset -> offset >= 50);
+  }
+
+  private static void stamp(SinkRecord record, String link) {
+    record.headers().addString(RecordSettings.LINK_HEADER, RecordSettings.linkHeader(link));
   }
 
   private static FileSinkTask start(FakeWorker worker, Path file) {

@@ -48,6 +48,7 @@ final class EntryRecords {
   private final int partition;
 
   private final Map<String, String> rsmHeaders;
+  private final String linkHeader;
   private final Map<String, String> sourcePartition;
   private final SendChecks checks;
 
@@ -56,6 +57,7 @@ final class EntryRecords {
     this.topic = config.getString(RecordSettings.TOPIC);
     this.partition = replica;
     this.rsmHeaders = EntryHeaders.rsm(rsm);
+    this.linkHeader = RecordSettings.linkHeader(config.getString(RecordSettings.LINK_ID));
     this.sourcePartition = OffsetFormat.partition(rsm, replica);
     this.packedBytes =
         config.getBoolean(RecordSettings.PACKED) ? limit.value(PACKED_BYTES) : NOT_PACKED;
@@ -119,6 +121,9 @@ final class EntryRecords {
     ConnectHeaders headers = new ConnectHeaders();
     headers.addString(name, Long.toString(sequence));
     rsmHeaders.forEach(headers::addString);
+    if (linkHeader != null) {
+      headers.addString(RecordSettings.LINK_HEADER, linkHeader);
+    }
     return headers;
   }
 

@@ -32,7 +32,7 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
   private int maxRecords;
   private Frame rest;
   private int replica;
-  private FirstRecordWatch first;
+  private volatile ProducerWatchdog watchdog;
 
   /** The sequence of the last entry that became a record. */
   private long last;
@@ -77,7 +77,6 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
     String rsm = config.getString(RsmSettings.ID);
     replica = ReplicaTasks.replica(props);
     records = new EntryRecords(config, rsm, replica);
-    first = new FirstRecordWatch(props, replica);
     maxBytes = config.getInt(RecordSettings.MAX_BYTES);
     maxRecords = config.getInt(RecordSettings.MAX_RECORDS);
     Map<String, Object> offset = offsets.stored(context, rsm, replica);
@@ -87,11 +86,16 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
     } catch (RsmException e) {
       throw SourceErrors.of(e);
     }
+    watchdog = ProducerWatchdog.start(context, props, replica);
     watch.start(context, props, replica, last, figures());
   }
 
   @Override
   public final List<SourceRecord> poll() throws InterruptedException {
+    return watchdog.poll(this::nextRecords);
+  }
+
+  private List<SourceRecord> nextRecords() throws InterruptedException {
     CommittedLogReader open = reader;
     Frame run = open == null ? null : next(open);
     if (run == null) {
@@ -99,13 +103,12 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
     }
     List<SourceRecord> batch = records.of(run, last, this::offset);
     last = run.last();
-    first.sending();
     return batch;
   }
 
   @Override
   public final void commitRecord(SourceRecord record, RecordMetadata metadata) {
-    first.settle();
+    watchdog.acknowledged();
   }
 
   @Override
@@ -144,8 +147,8 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
   public final void stop() {
     CommittedLogReader open = reader;
     reader = null;
-    if (first != null) {
-      first.settle();
+    if (watchdog != null) {
+      watchdog.close();
     }
     watch.close();
     if (open != null) {

@@ -53,7 +53,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
   private final long maxOutstanding;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private LinkConfig link;
-  private FirstRecordWatch first;
+  private volatile ProducerWatchdog watchdog;
   private EntryRecords records;
   private int maxBytes;
   private int maxRecords;
@@ -87,16 +87,20 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
     link = PicsouSourceConnector.link(config);
     String rsm = link.link().sending().id();
     records = new EntryRecords(config, rsm, task);
-    first = new FirstRecordWatch(props, task);
     maxBytes = config.getInt(RecordSettings.MAX_BYTES);
     maxRecords = config.getInt(RecordSettings.MAX_RECORDS);
     delivered = OffsetFormat.sequence(PicsouSourceConnector.OFFSETS.stored(context, rsm, task));
     durable = new DurablePrefix(delivered);
     startedNanos = nanoTime.getAsLong();
+    watchdog = ProducerWatchdog.start(context, props, task);
   }
 
   @Override
   public List<SourceRecord> poll() throws InterruptedException {
+    return watchdog.poll(this::nextRecords);
+  }
+
+  private List<SourceRecord> nextRecords() throws InterruptedException {
     if (stopped.getCount() == 0 || !hasRoom()) {
       return null;
     }
@@ -140,7 +144,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
       LOG.info("link {}: the log begins with the snapshot that starts at entry {}", id, start);
     } else {
       LOG.warn(
-          "link {}: entries {} to {} are gone from all logs; going on with the snapshot that starts"
+          "link {}: entries {} to {} are no longer in any log; resuming with the snapshot that starts"
               + " at entry {}",
           id,
           delivered + 1,
@@ -163,11 +167,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
         break;
       }
     }
-    if (batch.isEmpty()) {
-      return null;
-    }
-    first.sending();
-    return batch;
+    return batch.isEmpty() ? null : batch;
   }
 
   /** A record goes to the worker; returns its offset. */
@@ -186,7 +186,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
         if (stopped.getCount() == 0) {
           opened.close();
         }
-        LOG.info("link {}: receiving behind entry {}", link.link().id(), delivered);
+        LOG.info("link {}: receiving entries after sequence {}", link.link().id(), delivered);
       } catch (UncheckedIOException e) {
         throw unbound(e);
       }
@@ -213,7 +213,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
   public void commitRecord(SourceRecord record, RecordMetadata metadata) {
     @SuppressWarnings("unchecked")
     Map<String, ?> offset = (Map<String, ?>) record.sourceOffset();
-    first.settle();
+    watchdog.acknowledged();
     long before = durable.prefix();
     long prefix = durable.add(OffsetFormat.sequence(offset));
     Receiver open = receiver;
@@ -225,8 +225,8 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
   @Override
   public void stop() {
     stopped.countDown();
-    if (first != null) {
-      first.settle();
+    if (watchdog != null) {
+      watchdog.close();
     }
     Receiver open = receiver;
     if (open != null) {

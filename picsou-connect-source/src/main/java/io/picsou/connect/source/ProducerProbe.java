@@ -1,0 +1,72 @@
+package io.picsou.connect.source;
+
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+
+/**
+ * Observes the producer that a worker has made for a task. Connect's API gives a task no access to
+ * it, but its metrics are in the same process's JMX, and the task knows the thread that calls it.
+ */
+final class ProducerProbe {
+  /**
+   * The state of the producer.
+   *
+   * @param metadataAge seconds since a broker last sent metadata; NaN if the metrics are not in JMX
+   * @param splits how often a broker has rejected a batch as too large
+   * @param blocked whether the task's thread is in a method of the producer
+   * @param awaitsMetadata whether it waits there for the topic or the partition to appear
+   */
+  record State(
+      boolean connected,
+      double metadataAge,
+      long splits,
+      boolean blocked,
+      boolean awaitsMetadata) {}
+
+  private static final String BEANS = "kafka.producer:type=producer-metrics,client-id=*";
+  private static final String PRODUCER = "org.apache.kafka.clients.producer.KafkaProducer";
+
+  private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+  private final String clientId;
+
+  /**
+   * @param settings those of the task
+   */
+  ProducerProbe(Map<String, String> settings, int task) {
+    String usual = "connector-producer-" + settings.get("name") + "-" + task;
+    clientId = settings.getOrDefault("producer.override.client.id", usual);
+  }
+
+  State observe(Thread worker) {
+    List<String> methods =
+        Arrays.stream(worker.getStackTrace())
+            .filter(frame -> frame.getClassName().equals(PRODUCER))
+            .map(StackTraceElement::getMethodName)
+            .toList();
+    return new State(
+        metric("connection-count") > 0,
+        metric("metadata-age"),
+        (long) metric("batch-split-total"),
+        !methods.isEmpty(),
+        methods.contains("waitOnMetadata"));
+  }
+
+  private double metric(String name) {
+    try {
+      for (ObjectName bean : server.queryNames(new ObjectName(BEANS), null)) {
+        String id = bean.getKeyProperty("client-id");
+        if (clientId.equals(id.startsWith("\"") ? ObjectName.unquote(id) : id)) {
+          return ((Number) server.getAttribute(bean, name)).doubleValue();
+        }
+      }
+      return Double.NaN;
+    } catch (JMException e) {
+      return Double.NaN; // the producer was just closed
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package io.picsou.connect.source;
+
+import io.picsou.connect.config.RecordSettings;
+import io.picsou.connect.source.ProducerProbe.State;
+import io.picsou.transport.internal.StallMetrics;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTaskContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports why Kafka does not acknowledge a task's records, and fails the task if only an operator
+ * can fix that. Connect configures its producers to block and retry for ever, so the task would
+ * stay RUNNING. A blocked thread does not poll, so it is interrupted instead. Thread-safe.
+ */
+final class ProducerWatchdog implements AutoCloseable {
+  /** Records that wait this long without any acknowledgment are a stall. */
+  static final Duration STALL = Duration.ofSeconds(10);
+
+  /** How long a cause must have been observed without a break before the task fails. */
+  static final Duration CONFIRMATION = Duration.ofSeconds(10);
+
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration REPEAT_WARNING = Duration.ofMinutes(1);
+
+  /** A producer that lacks metadata requests it at least once a second. */
+  private static final double FRESH_METADATA_SECONDS = 3;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerWatchdog.class);
+
+  private enum Cause {
+    MISSING_PARTITION(
+        true,
+        "Kafka answers, but has no such partition. Create the topic with one partition for each"
+            + " replica, or add partitions to it."),
+    BATCH_TOO_LARGE(
+        true,
+        "the broker rejects its batches as too large. Raise max.message.bytes of the topic, or"
+            + " lower producer.override.batch.size (producer.batch.size of the worker) below it."),
+    NO_CONNECTION(false, "the worker's producer has no connection to Kafka. Check the brokers."),
+    NOT_ACKNOWLEDGED(
+        false,
+        "Kafka does not acknowledge them. Check that the partition exists, has a leader, and has"
+            + " min.insync.replicas replicas in sync.");
+
+    private final boolean permanent;
+    private final String text;
+
+    Cause(boolean permanent, String text) {
+      this.permanent = permanent;
+      this.text = text;
+    }
+  }
+
+  /** Returns the next records of a task, or null. */
+  interface Poll {
+    List<SourceRecord> next() throws InterruptedException;
+  }
+
+  private final String where;
+  private final long stallNanos;
+  private final StallMetrics metrics;
+  private final Function<Thread, State> probe;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final AtomicLong polled = new AtomicLong();
+  private final AtomicLong acknowledged = new AtomicLong();
+  private volatile Thread worker;
+  private volatile String failure;
+  private long seenAcknowledged = -1;
+  private long progressNanos;
+  private long splits = -1;
+  private Cause cause;
+  private long causeNanos;
+  private long warnedNanos;
+  private boolean interrupted;
+
+  ProducerWatchdog(
+      SourceTaskContext context,
+      Map<String, String> settings,
+      int partition,
+      Function<Thread, State> probe) {
+    this.where =
+        "partition %d of topic %s".formatted(partition, settings.get(RecordSettings.TOPIC));
+    this.metrics = new StallMetrics(settings, partition, SourceTaskContext.class, context);
+    this.probe = probe;
+    this.stallNanos = STALL.plus(transactionInterval(settings)).toNanos();
+  }
+
+  /** Records in a transaction are acknowledged only when it is committed. */
+  private static Duration transactionInterval(Map<String, String> settings) {
+    if (!"interval".equalsIgnoreCase(settings.get("transaction.boundary"))) {
+      return Duration.ZERO;
+    }
+    String millis = settings.getOrDefault("transaction.boundary.interval.ms", "60000");
+    return Duration.ofMillis(Long.parseLong(millis.strip()));
+  }
+
+  /** Starts to watch a task, whose number is also its partition. */
+  static ProducerWatchdog start(SourceTaskContext context, Map<String, String> settings, int task) {
+    ProducerWatchdog watchdog =
+        new ProducerWatchdog(context, settings, task, new ProducerProbe(settings, task)::observe);
+    // Outside a worker there is no producer, and records wait for a slow sink instead.
+    if (context.getClass().getName().startsWith("org.apache.kafka.connect.runtime.")) {
+      Thread thread = new Thread(watchdog::run, "picsou-producer-watchdog");
+      thread.setDaemon(true);
+      thread.start();
+    }
+    return watchdog;
+  }
+
+  private void run() {
+    try {
+      while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        check(System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Polls on the worker's thread, and counts the records.
+   *
+   * @throws ConnectException with the remedy, if the producer is stuck for good
+   */
+  List<SourceRecord> poll(Poll task) throws InterruptedException {
+    worker = Thread.currentThread();
+    throwFailure();
+    try {
+      List<SourceRecord> records = task.next();
+      polled.addAndGet(records == null ? 0 : records.size());
+      return records;
+    } catch (InterruptedException e) {
+      throwFailure(); // the worker takes an InterruptedException for a normal stop
+      throw e;
+    }
+  }
+
+  private void throwFailure() {
+    if (failure != null) {
+      throw new ConnectException(failure);
+    }
+  }
+
+  /** Kafka has acknowledged a record, or a transformation has dropped it. */
+  void acknowledged() {
+    acknowledged.incrementAndGet();
+  }
+
+  synchronized void check(long nowNanos) {
+    if (closed.getCount() == 0) {
+      return;
+    }
+    long count = acknowledged.get();
+    if (failure == null && (count != seenAcknowledged || count >= polled.get())) {
+      progress(count, nowNanos);
+    } else if (failure != null) {
+      interruptIfBlocked();
+    } else if (nowNanos - progressNanos >= stallNanos) {
+      stalled(diagnose(probe.apply(worker)), nowNanos);
+    }
+  }
+
+  private void progress(long count, long nowNanos) {
+    if (cause != null) {
+      LOG.info("Records reach {} again", where);
+      metrics.update(null, Duration.ZERO);
+    }
+    seenAcknowledged = count;
+    progressNanos = nowNanos;
+    cause = null;
+    splits = -1;
+  }
+
+  private Cause diagnose(State producer) {
+    boolean rejected = splits >= 0 && producer.splits() > splits;
+    splits = producer.splits();
+    if (rejected) {
+      return Cause.BATCH_TOO_LARGE;
+    } else if (producer.awaitsMetadata() && producer.metadataAge() < FRESH_METADATA_SECONDS) {
+      return Cause.MISSING_PARTITION;
+    }
+    boolean known = !Double.isNaN(producer.metadataAge());
+    return known && !producer.connected() ? Cause.NO_CONNECTION : Cause.NOT_ACKNOWLEDGED;
+  }
+
+  private void stalled(Cause now, long nowNanos) {
+    Duration waited = Duration.ofNanos(nowNanos - progressNanos);
+    String reason = "records do not reach " + where + ": " + now.text;
+    boolean news = cause == null || nowNanos - warnedNanos >= REPEAT_WARNING.toNanos();
+    if (now != cause) {
+      cause = now;
+      causeNanos = nowNanos;
+    }
+    metrics.update(reason, waited);
+    if (now.permanent && nowNanos - causeNanos >= CONFIRMATION.toNanos()) {
+      failure = "For %d s, %s Then restart the task.".formatted(waited.toSeconds(), reason);
+      LOG.error("{}", failure);
+    } else if (news) {
+      warnedNanos = nowNanos;
+      LOG.warn("For {} s, {}", waited.toSeconds(), reason);
+    }
+  }
+
+  private void interruptIfBlocked() {
+    if (!interrupted && probe.apply(worker).blocked()) {
+      interrupted = true;
+      worker.interrupt();
+    }
+  }
+
+  /** After this the worker's thread, which other tasks may reuse, is not interrupted. */
+  @Override
+  public synchronized void close() {
+    closed.countDown();
+    metrics.close();
+  }
+}

@@ -1,0 +1,49 @@
+package io.picsou.transport.internal;
+
+import io.picsou.transport.metrics.Shown;
+import io.picsou.transport.metrics.TaskMetrics;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Publishes why a task makes no progress, for as long as that lasts. Thread-safe. */
+public final class StallMetrics implements AutoCloseable {
+  private record Stall(double seconds, String reason) {}
+
+  private final Supplier<Shown> publisher;
+  private volatile Stall stall;
+  private Shown shown;
+  private boolean closed;
+
+  /**
+   * Prepares the metrics of one partition of a task.
+   *
+   * @param type the interface by which Connect's API describes the context
+   */
+  public <T> StallMetrics(Map<String, String> settings, int partition, Class<T> type, T context) {
+    this.publisher =
+        () -> TaskMetrics.show("stall", settings, partition, type, context, List.of(() -> stall));
+  }
+
+  /**
+   * Publishes the stall, or withdraws it.
+   *
+   * @param reason null if the task makes progress
+   */
+  public synchronized void update(String reason, Duration duration) {
+    if (reason != null && !closed) {
+      stall = new Stall(duration.toMillis() / 1e3, reason);
+      shown = shown == null ? publisher.get() : shown;
+    } else if (shown != null) {
+      shown.close();
+      shown = null;
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    update(null, Duration.ZERO);
+  }
+}
