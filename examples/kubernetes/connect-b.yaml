@@ -69,7 +69,7 @@ spec:
     value.converter: "org.apache.kafka.connect.converters.ByteArrayConverter"
     header.converter: "org.apache.kafka.connect.storage.StringConverter"
     producer.override.max.request.size: "16777216"
-    producer.override.batch.size: "1040000"
+    producer.override.batch.size: "990000"
     producer.override.linger.ms: "5"
     producer.override.send.buffer.bytes: "-1"
     topic.creation.default.partitions: "3"

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
+      CheckCommand.class,
       StartCommand.class,
       FailoverCommand.class,
       StopCommand.class,

@@ -1,6 +1,8 @@
 package io.picsou.cli.connect;
 
+import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.etcd.EtcdConfig;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -15,7 +17,7 @@ import java.util.stream.IntStream;
  * The four connectors that copy one side's keys to the other. Each start from the beginning has an
  * id, so that nothing old is read: it is in the names of the link and of both topics. Immutable.
  *
- * @param id of this start, such as a-to-b-20260131-235959
+ * @param id of this start, such as a-to-b-20260131-235959-3fa2c1
  * @param baseRevision of the copied cluster, behind which to begin; 0 for its whole history
  * @param replace whether the keys of the other cluster may change that the mirror did not write
  */
@@ -24,14 +26,14 @@ record ConnectMirror(Pair pair, Side from, Side to, String id, long baseRevision
 
   /**
    * With a snapshot each day, a week is enough for any new target. A worker's producer waits for
-   * each batch, so batches are as large as brokers take by default. The system sizes socket buffers
-   * better than Kafka's fixed defaults do.
+   * each batch, so batches are just below 1,000,000 bytes, a common limit. The system sizes socket
+   * buffers better than Kafka's fixed defaults do.
    */
   private static final Map<String, String> SOURCE =
       Map.of(
           "exactly.once.support", "required",
           "producer.override.max.request.size", "16777216",
-          "producer.override.batch.size", "1040000",
+          "producer.override.batch.size", "990000",
           "producer.override.linger.ms", "5",
           "producer.override.send.buffer.bytes", "-1",
           "topic.creation.default.replication.factor", "-1",
@@ -58,12 +60,17 @@ record ConnectMirror(Pair pair, Side from, Side to, String id, long baseRevision
           "value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter",
           "header.converter", "org.apache.kafka.connect.storage.StringConverter");
 
+  private static final SecureRandom RANDOM = new SecureRandom();
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
   /** A mirror that begins now. */
   static ConnectMirror anew(Pair pair, Side from, Side to, boolean replace) {
-    String id = title(from, to) + "-" + TIME.format(Instant.now());
+    String id =
+        title(from, to)
+            + "-"
+            + TIME.format(Instant.now())
+            + "-%06x".formatted(RANDOM.nextInt(1 << 24));
     return new ConnectMirror(pair, from, to, id, 0, replace);
   }
 
@@ -98,15 +105,30 @@ record ConnectMirror(Pair pair, Side from, Side to, String id, long baseRevision
     settings.putAll(role.isSource() ? SOURCE : SINK);
     settings.put("connector.class", role.type());
     settings.put("tasks.max", Integer.toString(at.replicas()));
-    String topic = id + (role.reads() ? "-sent" : "-received");
-    settings.put(role.isSource() ? "topic" : "topics", topic);
+    settings.put(role.isSource() ? "topic" : "topics", topic(role));
+    if (at.settings().containsKey(role.topicSetting())) {
+      settings.put(RecordSettings.LINK_ID, id);
+    }
     if (role.isSource()) {
       settings.put("topic.creation.default.partitions", Integer.toString(at.replicas()));
     }
     settings.putAll(role.usesEtcd() ? etcd(role) : link(role));
     putTaken(role, pair.common(), settings);
     putTaken(role, at.settings(), settings);
+    // An empty value in the pair file removes one of Connect's own settings.
+    settings.entrySet().removeIf(each -> each.getValue().isEmpty() && !role.defines(each.getKey()));
     return settings;
+  }
+
+  /** The topic of a connector. One that the pair file names outlives the link. */
+  String topic(Role role) {
+    String generated = id + (role.reads() ? "-sent" : "-received");
+    return at(role).settings().getOrDefault(role.topicSetting(), generated);
+  }
+
+  /** Whether the pair file has a setting for a connector. */
+  boolean isSetInFile(Role role, String key) {
+    return at(role).settings().containsKey(key) || pair.common().containsKey(key);
   }
 
   private static void putTaken(Role role, Map<String, String> given, Map<String, String> to) {

@@ -1,6 +1,6 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.status.RestLogin;
+import io.picsou.cli.rest.RestLogin;
 import java.io.PrintWriter;
 import java.time.Duration;
 import picocli.CommandLine.ExitCode;

@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.status.RestLogin;
+import io.picsou.cli.rest.WorkerAddress;
+import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;
@@ -56,9 +57,15 @@ record Pair(String file, List<Side> sides, Map<String, String> common) {
                       Side.WORKERS)));
     }
     List<Side> sides = names.stream().map(name -> new Side(name, take(all, name + "."))).toList();
-    Pair pair = new Pair(file.toString(), sides, all);
-    pair.check();
-    return pair;
+    new Pair(file.toString(), sides, all).check();
+    return new Pair(file.toString(), sides.stream().map(side -> inherit(side, all)).toList(), all);
+  }
+
+  private static Side inherit(Side side, Map<String, String> common) {
+    Map<String, String> settings = new TreeMap<>(common);
+    settings.keySet().removeIf(key -> !Side.inherits(key));
+    settings.putAll(side.settings());
+    return new Side(side.name(), settings);
   }
 
   /** Removes the settings of one side, and gives them without its name. */
@@ -82,7 +89,14 @@ record Pair(String file, List<Side> sides, Map<String, String> common) {
       if (side.workers().isEmpty()) {
         problems.add("%s: %s.%s is empty".formatted(file, side.name(), Side.WORKERS));
       }
-      side.workers().forEach(each -> addWrongAddress(side, each, problems));
+      if (side.settings().getOrDefault(EtcdConfig.ENDPOINTS, "").contains("@")) {
+        problems.add(
+            "%s: %s.%s: give the login in %s and %s"
+                .formatted(
+                    file, side.name(), EtcdConfig.ENDPOINTS, EtcdConfig.USER, EtcdConfig.PASSWORD));
+      }
+      addWrongAddresses(side, problems);
+      addWrongTopics(side, problems);
       side.settings().keySet().stream()
           .filter(key -> !key.equals(Side.WORKERS))
           .forEach(key -> addProblem(side.name() + ".", key, problems));
@@ -93,11 +107,30 @@ record Pair(String file, List<Side> sides, Map<String, String> common) {
     }
   }
 
-  private void addWrongAddress(Side side, String address, List<String> problems) {
+  private void addWrongAddresses(Side side, List<String> problems) {
     try {
-      RestLogin.address(address);
+      side.workers().forEach(WorkerAddress::parse);
     } catch (IllegalArgumentException e) {
-      problems.add("%s: %s.%s: %s".formatted(file, side.name(), Side.WORKERS, e.getMessage()));
+      // A comma splits a password, and the part before it no longer looks like one.
+      String problem =
+          side.settings().get(Side.WORKERS).contains("@")
+              ? "an address is malformed. Percent-encode the password, or use workers.password"
+              : e.getMessage();
+      problems.add("%s: %s.%s: %s".formatted(file, side.name(), Side.WORKERS, problem));
+    }
+  }
+
+  private void addWrongTopics(Side side, List<String> problems) {
+    for (String key : List.of(Side.SENT_TOPIC, Side.RECEIVED_TOPIC)) {
+      String topic = side.settings().get(key);
+      if (topic != null && !RecordSettings.isTopicName(topic)) {
+        problems.add(
+            "%s: %s.%s: '%s' is not a topic name".formatted(file, side.name(), key, topic));
+      }
+    }
+    String sent = side.settings().get(Side.SENT_TOPIC);
+    if (sent != null && sent.equals(side.settings().get(Side.RECEIVED_TOPIC))) {
+      problems.add("%s: %s needs two different topics".formatted(file, side.name()));
     }
   }
 
@@ -127,6 +160,12 @@ record Pair(String file, List<Side> sides, Map<String, String> common) {
                     List.of(
                         "%s has no side '%s'; it has %s and %s"
                             .formatted(file, name, sides.get(0).name(), sides.get(1).name()))));
+  }
+
+  /** Without its settings, which contain passwords. */
+  @Override
+  public String toString() {
+    return file;
   }
 
   /** The side that is not this one. */

@@ -1,5 +1,6 @@
 package io.picsou.cli.connect;
 
+import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,7 @@ enum Role {
           "topic",
           "topics",
           "topics.regex",
+          RecordSettings.LINK_ID,
           "rsm.id",
           "picsou.link.id",
           "picsou.replica.id",
@@ -43,7 +45,8 @@ enum Role {
           EtcdConfig.ON_COMPACTION);
 
   /** Settings that make sense on one side only. */
-  private static final Set<String> OF_ONE_SIDE = Set.of(EtcdConfig.ENDPOINTS, Side.PLACES);
+  private static final Set<String> OF_ONE_SIDE =
+      Set.of(EtcdConfig.ENDPOINTS, Side.PLACES, Side.SENT_TOPIC, Side.RECEIVED_TOPIC);
 
   private static final List<String> OF_SOURCES =
       List.of("producer.override.", "topic.creation.", "exactly.once.support");
@@ -100,6 +103,16 @@ enum Role {
     return type;
   }
 
+  /** The setting of a side that names this connector's topic. */
+  String topicSetting() {
+    return reads ? Side.SENT_TOPIC : Side.RECEIVED_TOPIC;
+  }
+
+  /** Whether a setting is the connector's own, not one of Connect's. */
+  boolean defines(String key) {
+    return defined.contains(key);
+  }
+
   /** Whether a setting is for this connector. */
   boolean takes(String key) {
     return defined.contains(key)
@@ -116,7 +129,7 @@ enum Role {
     if (!ofOneSide && OF_ONE_SIDE.contains(key)) {
       return "put the name of a side before it";
     }
-    return Arrays.stream(values()).anyMatch(role -> role.takes(key))
+    return Side.isForCommand(key) || Arrays.stream(values()).anyMatch(role -> role.takes(key))
         ? null
         : "none of the mirror's connectors has such a setting";
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -22,8 +23,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Writes the settings of the four connectors that copy one side to the other, and changes"
           + " nothing else.",
-      "Each call gives the topics and the link new names, so that a copy never reads what an"
-          + " earlier one has left."
+      "Each call generates a new link id, so that a new copy never reads the records of an earlier"
+          + " one. Only you can read the files, because they may contain passwords."
     })
 final class SettingsCommand implements Callable<Integer> {
   private static final ObjectWriter JSON =
@@ -38,9 +39,7 @@ final class SettingsCommand implements Callable<Integer> {
       description = "Where to write them: SIDE/CONNECTOR.json. Default: the current directory")
   private Path directory;
 
-  @Option(
-      names = "--replace",
-      description = "Let the copy replace keys that others have written to TO.")
+  @Option(names = "--replace", description = "Let the copy replace foreign keys in TO.")
   private boolean replace;
 
   @Spec private CommandSpec spec;
@@ -52,10 +51,20 @@ final class SettingsCommand implements Callable<Integer> {
     for (Role role : Role.values()) {
       Path file = directory.resolve(mirror.at(role).name()).resolve(mirror.name(role) + ".json");
       Files.createDirectories(file.getParent());
-      Files.writeString(
-          file, JSON.writeValueAsString(mirror.settings(role)) + System.lineSeparator());
+      writePrivately(file, JSON.writeValueAsString(mirror.settings(role)) + System.lineSeparator());
       out.println(file);
     }
     return ExitCode.OK;
+  }
+
+  /** Settings may contain passwords. Only its owner can read a temporary file. */
+  private static void writePrivately(Path file, String text) throws IOException {
+    Path temporary = Files.createTempFile(file.getParent(), ".picsou", ".tmp");
+    try {
+      Files.writeString(temporary, text);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
   }
 }

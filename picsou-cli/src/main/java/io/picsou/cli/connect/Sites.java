@@ -1,7 +1,7 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.picsou.cli.status.RestLogin;
+import io.picsou.cli.rest.RestLogin;
 import io.picsou.cli.status.Trace;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The workers of both sides, with the mirror's connectors that they have. Not thread-safe. */
 final class Sites {
@@ -23,7 +24,7 @@ final class Sites {
   private final Consumer<String> out;
 
   Sites(Pair pair, RestLogin login, Consumer<String> out) {
-    pair.sides().forEach(side -> workers.put(side, new Workers(side, login)));
+    pair.sides().forEach(side -> workers.put(side, new Workers(side, login.security(), out)));
     this.out = out;
   }
 
@@ -76,29 +77,44 @@ final class Sites {
         .toList();
   }
 
+  /** A new check of both sides. */
+  Preflight preflight() {
+    return new Preflight(workers);
+  }
+
   /**
-   * Checks that the workers would accept all four connectors. Changes nothing.
+   * Runs the checks of {@code picsou connect check} for one direction, and prints their warnings.
+   * Changes nothing.
    *
-   * @throws RsmException with one line for each finding
+   * @throws RsmException with one line for each error; retriable if a side is unreachable
    */
   void validate(ConnectMirror mirror) throws InterruptedException {
-    List<String> findings = new ArrayList<>();
-    for (Role role : Role.values()) {
-      String name = mirror.name(role);
-      workers
-          .get(mirror.at(role))
-          .validate(name, mirror.settings(role))
-          .forEach((key, error) -> findings.add("%s: %s: %s".formatted(name, key, error)));
-    }
-    if (!findings.isEmpty()) {
-      throw RsmException.fatal(String.join(System.lineSeparator(), findings));
+    Preflight preflight = preflight();
+    preflight.check(mirror);
+    List<Finding> findings = preflight.findings();
+    findings.stream()
+        .filter(each -> each.level() == Finding.Level.WARNING)
+        .forEach(each -> out.accept(each.toString()));
+    String errors =
+        findings.stream()
+            .filter(Finding::isError)
+            .map(Finding::text)
+            .collect(Collectors.joining(System.lineSeparator()));
+    if (!errors.isEmpty()) {
+      throw new RsmException(errors, preflight.sawUnreachableSide(), null);
     }
   }
 
   /** Whether a registered connector has the settings that {@link #change} would give it. */
   boolean isCurrent(ConnectMirror mirror, Role role, JsonNode connector)
       throws InterruptedException {
-    return Workers.hasSettings(connector, mirror.settings(role));
+    return Workers.hasSettings(connector, accepted(mirror, role));
+  }
+
+  /** A connector's settings without the defaults that its workers forbid. */
+  private Map<String, String> accepted(ConnectMirror mirror, Role role)
+      throws InterruptedException {
+    return Negotiation.with(workers.get(mirror.at(role)), mirror, role).settings();
   }
 
   /** The highest entry sequence in the committed offsets of a source connector; 0 if none. */
@@ -112,7 +128,7 @@ final class Sites {
 
   /** Restarts all tasks of a connector, not only those that have failed. */
   void restartTasks(ConnectMirror mirror, Role role) throws InterruptedException {
-    workers.get(mirror.at(role)).restartAll(mirror.name(role));
+    workers.get(mirror.at(role)).restart(mirror.name(role), false);
     say("restarted", mirror, role);
   }
 
@@ -128,38 +144,54 @@ final class Sites {
   }
 
   /**
-   * Makes a connector of a new mirror, which forgets what an earlier one of its name has read. It
-   * does not run yet.
+   * Creates a connector of a new link in the state STOPPED. A source's offsets are reset. A sink
+   * keeps those of a named topic, and skips the records of earlier links.
    */
   void create(ConnectMirror mirror, Role role) throws InterruptedException {
     Workers at = workers.get(mirror.at(role));
     String name = mirror.name(role);
-    at.create(name, mirror.settings(role));
+    at.create(name, accepted(mirror, role));
     if (role.isSource()) {
-      at.forgetPlace(name);
+      at.resetOffsets(name);
     }
     say("registered", mirror, role);
   }
 
   /** Gives a connector the settings that it should have. */
   void change(ConnectMirror mirror, Role role) throws InterruptedException {
-    workers.get(mirror.at(role)).change(mirror.name(role), mirror.settings(role));
+    Workers at = workers.get(mirror.at(role));
+    refuseOtherTopic(mirror, role, at.connectors().get(mirror.name(role)));
+    at.change(mirror.name(role), accepted(mirror, role));
     say("changed the settings of", mirror, role);
   }
 
-  /** Has a connector run that was stopped. */
+  /** The entries that a sink has not read from the old topic would be lost. */
+  private static void refuseOtherTopic(ConnectMirror mirror, Role role, JsonNode connector) {
+    if (connector == null) {
+      return;
+    }
+    String topic = Workers.settings(connector).get(role.isSource() ? "topic" : "topics");
+    if (!mirror.topic(role).equals(topic)) {
+      throw RsmException.fatal(
+          ("%s uses topic %s, but the pair file now gives %s. A link cannot change its topics."
+                  + " Undo the change, or make a new copy with picsou connect start --replace")
+              .formatted(mirror.name(role), topic, mirror.topic(role)));
+    }
+  }
+
+  /** Resumes a stopped connector. */
   void resume(ConnectMirror mirror, Role role) throws InterruptedException {
     workers.get(mirror.at(role)).resume(mirror.name(role));
     say("started", mirror, role);
   }
 
-  /** Starts those parts of a connector again that have failed. */
+  /** Restarts a connector and its tasks, as far as they have failed. */
   void restart(ConnectMirror mirror, Role role) throws InterruptedException {
-    workers.get(mirror.at(role)).restart(mirror.name(role));
+    workers.get(mirror.at(role)).restart(mirror.name(role), true);
     say("restarted", mirror, role);
   }
 
-  /** Stops a connector, and waits until it does nothing any more. It keeps its place. */
+  /** Stops a connector, and waits until its tasks have ended. It keeps its offsets. */
   void stop(ConnectMirror mirror, Role role) throws InterruptedException {
     Workers at = workers.get(mirror.at(role));
     String name = mirror.name(role);
@@ -171,7 +203,7 @@ final class Sites {
     while (!at.isAtRest(name)) {
       if (System.nanoTime() - end > 0) {
         throw RsmException.fatal(
-            "%s has not stopped within a minute; look at the logs of %s's workers, then repeat this"
+            "%s has not stopped within a minute; check the logs of %s's workers, then run this command again"
                 .formatted(name, mirror.at(role).name()));
       }
       Thread.sleep(PAUSE_MILLIS);

@@ -1,57 +1,49 @@
 package io.picsou.cli.connect;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.picsou.cli.rest.ConnectClient.connectorPath;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.picsou.cli.status.RestErrors;
-import io.picsou.cli.status.RestLogin;
+import io.picsou.cli.rest.ConnectClient;
+import io.picsou.cli.rest.ConnectClient.Request;
+import io.picsou.cli.rest.RestResponse;
+import io.picsou.cli.rest.RestSecurity;
+import io.picsou.cli.rest.UnreachableException;
+import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.rsm.RsmException;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
-/**
- * Changes connectors at the Connect workers of one side, any of which speaks for all. Every call
- * has a deadline.
- */
+/** The operations on connectors that the commands need, at the Connect cluster of one side. */
 final class Workers {
-  private static final Duration CONNECT = Duration.ofSeconds(10);
-  private static final Duration CALL = Duration.ofSeconds(30);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
-  /** How long a group may be busy with an earlier change, as after a worker was lost. */
-  private static final Duration BUSY = Duration.ofMinutes(2);
+  /** How long a rebalance may take, as after the loss of a worker. */
+  private static final Duration REBALANCE_TIMEOUT = Duration.ofMinutes(2);
 
-  private static final long PAUSE_MILLIS = 300;
-  private static final int REDIRECT = 300;
-  private static final int NOT_FOUND = 404;
-  private static final int CONFLICT = 409;
-  private static final int ERROR = 500;
+  /** Validation does not wait for a rebalance, so an error that lasts is permanent. */
+  private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(5);
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Side side;
-  private final List<URI> addresses;
-  private final HttpClient http;
-  private final String login;
+  private final RestSecurity defaults;
+  private final Consumer<String> out;
+  private ConnectClient client;
 
-  Workers(Side side, RestLogin login) {
+  /**
+   * @param defaults the credentials of the command line
+   */
+  Workers(Side side, RestSecurity defaults, Consumer<String> out) {
     this.side = side;
-    this.addresses = side.workers().stream().map(RestLogin::address).toList();
-    this.http = login.client(CONNECT);
-    this.login = login.header();
+    this.defaults = defaults;
+    this.out = out;
   }
 
   /**
@@ -59,8 +51,8 @@ final class Workers {
    * omits a connector that has no status yet from a list that expands the status.
    */
   Map<String, JsonNode> connectors() throws InterruptedException {
-    JsonNode infos = parse(send("GET", "/connectors?expand=info", null));
-    JsonNode statuses = parse(send("GET", "/connectors?expand=status", null));
+    JsonNode infos = get("/connectors?expand=info");
+    JsonNode statuses = get("/connectors?expand=status");
     Map<String, JsonNode> connectors = new TreeMap<>();
     for (Map.Entry<String, JsonNode> each : infos.properties()) {
       String name = each.getKey();
@@ -78,25 +70,32 @@ final class Workers {
         Map.of("name", name, "connector", Map.of("state", "UNASSIGNED"), "tasks", List.of()));
   }
 
-  /** The errors that the workers find in a connector's settings, by setting. */
-  Map<String, String> validate(String name, Map<String, String> settings)
+  /**
+   * The errors that the workers find in a connector's settings, by setting. Absent if a gateway
+   * does not route validation requests.
+   */
+  Optional<Map<String, String>> validate(String name, Map<String, String> settings)
       throws InterruptedException {
-    Map<String, String> named = new TreeMap<>(settings);
-    named.put("name", name);
+    ObjectNode named = JSON.<ObjectNode>valueToTree(settings).put("name", name);
     String path = "/connector-plugins/" + settings.get("connector.class") + "/config/validate";
+    Request request = new Request("PUT", path, named);
+    RestResponse response = send(request, VALIDATION_TIMEOUT);
+    if (response.status() == RestResponse.NOT_FOUND) {
+      return Optional.empty();
+    }
     Map<String, String> errors = new TreeMap<>();
-    for (JsonNode config : parse(send("PUT", path, named)).path("configs")) {
+    for (JsonNode config : json(request, response).path("configs")) {
       JsonNode value = config.path("value");
       for (JsonNode error : value.path("errors")) {
-        errors.putIfAbsent(value.path("name").asText(), error.asText());
+        errors.putIfAbsent(value.path("name").asText(), Secrets.redact(error.asText(), settings));
       }
     }
-    return errors;
+    return Optional.of(errors);
   }
 
   /** The committed offsets of a connector. */
   JsonNode offsets(String name) throws InterruptedException {
-    return parse(send("GET", path(name) + "/offsets", null)).path("offsets");
+    return get(connectorPath(name) + "/offsets").path("offsets");
   }
 
   /** Whether a connector in what {@link #connectors} returned has exactly these settings. */
@@ -106,26 +105,29 @@ final class Workers {
     return settings.equals(wanted);
   }
 
-  /** Whether a connector was stopped, and none of its tasks is still at work. */
+  /** Whether a connector is stopped or absent, and none of its tasks is still running. */
   boolean isAtRest(String name) throws InterruptedException {
     JsonNode connector = connectors().get(name);
     return connector == null
         || (Sites.isStopped(connector) && connector.path("status").path("tasks").isEmpty());
   }
 
-  /** The settings in what {@link #connectors} gave. */
+  /** The settings of a connector in what {@link #connectors} returned. */
   static Map<String, String> settings(JsonNode connector) {
     return JSON.convertValue(
         connector.path("info").path("config"), new TypeReference<TreeMap<String, String>>() {});
   }
 
-  /** Creates a connector that does not run yet. */
+  /** Creates a connector in the state STOPPED. */
   void create(String name, Map<String, String> settings) throws InterruptedException {
-    Object request = Map.of("name", name, "config", settings, "initial_state", "STOPPED");
-    if (send("POST", "/connectors", request).statusCode() != CONFLICT) {
+    Object body = Map.of("name", name, "config", settings, "initial_state", "STOPPED");
+    Request request = new Request("POST", "/connectors", JSON.valueToTree(body));
+    RestResponse response = send(request, REBALANCE_TIMEOUT);
+    if (!existsAlready(response)) {
+      requireSuccess(request, response);
       return;
     }
-    // It exists. That is a success only if this very request was sent before.
+    // That is a success only if this very request arrived twice.
     JsonNode existing = connectors().get(name);
     if (existing == null || !hasSettings(existing, settings)) {
       throw RsmException.fatal(
@@ -134,131 +136,112 @@ final class Workers {
     }
   }
 
-  /** Gives a connector other settings. */
   void change(String name, Map<String, String> settings) throws InterruptedException {
-    send("PUT", path(name) + "/config", settings);
+    apply(new Request("PUT", connectorPath(name) + "/config", JSON.valueToTree(settings)));
   }
 
-  /** Ends the connector's tasks. It keeps its place. */
+  /** Stops the connector's tasks. It keeps its offsets. */
   void stop(String name) throws InterruptedException {
-    send("PUT", path(name) + "/stop", null);
+    apply("PUT", name, "/stop");
   }
 
-  /** Lets a stopped connector go on. */
   void resume(String name) throws InterruptedException {
-    send("PUT", path(name) + "/resume", null);
+    apply("PUT", name, "/resume");
   }
 
-  /** Starts what has failed of a connector. */
-  void restart(String name) throws InterruptedException {
-    send("POST", path(name) + "/restart?includeTasks=true&onlyFailed=true", null);
+  /** Restarts a connector and its tasks, or only those that have failed. */
+  void restart(String name, boolean onlyFailed) throws InterruptedException {
+    apply("POST", name, "/restart?includeTasks=true&onlyFailed=" + onlyFailed);
   }
 
-  /** Restarts a connector and all of its tasks. */
-  void restartAll(String name) throws InterruptedException {
-    send("POST", path(name) + "/restart?includeTasks=true&onlyFailed=false", null);
+  /** Resets the offsets of a stopped connector. */
+  void resetOffsets(String name) throws InterruptedException {
+    apply("DELETE", name, "/offsets");
   }
 
-  /** Has a stopped connector forget its place. */
-  void forgetPlace(String name) throws InterruptedException {
-    send("DELETE", path(name) + "/offsets", null);
-  }
-
-  /** Removes a connector. */
   void remove(String name) throws InterruptedException {
-    send("DELETE", path(name), null);
+    apply("DELETE", name, "");
   }
 
-  private static String path(String name) {
-    return "/connectors/" + name;
+  /** A client for some of the side's workers. */
+  ConnectClient clientOf(List<WorkerAddress> addresses) {
+    return new ConnectClient(addresses, side.restSecurity().orElse(defaults), REQUEST_TIMEOUT);
   }
 
-  /** Sends a request that may come twice until the workers take it. */
-  private HttpResponse<String> send(String method, String path, Object body)
-      throws InterruptedException {
-    long end = System.nanoTime() + BUSY.toNanos();
-    while (true) {
-      HttpResponse<String> answer = sendToAny(method, path, body, end);
-      int status = answer.statusCode();
-      // A request whose answer was lost comes again.
-      boolean done =
-          (status == NOT_FOUND && method.equals("DELETE"))
-              || (status == CONFLICT && answer.body().contains("already exists"));
-      if (status < REDIRECT || done) {
-        return answer;
-      }
-      if (!isBusy(answer) || System.nanoTime() - end > 0) {
-        throw RsmException.fatal(
-            "the workers of %s refuse %s %s: %s"
-                .formatted(side.name(), method, path, message(answer)));
-      }
-      Thread.sleep(PAUSE_MILLIS);
+  private void apply(String method, String name, String action) throws InterruptedException {
+    apply(new Request(method, connectorPath(name) + action, null));
+  }
+
+  private void apply(Request request) throws InterruptedException {
+    RestResponse response = send(request, REBALANCE_TIMEOUT);
+    // A request whose response was lost arrives twice.
+    if (response.status() != RestResponse.NOT_FOUND || !request.method().equals("DELETE")) {
+      requireSuccess(request, response);
     }
   }
 
-  /** Whether the same request may succeed later: the group is changing, or tasks still end. */
-  private static boolean isBusy(HttpResponse<String> answer) {
-    return answer.statusCode() == CONFLICT
-        || answer.statusCode() >= ERROR
-        || answer.body().contains("STOPPED state");
+  private JsonNode get(String path) throws InterruptedException {
+    Request request = Request.get(path);
+    return json(request, send(request, REBALANCE_TIMEOUT));
   }
 
-  private static String message(HttpResponse<String> answer) {
+  private JsonNode json(Request request, RestResponse response) {
+    requireSuccess(request, response);
+    JsonNode json = response.json();
+    if (!json.isObject()) {
+      throw RsmException.fatal(
+          "the response to %s is not Kafka Connect's. Check %s.workers"
+              .formatted(request, side.name()));
+    }
+    return json;
+  }
+
+  private void requireSuccess(Request request, RestResponse response) {
+    if (!response.isSuccess()) {
+      throw RsmException.fatal(
+          "the workers of %s refuse %s: %s"
+              .formatted(side.name(), request, redact(response.error(), request)));
+    }
+  }
+
+  /** Workers quote settings in their errors. */
+  private static String redact(String error, Request request) {
+    if (request.body() == null) {
+      return error;
+    }
+    JsonNode config = request.body().has("config") ? request.body().get("config") : request.body();
+    return Secrets.redact(
+        error, JSON.convertValue(config, new TypeReference<Map<String, String>>() {}));
+  }
+
+  private RestResponse send(Request request, Duration limit) throws InterruptedException {
+    if (client == null) {
+      client = clientOf(side.addresses());
+    }
     try {
-      String message = JSON.readTree(answer.body()).path("message").asText();
-      return message.isEmpty() ? "HTTP status " + answer.statusCode() : message;
-    } catch (IOException e) {
-      return "HTTP status " + answer.statusCode();
+      return client.retry(
+          request,
+          limit,
+          Workers::isTemporary,
+          reason ->
+              out.accept(
+                  "  waiting for the workers of %s: %s"
+                      .formatted(side.name(), redact(reason, request))));
+    } catch (UnreachableException e) {
+      throw new RsmException(
+          "no worker of %s answers (%s)".formatted(side.name(), e.getMessage()), true, null);
     }
   }
 
-  /** A worker that is only slow is asked again. */
-  private HttpResponse<String> sendToAny(String method, String path, Object body, long end)
-      throws InterruptedException {
-    boolean slow;
-    String reason = "";
-    do {
-      slow = false;
-      for (URI address : addresses) {
-        try {
-          return http.send(request(address, method, path, body), BodyHandlers.ofString(UTF_8));
-        } catch (IOException e) {
-          slow |= e instanceof HttpTimeoutException && !(e instanceof HttpConnectTimeoutException);
-          reason = address.getAuthority() + ": " + RestErrors.text(e);
-        }
-      }
-    } while (slow && System.nanoTime() - end < 0);
-    throw new RsmException(
-        "no worker of %s answers (%s)".formatted(side.name(), reason), true, null);
+  /** Whether the cluster is rebalancing, or the tasks of a stopped connector still run. */
+  private static boolean isTemporary(RestResponse response) {
+    return !response.isSuccess()
+        && ((response.status() == RestResponse.CONFLICT && !existsAlready(response))
+            || response.isServerError()
+            || response.body().contains("STOPPED state"));
   }
 
-  private HttpRequest request(URI address, String method, String path, Object body) {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(address + path))
-            .timeout(CALL)
-            .header("Content-Type", "application/json")
-            .method(method, publisher(body));
-    if (login != null) {
-      request.header("Authorization", login);
-    }
-    return request.build();
-  }
-
-  private static BodyPublisher publisher(Object body) {
-    try {
-      return body == null
-          ? BodyPublishers.noBody()
-          : BodyPublishers.ofString(JSON.writeValueAsString(body));
-    } catch (IOException e) {
-      throw new IllegalArgumentException(e);
-    }
-  }
-
-  private static JsonNode parse(HttpResponse<String> answer) {
-    try {
-      return JSON.readTree(answer.body());
-    } catch (IOException e) {
-      throw RsmException.fatal("a worker's answer is no JSON: " + answer.body());
-    }
+  private static boolean existsAlready(RestResponse response) {
+    return response.status() == RestResponse.CONFLICT && response.body().contains("already exists");
   }
 }

@@ -1,86 +1,67 @@
 package io.picsou.cli.status;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.cli.rest.ConnectClient;
+import io.picsou.cli.rest.ConnectClient.Request;
+import io.picsou.cli.rest.RestResponse;
+import io.picsou.cli.rest.UnreachableException;
 import io.picsou.cli.status.ConnectorStatus.Flow;
 import io.picsou.cli.status.ConnectorStatus.Task;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
-/** Asks one Connect worker about the connectors of its group. Every call has a deadline. */
-final class WorkerRest {
-  private static final ObjectMapper JSON = new ObjectMapper();
+/** Reads the status of Picsou's connectors from a Connect cluster. */
+final class ConnectorReader {
+  private static final int PARALLEL_REQUESTS = 16;
 
-  private final HttpClient http;
-  private final Duration timeout;
-  private final String login;
-  private final URI base;
+  private final ConnectClient client;
 
-  /**
-   * @param login the value of the header Authorization; null for none
-   */
-  WorkerRest(HttpClient http, Duration timeout, String login, URI base) {
-    this.http = http;
-    this.timeout = timeout;
-    this.login = login;
-    this.base = base;
+  ConnectorReader(ConnectClient client) {
+    this.client = client;
   }
 
   /**
-   * All Picsou connectors of the worker's group.
+   * All Picsou connectors of the cluster.
    *
-   * @param committed whether to ask for committed offsets, too
+   * @param committed whether to fetch committed offsets, too
    */
-  List<ConnectorStatus> connectors(boolean committed) throws IOException, InterruptedException {
-    CompletableFuture<HttpResponse<String>> about = ask("/");
-    HttpResponse<String> all = received(ask("/connectors?expand=status&expand=info"));
-    if (all.statusCode() != 200) {
-      throw new IOException("HTTP status " + all.statusCode());
+  List<ConnectorStatus> connectors(boolean committed)
+      throws IOException, InterruptedException, ExecutionException {
+    RestResponse all = client.send(Request.get("/connectors?expand=status&expand=info"));
+    if (!all.isSuccess() || !all.json().isObject()) {
+      throw new IOException(all.isSuccess() ? "it is not a Connect worker" : all.error());
     }
-    String kafka = json(received(about)).path("kafka_cluster_id").asText();
-    Map<JsonNode, CompletableFuture<HttpResponse<String>>> offsets = new LinkedHashMap<>();
-    for (JsonNode each : JSON.readTree(all.body())) {
+    String kafka = client.send(Request.get("/")).json().path("kafka_cluster_id").asText();
+    List<Callable<ConnectorStatus>> reads = new ArrayList<>();
+    for (JsonNode each : all.json()) {
       if (kind(each) != null) {
-        offsets.put(each, committed ? ask(offsetsOf(each)) : null);
+        reads.add(
+            () -> connector(each, kafka, committed ? offsets(each) : CommittedOffsets.UNKNOWN));
       }
     }
-    List<ConnectorStatus> connectors = new ArrayList<>();
-    for (Map.Entry<JsonNode, CompletableFuture<HttpResponse<String>>> each : offsets.entrySet()) {
-      connectors.add(connector(each.getKey(), kafka, committed(each.getValue())));
+    ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_REQUESTS);
+    try {
+      List<ConnectorStatus> connectors = new ArrayList<>();
+      for (Future<ConnectorStatus> each : threads.invokeAll(reads)) {
+        connectors.add(each.get());
+      }
+      return connectors;
+    } finally {
+      threads.shutdownNow();
     }
-    return connectors;
   }
 
-  private static String offsetsOf(JsonNode connector) {
-    String name = URLEncoder.encode(connector.path("status").path("name").asText(), UTF_8);
-    return "/connectors/" + name.replace("+", "%20") + "/offsets";
-  }
-
-  /** They are not there while the group is busy with a change. */
-  private static CommittedOffsets committed(CompletableFuture<HttpResponse<String>> answer)
-      throws IOException, InterruptedException {
-    return answer == null
-        ? CommittedOffsets.UNKNOWN
-        : new CommittedOffsets(json(received(answer)).path("offsets"));
-  }
-
-  /** Nothing if the worker answers with an error. */
-  private static JsonNode json(HttpResponse<String> answer) throws IOException {
-    return answer.statusCode() == 200 ? JSON.readTree(answer.body()) : JSON.missingNode();
+  /** They are unknown during a rebalance. */
+  private CommittedOffsets offsets(JsonNode connector)
+      throws UnreachableException, InterruptedException {
+    String path = ConnectClient.connectorPath(connector.path("status").path("name").asText());
+    return new CommittedOffsets(client.send(Request.get(path + "/offsets")).json().path("offsets"));
   }
 
   /** Null if it is not ours. */
@@ -125,22 +106,5 @@ final class WorkerRest {
 
   private static String text(JsonNode node) {
     return node.isTextual() ? node.asText() : null;
-  }
-
-  private CompletableFuture<HttpResponse<String>> ask(String path) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path)).timeout(timeout);
-    if (login != null) {
-      request.header("Authorization", login);
-    }
-    return http.sendAsync(request.build(), BodyHandlers.ofString());
-  }
-
-  private static HttpResponse<String> received(CompletableFuture<HttpResponse<String>> answer)
-      throws IOException, InterruptedException {
-    try {
-      return answer.get();
-    } catch (ExecutionException e) {
-      throw new IOException(RestErrors.text(e.getCause()));
-    }
   }
 }

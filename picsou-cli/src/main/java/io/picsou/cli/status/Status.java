@@ -41,6 +41,7 @@ record Status(List<ConnectorStatus> connectors, List<Bean> figures, List<String>
   private static boolean isOf(Bean bean, ConnectorStatus connector) {
     if (!connector.isReceiver()) {
       return !bean.type().equals(WorkerJmx.TASK)
+          && !bean.type().equals(WorkerJmx.STALL)
           && connector.name().equals(bean.tags().get("connector"));
     }
     Integer replica = connector.flow().replica();

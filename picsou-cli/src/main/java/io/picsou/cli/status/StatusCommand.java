@@ -1,11 +1,13 @@
 package io.picsou.cli.status;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.cli.rest.ConnectClient;
+import io.picsou.cli.rest.RestLogin;
+import io.picsou.cli.rest.RestSecurity;
+import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.cli.status.WorkerJmx.Bean;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Tells whether the connectors of Kafka Connect workers run and keep up.",
+      "Reports whether Picsou's connectors on Kafka Connect workers run and keep up.",
       "Without --jmx it sees only what has failed.",
       "The exit code is 1 if a connector does not run, if one lags, or if a worker does not"
           + " answer."
@@ -33,7 +35,7 @@ import picocli.CommandLine.Spec;
       "0:everything keeps up",
       "1:something has failed, lags or does not answer",
       "2:wrong usage or configuration",
-      "3:nothing of that is known, but --jmx lacks some workers"
+      "3:nothing has failed, but --jmx does not cover all workers"
     })
 public final class StatusCommand implements Callable<Integer> {
   private static final int CANNOT_TELL = 3;
@@ -84,20 +86,26 @@ public final class StatusCommand implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "WORKER",
       split = ",",
-      description = "REST address of a worker, such as a0:8083. Name one of each group.")
+      description = "REST address of a worker, such as a0:8083. Name one of each Connect cluster.")
   private List<String> workers;
 
   @Option(
       names = "--jmx",
       paramLabel = "HOST:PORT",
       split = ",",
-      description = "JMX addresses of all workers, for exact and current figures.")
+      description = "JMX addresses of all workers, for exact and current metrics.")
   private List<String> jmx = List.of();
+
+  @Option(
+      names = "--jmx-user",
+      paramLabel = "NAME[:PASSWORD]",
+      description = "User for JMX. Default password: $$PICSOU_JMX_PASSWORD")
+  private String jmxUser;
 
   @Option(
       names = "--committed",
       description = {
-        "Ask for committed offsets, too, where --jmx cannot be had. They can be a minute old.",
+        "Fetch committed offsets, too, where JMX is not available. They can be a minute old.",
         "Workers write hundreds of lines into their logs for that."
       })
   private boolean committed;
@@ -106,15 +114,14 @@ public final class StatusCommand implements Callable<Integer> {
       names = "--max-lag",
       paramLabel = "ENTRIES",
       defaultValue = "100000",
-      description = "More entries than this are a lag. Default: ${DEFAULT-VALUE}")
+      description = "Report a lag above this many entries. Default: ${DEFAULT-VALUE}")
   private long maxEntries;
 
   @Option(
       names = "--max-lag-seconds",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description =
-          "With --jmx: entries that wait for longer are a lag too. Default: ${DEFAULT-VALUE}")
+      description = "With --jmx: report a lag above this many seconds. Default: ${DEFAULT-VALUE}")
   private double maxSeconds;
 
   @Option(
@@ -154,37 +161,50 @@ public final class StatusCommand implements Callable<Integer> {
 
   private Map<String, Callable<List<ConnectorStatus>>> restQuestions() {
     Duration timeout = Duration.ofSeconds(timeoutSeconds);
-    HttpClient http = login.client(timeout);
-    String header = login.header();
+    RestSecurity security = login.security();
     Map<String, Callable<List<ConnectorStatus>>> questions = new LinkedHashMap<>();
     for (String worker : workers) {
-      URI address = address(worker);
+      ConnectClient client = new ConnectClient(List.of(address(worker)), security, timeout);
       questions.put(
-          "Worker " + worker,
-          () -> new WorkerRest(http, timeout, header, address).connectors(committed));
+          "Worker " + WorkerAddress.redact(worker),
+          () -> new ConnectorReader(client).connectors(committed));
     }
     return questions;
   }
 
   private Map<String, Callable<List<Bean>>> jmxQuestions() {
     Map<String, Callable<List<Bean>>> questions = new LinkedHashMap<>();
+    String[] credentials = jmxCredentials();
     for (String address : jmx) {
       if (!WorkerJmx.isAddress(address)) {
         throw new ParameterException(
-            spec.commandLine(), "--jmx: '" + address + "' is no address such as a0:9999");
+            spec.commandLine(), "--jmx: '" + address + "' is not an address such as a0:9999");
       }
-      questions.put("JMX of " + address, () -> WorkerJmx.read(address));
+      questions.put("JMX of " + address, () -> WorkerJmx.read(address, credentials));
     }
     return questions;
   }
 
-  private URI address(String worker) {
+  private WorkerAddress address(String worker) {
     try {
-      return RestLogin.address(worker.strip());
+      return WorkerAddress.parse(worker.strip());
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(
-          spec.commandLine(), "'" + worker + "' is no address such as a0:8083 or https://a0:8083");
+      throw new ParameterException(spec.commandLine(), e.getMessage());
     }
+  }
+
+  /** User and password; null without a user. */
+  private String[] jmxCredentials() {
+    if (jmxUser == null) {
+      return null;
+    }
+    String password = System.getenv("PICSOU_JMX_PASSWORD");
+    if (jmxUser.contains(":")) {
+      return jmxUser.split(":", 2);
+    } else if (password == null) {
+      throw new ParameterException(spec.commandLine(), "--jmx-user needs PICSOU_JMX_PASSWORD");
+    }
+    return new String[] {jmxUser, password};
   }
 
   private static Json json(Status status, Verdict verdict) {

@@ -16,10 +16,29 @@ public final class Trace {
 
   private static final String WRONG_CONVERTER = "Kafka Connect data failed";
 
+  /**
+   * A source task that is blocked in Kafka's producer for good can only fail by an interrupt, which
+   * carries no message. The place where it was blocked shows the cause.
+   */
+  private static final String INTERRUPTED = "org.apache.kafka.common.errors.InterruptException";
+
+  private static final String PRODUCER = "org.apache.kafka.clients.producer.KafkaProducer";
+  private static final String AWAITING_METADATA = "KafkaProducer.waitOnMetadata";
+  private static final String MISSING_PARTITION =
+      "its topic does not exist, or has too few partitions. The worker's log names the topic."
+          + " Create it with one partition for each replica, then restart the task";
+  private static final String REJECTED_BATCH =
+      "Kafka does not accept its records. The worker's log has the cause: max.message.bytes of the"
+          + " topic is below the producer's batch.size, or the topic was deleted. Fix that, then"
+          + " restart the task";
+
   private Trace() {}
 
   /** The outermost message, which names the entry, and the innermost, which has the reason. */
   public static String summary(String trace) {
+    if (trace.contains(INTERRUPTED) && trace.contains(PRODUCER)) {
+      return trace.contains(AWAITING_METADATA) ? MISSING_PARTITION : REJECTED_BATCH;
+    }
     List<String> messages =
         trace
             .lines()

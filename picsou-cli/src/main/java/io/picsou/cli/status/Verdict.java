@@ -44,6 +44,9 @@ record Verdict(List<String> problems, List<String> unknown) {
         .filter(bean -> !bean.type().equals(WorkerJmx.TASK))
         .collect(Collectors.groupingBy(Verdict::name, LinkedHashMap::new, Collectors.toList()))
         .forEach((name, replicas) -> addLags(status, name, replicas, limits, problems));
+    status.figures().stream()
+        .filter(bean -> bean.type().equals(WorkerJmx.STALL))
+        .forEach(bean -> problems.add(stalled(bean)));
     status.figures().forEach(bean -> addLoneliness(status, bean, problems));
     return new Verdict(problems, unknown(status));
   }
@@ -121,7 +124,7 @@ record Verdict(List<String> problems, List<String> unknown) {
       hidden.forEach(
           task -> unseen.computeIfAbsent(task.worker(), w -> new TreeSet<>()).add(each.name()));
       if (hidden.isEmpty() && each.runs() && status.slowest(each) == null) {
-        unknown.add(each.name() + " shows no figures yet.");
+        unknown.add(each.name() + " reports no metrics yet.");
       }
     }
     unseen.forEach(
@@ -130,6 +133,16 @@ record Verdict(List<String> problems, List<String> unknown) {
                 "To see how far worker %s is with %s, add its JMX address to --jmx."
                     .formatted(worker, String.join(", ", names))));
     return unknown;
+  }
+
+  private static String stalled(Bean stall) {
+    return String.format(
+        Locale.ROOT,
+        "%s has made no progress in partition %s for %.0f s: %s",
+        name(stall),
+        stall.tags().get("partition"),
+        stall.seconds("Seconds"),
+        stall.figures().get("Reason"));
   }
 
   private static String lags(String what, long entries, double seconds) {

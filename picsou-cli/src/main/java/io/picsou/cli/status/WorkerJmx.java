@@ -42,6 +42,9 @@ final class WorkerJmx {
   /** The type of beans that only say that a task of a connector runs there. */
   static final String TASK = "task";
 
+  /** The type of beans that exist while a task has work and makes no progress. */
+  static final String STALL = "stall";
+
   private static final String TASKS = "kafka.connect:type=connector-task-metrics,*";
 
   private WorkerJmx() {}
@@ -55,11 +58,14 @@ final class WorkerJmx {
    * Reads all of them; may take as long as the network lets it.
    *
    * @param address as host:port
+   * @param credentials user and password; null for none
    */
   @SuppressWarnings("BanJNDI") // The server is the user's own worker; JMX has no other way to it.
-  static List<Bean> read(String address) throws IOException, JMException {
+  static List<Bean> read(String address, String[] credentials) throws IOException, JMException {
+    Map<String, ?> environment =
+        credentials == null ? Map.of() : Map.of(JMXConnector.CREDENTIALS, credentials);
     try (JMXConnector connector =
-        JMXConnectorFactory.connect(new JMXServiceURL(URL.formatted(address)))) {
+        JMXConnectorFactory.connect(new JMXServiceURL(URL.formatted(address)), environment)) {
       MBeanServerConnection server = connector.getMBeanServerConnection();
       List<Bean> beans = new ArrayList<>();
       for (ObjectName name : server.queryNames(new ObjectName("io.picsou:*"), null)) {

@@ -192,7 +192,7 @@ class StatusCommandTest {
       String gone = "localhost:" + deaf.getLocalPort();
 
       assertThat(status(1, address(), gone, "--jmx", gone, "--committed"))
-          .contains("* Worker " + gone + " does not answer: it takes no connection\n")
+          .contains("* Worker " + gone + " does not answer: " + gone + ": connection refused\n")
           .contains("* JMX of " + gone + " does not answer: Connection refused")
           .containsPattern("reader +w0:8083 +running +7");
     }
@@ -213,7 +213,7 @@ class StatusCommandTest {
   @Test
   void namesWhatIsWrong() {
     assertThat(status(2, "ftp://" + address())).contains("'ftp://localhost:", "a0:8083");
-    assertThat(status(2, address() + " b")).contains(" b' is no address");
+    assertThat(status(2, address() + " b")).contains(" b' is not an address");
     assertThat(status(2, address(), "--jmx", address() + "/x")).contains("--jmx: 'localhost:");
     assertThat(status(2, address(), "--user", "me")).contains("--password");
     assertThat(status(2, address(), "--cacert", "missing.pem")).contains("--cacert missing.pem");
