@@ -112,7 +112,7 @@ public final class FakeConnectors {
   public static final class CountingTask extends SourceTask implements SourceHealth {
     private static final int BATCH = 10;
     private static final Map<String, String> PARTITION = Map.of("of", "numbers");
-    private Probe probe;
+    private volatile Probe probe;
     private String topic;
     private long last;
 
@@ -150,7 +150,8 @@ public final class FakeConnectors {
 
     @Override
     public boolean isRepeatable() {
-      return probe.repeatable;
+      // A sink can ask from its own thread before this task has started.
+      return probe == null || probe.repeatable;
     }
 
     @Override
