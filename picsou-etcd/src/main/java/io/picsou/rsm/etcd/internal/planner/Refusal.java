@@ -1,0 +1,38 @@
+package io.picsou.rsm.etcd.internal.planner;
+
+/** Why a request is refused. */
+public enum Refusal {
+  SOURCE_UNREACHABLE,
+  TARGET_UNREACHABLE,
+  WORKERS_UNREACHABLE,
+  /** The connector names, or the target, are in use by another pair. */
+  FOREIGN_CONNECTORS,
+  /** Both clusters were promoted in the same epoch. */
+  SPLIT_BRAIN,
+  /** The target was promoted, and the source has no later epoch. */
+  TARGET_IS_PRIMARY,
+  /** The source was promoted, and the target is not its standby. */
+  SOURCE_IS_PRIMARY,
+  /** The source is a standby of the target, or was demoted. */
+  SOURCE_NOT_PRIMARY,
+  /** The source's promotion was interrupted. */
+  SOURCE_PROMOTING,
+  /** The source is an incomplete copy of the target. */
+  SOURCE_INCOMPLETE,
+  /** The source has lost history that the target has. */
+  SOURCE_OUTDATED,
+  /** The way back would cover keys that were never replicated. */
+  WIDER_SCOPE,
+  /** The names of the sides are in use for other keys of these clusters. */
+  OTHER_SCOPE,
+  /** Other replication writes to the target. */
+  OTHER_UPSTREAM,
+  /** The target has writes that the source never had. */
+  TARGET_DIVERGED,
+  /** The target is the primary already, but lacks writes of the source. */
+  SOURCE_DIVERGED,
+  NOT_A_STANDBY,
+  TARGET_INCOMPLETE,
+  /** The target's connectors cannot apply the entries that they have received. */
+  CANNOT_DRAIN
+}

@@ -1,0 +1,44 @@
+package io.picsou.rsm.etcd.internal.planner;
+
+/** What the operator asks for. */
+public sealed interface Request {
+  /**
+   * Makes the target a standby of the source, or resumes replication to it.
+   *
+   * @param trigger why the command runs
+   * @param discardedEpoch the epoch of a promoted target that the operator gives up; 0 for none
+   */
+  record Replicate(Consent consent, Trigger trigger, long discardedEpoch) implements Request {}
+
+  /** Promotes the target without losing any write of the source. */
+  record Switch() implements Request {}
+
+  /**
+   * Promotes the target without the source.
+   *
+   * @param allowIncomplete whether to promote an incomplete copy, or one with unapplied entries
+   */
+  record PromoteLost(boolean allowIncomplete) implements Request {}
+
+  /** Which writes in the target may be saved to a rescue file and overwritten. */
+  enum Consent {
+    /** None. */
+    NONE,
+    /** Those of an old primary that a promotion has left behind. */
+    LOST,
+    /** All. */
+    REPLACE
+  }
+
+  /** Why replication is requested. */
+  enum Trigger {
+    /** Resume from the checkpoint if possible. */
+    START,
+    /** Resume from the checkpoint, but never begin a new copy. */
+    CATCH_UP,
+    /** Begin a new copy in any case. */
+    NEW_COPY,
+    /** A running mirror has found that its source was restored or wiped. */
+    SOURCE_RESTORED
+  }
+}

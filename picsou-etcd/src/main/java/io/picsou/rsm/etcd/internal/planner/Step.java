@@ -1,0 +1,77 @@
+package io.picsou.rsm.etcd.internal.planner;
+
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+
+/**
+ * One action of a plan. A step that writes a role record does so only if no other command has
+ * written one since the observation.
+ */
+public sealed interface Step {
+  /** One of the two clusters of an {@link Observation}. */
+  enum Side {
+    SOURCE,
+    TARGET
+  }
+
+  /**
+   * Finds the diverged writes of one cluster, and has the request planned again. Changes nothing.
+   */
+  record Compare(Side side, Baseline baseline) implements Step {}
+
+  /**
+   * Asks the workers whether they would accept the connectors. Changes nothing.
+   *
+   * @param reader the side that the connectors read
+   */
+  record Validate(Side reader) implements Step {}
+
+  /** Asks an operator at a terminal whether to promote. Changes nothing. */
+  record Confirm() implements Step {}
+
+  /**
+   * Writes a role record.
+   *
+   * @param fence whether to fence the cluster's checkpoint in the same transaction
+   */
+  record WriteRecord(Side side, RoleRecord record, boolean fence) implements Step {}
+
+  /** Removes the pair's connectors from all workers that answer. */
+  record RemoveConnectors() implements Step {}
+
+  /** Registers the connectors of a new link, stopped. */
+  record CreateConnectors() implements Step {}
+
+  /**
+   * Saves what the copy will overwrite in the target. Then writes the standby's record and an empty
+   * checkpoint, so that any later write to the target is a foreign write.
+   *
+   * @param consented whether the step may continue if it finds diverged writes
+   */
+  record Seed(RoleRecord record, Baseline baseline, boolean consented) implements Step {}
+
+  /** Gives the connectors their settings, and starts those that are stopped or have failed. */
+  record ResumeConnectors() implements Step {}
+
+  /** Waits until the target equals the source at a revision that is read in this step. */
+  record AwaitCopy() implements Step {}
+
+  /** Waits until clients have stopped writing to the source, and the target equals it. */
+  record AwaitLastWrites() implements Step {}
+
+  /** Applies the entries that are still in transit, and has the request planned again. */
+  record Drain() implements Step {}
+
+  /**
+   * Fences the target's checkpoint and writes the record, with the checkpoint's revision as the
+   * branch point.
+   *
+   * @param requiresComplete whether the copy must still be complete at that moment
+   */
+  record Fence(RoleRecord record, boolean requiresComplete) implements Step {}
+
+  /** Fails unless the source still equals the fenced target. Changes nothing. */
+  record VerifySource() implements Step {}
+
+  /** Prepares the target for clients, and records it as the primary. */
+  record FinishPromotion() implements Step {}
+}

@@ -1,0 +1,215 @@
+package io.picsou.rsm.etcd.internal.records;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.keys.KeyText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The role of one key range of a cluster. It is stored in that cluster as one line of {@code
+ * name=value} fields, and is never replicated. docs/failover.md describes the fields. Immutable.
+ *
+ * @param pair random ID that a primary shares with its standbys
+ * @param id random ID of this cluster. Unlike etcd's cluster ID, it survives a restore from backup
+ * @param epoch the number of promotions in the pair
+ * @param upstream where the data comes from, or came from before a promotion
+ * @param branch where a promoted cluster left the history of the old primary
+ * @param hasStandby whether a standby was attached to this primary in this epoch. Only then can
+ *     another cluster have been promoted in its place
+ */
+public record RoleRecord(
+    String pair,
+    String id,
+    long epoch,
+    Role role,
+    Scope scope,
+    Upstream upstream,
+    Branch branch,
+    boolean hasStandby) {
+
+  /** What a key range is used for. */
+  public enum Role {
+    /** Clients write to it. */
+    PRIMARY,
+    /** Replication writes to it. Its checkpoint says whether the copy is complete. */
+    STANDBY,
+    /** Replication is fenced, but the cluster is not yet ready for clients. */
+    PROMOTING,
+    /** It was the primary until a planned switch, and is not yet a standby. */
+    DEMOTED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * The source of a standby. Values that are not known are empty or 0.
+   *
+   * @param id the ID in the source's role record
+   * @param clusterId etcd's ID of the source cluster, in hexadecimal
+   * @param prefix the keys that a mirror reads in the source
+   * @param checkpoint the key of the checkpoint in the standby
+   * @param link the link ID of the connectors
+   * @param baseRevision the source revision before the link's first entry
+   */
+  public record Upstream(
+      String id,
+      String clusterId,
+      ByteString prefix,
+      ByteString checkpoint,
+      String link,
+      long baseRevision) {
+    public static final Upstream NONE =
+        new Upstream("", "", ByteString.EMPTY, ByteString.EMPTY, "", 0);
+
+    /** The same source, replicated by another link. */
+    public Upstream withLink(String newLink, long newBaseRevision) {
+      return new Upstream(id, clusterId, prefix, checkpoint, newLink, newBaseRevision);
+    }
+  }
+
+  /**
+   * The branch point of a promotion. Revisions that are not known are 0.
+   *
+   * @param revision the last revision of the old primary that this cluster had
+   * @param position what the checkpoint held: that revision, or the sequence of a sink
+   * @param promotedAt the revision of this cluster after which clients have written to it
+   * @param incomplete whether the operator promoted an incomplete copy
+   */
+  public record Branch(long revision, long position, long promotedAt, boolean incomplete) {
+    public static final Branch NONE = new Branch(0, 0, 0, false);
+  }
+
+  /** A record without upstream or branch point. */
+  public static RoleRecord of(String pair, String id, long epoch, Role role, Scope scope) {
+    return new RoleRecord(pair, id, epoch, role, scope, Upstream.NONE, Branch.NONE, false);
+  }
+
+  public RoleRecord withRole(Role next) {
+    return new RoleRecord(pair, id, epoch, next, scope, upstream, branch, hasStandby);
+  }
+
+  public RoleRecord withScope(Scope next) {
+    return new RoleRecord(pair, id, epoch, role, next, upstream, branch, hasStandby);
+  }
+
+  public RoleRecord withUpstream(Upstream next) {
+    return new RoleRecord(pair, id, epoch, role, scope, next, branch, hasStandby);
+  }
+
+  public RoleRecord withBranch(Branch next) {
+    return new RoleRecord(pair, id, epoch, role, scope, upstream, next, hasStandby);
+  }
+
+  public RoleRecord withStandby() {
+    return new RoleRecord(pair, id, epoch, role, scope, upstream, branch, true);
+  }
+
+  /**
+   * Parses a stored record. Fields that a later release has added are ignored.
+   *
+   * @throws IllegalArgumentException if the text is not a role record of version 1
+   */
+  public static RoleRecord parse(String text) {
+    Fields fields = new Fields(text);
+    return new RoleRecord(
+        fields.required("pair"),
+        fields.required("id"),
+        Long.parseLong(fields.required("epoch")),
+        Role.valueOf(fields.required("role").toUpperCase(Locale.ROOT)),
+        new Scope(fields.keys("include"), fields.keys("exclude")),
+        new Upstream(
+            fields.text("source"),
+            fields.text("source-cluster"),
+            ByteString.copyFrom(fields.keys("source-prefix")),
+            ByteString.copyFrom(fields.keys("checkpoint")),
+            fields.text("link"),
+            fields.number("base")),
+        new Branch(
+            fields.number("branch"),
+            fields.number("position"),
+            fields.number("promoted-at"),
+            fields.number("incomplete") > 0),
+        fields.number("has-standby") > 0);
+  }
+
+  /** The stored form. Fields that are empty or 0 are omitted. */
+  @Override
+  public String toString() {
+    StringBuilder text = new StringBuilder("v1");
+    append(text, "pair", pair);
+    append(text, "id", id);
+    text.append(" epoch=").append(epoch).append(" role=").append(role);
+    scope.include().forEach(prefix -> text.append(" include=").append(KeyText.of(prefix)));
+    scope.exclude().forEach(prefix -> text.append(" exclude=").append(KeyText.of(prefix)));
+    append(text, "source", upstream.id());
+    append(text, "source-cluster", upstream.clusterId());
+    append(text, "source-prefix", upstream.prefix());
+    append(text, "checkpoint", upstream.checkpoint());
+    append(text, "link", upstream.link());
+    append(text, "base", upstream.baseRevision());
+    append(text, "branch", branch.revision());
+    append(text, "position", branch.position());
+    append(text, "promoted-at", branch.promotedAt());
+    append(text, "incomplete", branch.incomplete() ? 1 : 0);
+    append(text, "has-standby", hasStandby ? 1 : 0);
+    return text.toString();
+  }
+
+  private static void append(StringBuilder text, String name, long value) {
+    append(text, name, value == 0 ? "" : Long.toString(value));
+  }
+
+  private static void append(StringBuilder text, String name, String value) {
+    append(text, name, ByteString.copyFromUtf8(value));
+  }
+
+  private static void append(StringBuilder text, String name, ByteString value) {
+    if (!value.isEmpty()) {
+      text.append(' ').append(name).append('=').append(KeyText.of(value));
+    }
+  }
+
+  /** The fields of a stored record. A name may occur several times. */
+  private static final class Fields {
+    private final Map<String, List<ByteString>> values = new HashMap<>();
+
+    Fields(String text) {
+      List<String> words = List.of(text.split(" ", -1));
+      if (!words.get(0).equals("v1")) {
+        throw new IllegalArgumentException("it is not a role record of version 1");
+      }
+      for (String word : words.subList(1, words.size())) {
+        String[] field = word.split("=", 2);
+        if (field.length < 2) {
+          throw new IllegalArgumentException("a field has no value");
+        }
+        values.computeIfAbsent(field[0], name -> new ArrayList<>()).add(KeyText.parse(field[1]));
+      }
+    }
+
+    List<ByteString> keys(String name) {
+      return values.getOrDefault(name, List.of());
+    }
+
+    String text(String name) {
+      return keys(name).isEmpty() ? "" : keys(name).get(0).toStringUtf8();
+    }
+
+    String required(String name) {
+      if (text(name).isEmpty()) {
+        throw new IllegalArgumentException("the field '" + name + "' is missing");
+      }
+      return text(name);
+    }
+
+    long number(String name) {
+      return text(name).isEmpty() ? 0 : Long.parseLong(text(name));
+    }
+  }
+}

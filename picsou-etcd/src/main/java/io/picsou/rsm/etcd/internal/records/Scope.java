@@ -1,0 +1,79 @@
+package io.picsou.rsm.etcd.internal.records;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.KeyText;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The keys that a pair replicates. Immutable.
+ *
+ * @param include prefixes of the replicated keys; none means all keys
+ * @param exclude prefixes of the keys among these that are not replicated
+ */
+public record Scope(List<ByteString> include, List<ByteString> exclude) {
+  /** The whole key space. */
+  public static final Scope ALL = new Scope(List.of(), List.of());
+
+  public Scope {
+    include = include.contains(ByteString.EMPTY) ? List.of() : List.copyOf(include);
+    exclude = List.copyOf(exclude);
+  }
+
+  /** The keys with one prefix. */
+  public static Scope ofPrefix(ByteString prefix) {
+    return new Scope(List.of(prefix), List.of());
+  }
+
+  /** A scope from prefixes as users write them in settings. */
+  public static Scope of(List<String> include, List<String> exclude) {
+    return new Scope(
+        include.stream().map(ByteString::copyFromUtf8).toList(),
+        exclude.stream().map(ByteString::copyFromUtf8).toList());
+  }
+
+  /** The prefix of all its keys, if it includes exactly one; otherwise empty. */
+  public ByteString prefix() {
+    return include.size() == 1 ? include.get(0) : ByteString.EMPTY;
+  }
+
+  /** The keys as intervals. */
+  public KeyIntervals keys() {
+    return (include.isEmpty() ? KeyIntervals.ALL : KeyIntervals.ofPrefixes(include))
+        .without(exclude);
+  }
+
+  /** Whether both scopes select the same keys, however their prefixes are written. */
+  public boolean isSameAs(Scope other) {
+    return contains(other) && other.contains(this);
+  }
+
+  /** Whether every key of the other scope is in this one. */
+  public boolean contains(Scope other) {
+    return equals(other) || commonKeys(other).equals(other.keys());
+  }
+
+  /** Whether any key is in both scopes. */
+  public boolean overlaps(Scope other) {
+    return equals(other) || !commonKeys(other).intervals().isEmpty();
+  }
+
+  private KeyIntervals commonKeys(Scope other) {
+    KeyIntervals own = keys();
+    return new KeyIntervals(
+        other.keys().intervals().stream()
+            .flatMap(each -> own.within(each).intervals().stream())
+            .toList());
+  }
+
+  @Override
+  public String toString() {
+    String included = include.isEmpty() ? "all keys" : "the keys under " + text(include);
+    return exclude.isEmpty() ? included : included + " except " + text(exclude);
+  }
+
+  private static String text(List<ByteString> prefixes) {
+    return prefixes.stream().map(KeyText::of).collect(Collectors.joining(", "));
+  }
+}

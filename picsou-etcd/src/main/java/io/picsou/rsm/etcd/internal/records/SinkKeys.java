@@ -1,0 +1,75 @@
+package io.picsou.rsm.etcd.internal.records;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The keys in which the connectors of one log keep their state. Immutable.
+ *
+ * @param prefix the setting {@code etcd.applied.prefix}
+ * @param log the setting {@code rsm.id}
+ */
+public record SinkKeys(String prefix, String log) {
+  /** The value of {@link #state} when the target holds a state that the source has had. */
+  public static final ByteString COMPLETE = ByteString.copyFromUtf8("v1 complete");
+
+  /** The value of {@link #state} while a snapshot that follows a gap is being applied. */
+  public static final ByteString INCOMPLETE = ByteString.copyFromUtf8("v1 incomplete");
+
+  private static final Pattern REVISION = Pattern.compile("v1 (\\d{1,18})");
+
+  /** Holds the sequence of the last applied entry. */
+  public ByteString checkpoint() {
+    return key("");
+  }
+
+  /** Holds {@link #COMPLETE} or {@link #INCOMPLETE}. It is absent before the first snapshot. */
+  public ByteString state() {
+    return key("state/");
+  }
+
+  /**
+   * Holds a {@link #revision} of the target. Keys that were last written at or before it belong to
+   * the log, although the sink has not written them.
+   */
+  public ByteString adopted() {
+    return key("adopted/");
+  }
+
+  /** Holds the {@link #revision} of the target after which the sink looks for foreign writes. */
+  public ByteString scanned() {
+    return key("begun/");
+  }
+
+  /** Holds the list of foreign keys. */
+  public ByteString foreignKeys() {
+    return key("others/");
+  }
+
+  /** Holds the snapshot marker, in the source cluster. */
+  public ByteString snapshotMarker() {
+    return key(ReservedKeys.MARKERS);
+  }
+
+  /** Exists in the source cluster once a source has read the log there. */
+  public ByteString sourceName() {
+    return key("sources/");
+  }
+
+  private ByteString key(String kind) {
+    return ByteString.copyFromUtf8(prefix + kind + log);
+  }
+
+  /** The stored form of a revision. */
+  public static ByteString revision(long revision) {
+    return ByteString.copyFromUtf8("v1 " + revision);
+  }
+
+  /** Parses a stored revision. Returns 0 for any other value. */
+  public static long parseRevision(ByteString value) {
+    Matcher form = REVISION.matcher(value.toStringUtf8());
+    return form.matches() ? Long.parseLong(form.group(1)) : 0;
+  }
+}

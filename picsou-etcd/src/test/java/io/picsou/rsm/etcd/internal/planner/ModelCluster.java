@@ -1,0 +1,83 @@
+package io.picsou.rsm.etcd.internal.planner;
+
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** One side of the model: an etcd cluster and the Connect workers beside it. */
+final class ModelCluster {
+  /**
+   * A key's value and the revision in which it was written. Every client write has its own value.
+   */
+  record Value(String text, long revision) {}
+
+  /**
+   * A checkpoint.
+   *
+   * @param link the link that it belongs to; empty for a mirror
+   * @param content what the source held at that revision
+   * @param ownedUpTo keys that were written after this revision are foreign writes
+   */
+  record Position(
+      String link,
+      boolean complete,
+      long revision,
+      Map<String, String> content,
+      long writtenAt,
+      long ownedUpTo) {}
+
+  final String name;
+  boolean up = true;
+  boolean workersUp = true;
+  long revision = 1;
+  Map<String, Value> keys = new TreeMap<>();
+  RoleRecord record;
+
+  /** Null if there is none, or if it is fenced. */
+  Position checkpoint;
+
+  /** Whether connectors that read this cluster have left their keys in it. */
+  boolean knowsLog;
+
+  /** Not observable: clients were told to write here, and the other side was not promoted since. */
+  boolean servesClients;
+
+  ModelCluster(String name) {
+    this.name = name;
+  }
+
+  ModelCluster copy() {
+    ModelCluster copy = new ModelCluster(name);
+    copy.up = up;
+    copy.workersUp = workersUp;
+    copy.revision = revision;
+    copy.keys = new TreeMap<>(keys);
+    copy.record = record;
+    copy.checkpoint = checkpoint;
+    copy.knowsLog = knowsLog;
+    copy.servesClients = servesClients;
+    return copy;
+  }
+
+  /** The values of the keys with a prefix. */
+  Map<String, String> content(String prefix) {
+    Map<String, String> content = new TreeMap<>();
+    keys.forEach(
+        (key, value) -> {
+          if (key.startsWith(prefix)) {
+            content.put(key, value.text());
+          }
+        });
+    return content;
+  }
+
+  void write(RoleRecord next) {
+    record = next;
+    revision++;
+  }
+
+  @Override
+  public String toString() {
+    return name + up + workersUp + knowsLog + servesClients + revision + keys + record + checkpoint;
+  }
+}
