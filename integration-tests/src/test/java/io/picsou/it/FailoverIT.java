@@ -79,14 +79,14 @@ class FailoverIT {
 
     b.restartAll(IntStream.range(0, REPLICAS).toArray());
     workerB.restart();
-    assertThat(operator.connect(1, "failover", "a")).contains("key late", "--lost");
+    assertThat(operator.connect(1, "failover", "a")).contains("key late", "--replace");
     assertThat(operator.connect(0, "failover", "a", "--lost")).contains("b has all");
   }
 
   private void refusesToReplaceKeysOfOthers() {
     try (EtcdClient client = new EtcdClient(b.endpoint(0))) {
       client.put("mine", "1");
-      assertThat(operator.connect(1, "start", "a", "b")).contains("b has 1 keys", "--replace");
+      assertThat(operator.connect(1, "start", "a", "b")).contains("key mine", "--replace");
       client.delete("mine");
     }
   }

@@ -1,7 +1,8 @@
 package io.picsou.cli;
 
+import io.picsou.cli.failover.RescueOptions;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.mirror.ForeignKeysException;
+import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorCheck;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;
@@ -16,6 +17,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code picsou mirror}: one etcd cluster into another. */
@@ -23,14 +25,27 @@ import picocli.CommandLine.Spec;
     name = "mirror",
     description = {
       "Keeps the keys of one etcd cluster equal to those of another.",
-      "It copies what exists, then it follows. Its place is kept in the target, so it can be killed"
-          + " and started again at any time. Several instances may run; one is active.",
-      "It stops, and changes nothing, when the target has keys in the mirrored range that somebody"
-          + " else wrote: before the first copy, keys that differ from the source; later, keys that"
-          + " are newer than the mirror's last write. --replace overrules that."
+      "It copies the existing keys, then follows the changes. Its checkpoint is in the target, so it"
+          + " can be killed and restarted at any time. Several instances may run; one is active.",
+      "It stops without overwriting anything if the mirrored range of the target has foreign writes:"
+          + " before the first copy, keys that differ from the source; later, keys that another"
+          + " client has written. It never writes to a cluster that was promoted."
     })
 final class MirrorCommand implements Callable<Integer> {
-  @Mixin private MirrorFlags clusters;
+  @Parameters(
+      index = "0",
+      paramLabel = "FROM",
+      description = "Client addresses of the source's members, separated by commas.")
+  private String from;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "TO",
+      description = "Client addresses of the target's members, separated by commas.")
+  private String to;
+
+  @Mixin private EtcdLogin.Source sourceLogin;
+  @Mixin private EtcdLogin.Target targetLogin;
 
   @Option(
       names = "--prefix",
@@ -47,18 +62,28 @@ final class MirrorCommand implements Callable<Integer> {
 
   @Option(
       names = "--replace",
-      description = "Overwrite and delete what others wrote to the mirrored range of the target.")
+      description =
+          "Make the target equal to the source despite foreign writes. The keys that are overwritten or deleted are saved to a rescue file first.")
   private boolean replace;
 
   @Option(
+      names = "--discard-epoch",
+      paramLabel = "EPOCH",
+      description = "Overwrite TO although it was promoted in this epoch, as after a split brain.")
+  private long discardedEpoch;
+
+  @Mixin private RescueOptions rescue;
+
+  @Option(
       names = "--until-synced",
-      description = "End once the target shows all that the source had at the start.")
+      description =
+          "Exit once the target has all that the source had at the start. Otherwise the exit code is not 0.")
   private boolean untilSynced;
 
   @Option(
       names = "--check",
       description =
-          "Compare both clusters instead, at the revision that the target shows, and list the keys"
+          "Compare both clusters instead, at the revision of the target's checkpoint, and list the keys"
               + " that differ. The mirror may run meanwhile. The exit code is 1 if any differs.")
   private boolean check;
 
@@ -66,8 +91,7 @@ final class MirrorCommand implements Callable<Integer> {
       names = "--listen",
       paramLabel = "HOST:PORT",
       description =
-          "Answer there to http://HOST:PORT/livez, /readyz and /metrics, for Kubernetes and"
-              + " Prometheus.")
+          "Serve http://HOST:PORT/livez, /readyz and /metrics, for Kubernetes and" + " Prometheus.")
   private String listen;
 
   @Option(
@@ -76,7 +100,7 @@ final class MirrorCommand implements Callable<Integer> {
       preprocessor = OptionsFile.class,
       description =
           "Properties file with more of these options, such as password=secret, and with from=FROM"
-              + " and to=TO. Others cannot see them in the list of processes.")
+              + " and to=TO. They do not appear in the process list.")
   @SuppressWarnings("UnusedVariable") // The preprocessor has put the options in its place.
   private String config;
 
@@ -84,7 +108,21 @@ final class MirrorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (rescue.dryRun() && !check) {
+      return dryRun();
+    }
     return Interruption.guard(check ? this::check : this::run);
+  }
+
+  private int dryRun() throws InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    try (Mirror mirror = new Mirror(settings(), options(), () -> false, out::println)) {
+      mirror.dryRun();
+      out.flush();
+      return ExitCode.OK;
+    } catch (ConfigException e) {
+      throw new InvalidConfigurationException(List.of(e.getMessage()));
+    }
   }
 
   private int check(Interruption interruption) throws InterruptedException {
@@ -110,7 +148,7 @@ final class MirrorCommand implements Callable<Integer> {
 
   private int run(Interruption interruption) throws InterruptedException {
     try (MirrorStatus status = new MirrorStatus(spec.commandLine().getErr());
-        Mirror mirror = new Mirror(settings(), interruption::requested, status::say);
+        Mirror mirror = new Mirror(settings(), options(), interruption::requested, status::say);
         MirrorServer server = MirrorServer.start(listen, mirror::progress)) {
       if (server != null) {
         status.say("listening at " + server.address());
@@ -118,20 +156,27 @@ final class MirrorCommand implements Callable<Integer> {
       status.start(mirror::progress);
       mirror.run(untilSynced);
       return ExitCode.OK;
-    } catch (ForeignKeysException e) {
-      throw RsmException.fatal(
-          e.getMessage()
-              + ". The mirror has stopped and left them alone; --replace makes the target equal to"
-              + " the source all the same");
+    } catch (RsmException e) {
+      if (!interruption.requested()) {
+        throw e;
+      }
+      // After a signal the process ends as soon as this method returns.
+      spec.commandLine().getErr().println(e.getMessage());
+      spec.commandLine().getErr().flush();
+      return ExitCode.SOFTWARE;
     } catch (ConfigException e) {
       throw new InvalidConfigurationException(List.of(e.getMessage()));
     }
   }
 
+  private MirrorOptions options() {
+    return new MirrorOptions(rescue.directory(), discardedEpoch, false);
+  }
+
   private MirrorSettings settings() {
     return new MirrorSettings(
-        clusters.source(),
-        clusters.target(),
+        sourceLogin.connect("FROM", from),
+        targetLogin.connect("TO", to),
         prefix,
         toPrefix == null ? prefix : toPrefix,
         replace);

@@ -23,6 +23,8 @@ import picocli.CommandLine.ScopeType;
     subcommands = {
       MirrorCommand.class,
       ConnectCommand.class,
+      PromoteCommand.class,
+      RescueCommand.class,
       RunCommand.class,
       StatusCommand.class,
       LogCommand.class,

@@ -146,6 +146,11 @@ record ConnectMirror(Pair pair, Side from, Side to, String id, long baseRevision
     // Only one direction runs at a time, so all keys are this side's own.
     settings.put(EtcdConfig.FORWARD_APPLIED, "true");
     settings.put(EtcdConfig.SNAPSHOT_INTERVAL, SNAPSHOT_INTERVAL_MILLIS);
+    for (String setting : List.of(EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE)) {
+      if (!scope(setting).isEmpty()) {
+        settings.put(setting, scope(setting));
+      }
+    }
     if (baseRevision > 0) {
       settings.put(EtcdConfig.BASE_REVISION, Long.toString(baseRevision));
     }
@@ -185,8 +190,13 @@ record ConnectMirror(Pair pair, Side from, Side to, String id, long baseRevision
   }
 
   private List<String> list(String setting) {
-    String list = from.settings().getOrDefault(setting, pair.common().getOrDefault(setting, ""));
-    return Side.items(list);
+    return Side.items(scope(setting));
+  }
+
+  /** The prefixes of one side also apply to the way back, which would otherwise delete keys. */
+  private String scope(String setting) {
+    String ofOtherSide = to.settings().getOrDefault(setting, "");
+    return from.settings().getOrDefault(setting, pair.common().getOrDefault(setting, ofOtherSide));
   }
 
   private static String replicas(Side side) {

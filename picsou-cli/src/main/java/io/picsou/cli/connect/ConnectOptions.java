@@ -3,7 +3,6 @@ package io.picsou.cli.connect;
 import io.picsou.cli.rest.RestLogin;
 import java.io.PrintWriter;
 import java.time.Duration;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,24 +22,19 @@ final class ConnectOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  /** The work of a command. */
-  interface Body {
-    void run(Sites sites, Comparison comparison) throws InterruptedException;
-  }
-
   void say(String line) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(line);
     out.flush();
   }
 
-  Duration patience() {
-    return Duration.ofSeconds(patienceSeconds);
-  }
-
-  /** Runs the work of a command. After an interruption the same command may run again. */
-  int run(Pair pair, Body body) throws InterruptedException {
-    body.run(new Sites(pair, login, this::say), new Comparison(patience(), this::say));
-    return ExitCode.OK;
+  /**
+   * Connects to both sides of a pair.
+   *
+   * @param lost the side that is expected not to answer; null if both are needed
+   */
+  PairSession open(Pair pair, Side lost) {
+    Sites sites = new Sites(pair, login, this::say);
+    return new PairSession(pair, sites, this::say, Duration.ofSeconds(patienceSeconds), lost);
   }
 }

@@ -1,19 +1,30 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.failover.RescueOptions;
+import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.failover.RefusedException;
+import io.picsou.rsm.etcd.internal.planner.Refusal;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.planner.Request.Consent;
+import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.runner.InvalidConfigurationException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code picsou connect failover}: clients move to the copy. */
+/** {@code picsou connect failover}: promotes the standby, and reverses replication. */
 @Command(
     name = "failover",
     description = {
-      "Moves clients to the side TO, and makes the other side its copy. The same command with the"
-          + " other side moves them back.",
-      "Stop your clients when it says so. It waits until TO has all that they wrote, says when they"
-          + " may write there, and turns the copying round."
+      "Promotes the side TO to primary, and makes the other side its standby. To fail back, run it"
+          + " with the other side.",
+      "Stop your clients when it says so. It waits until TO has all their writes, says when they"
+          + " may write there, and reverses replication."
     })
 final class FailoverCommand implements Callable<Integer> {
   @Mixin private PairFile file;
@@ -24,27 +35,72 @@ final class FailoverCommand implements Callable<Integer> {
   @Option(
       names = "--lost",
       description =
-          "Do without what the other side wrote last. If it does not answer now, repeat the command"
-              + " when it is back: that makes it a copy of TO.")
+          "Promote TO without the last writes to the other side. Repeat the command when that side"
+              + " is back: it saves those writes to a rescue file, and makes the side a standby.")
   private boolean lost;
 
+  @Option(
+      names = "--allow-incomplete",
+      description =
+          "With --lost: promote TO even if its copy is incomplete, or if it cannot apply all"
+              + " entries that it has received.")
+  private boolean allowIncomplete;
+
+  @Mixin private RescueOptions rescue;
   @Mixin private ConnectOptions options;
 
   @Override
   public Integer call() throws InterruptedException {
     Pair pair = file.read();
-    Side leader = pair.side(to);
-    ConnectMirror present = ConnectMirror.anew(pair, pair.other(leader), leader, false);
-    return options.run(
-        pair,
-        (sites, comparison) -> {
-          MirrorStart start = new MirrorStart(sites, comparison, options::say);
-          Failover failover = new Failover(sites, start, present, options);
-          if (lost) {
-            failover.withoutOther();
-          } else {
-            failover.run();
-          }
-        });
+    Side primary = pair.side(to);
+    Side old = pair.other(primary);
+    ConnectMirror forward = ConnectMirror.anew(pair, old, primary, false);
+    ConnectMirror reverse = ConnectMirror.anew(pair, primary, old, false);
+    checkUsage(forward, reverse);
+    try (PairSession session = options.open(pair, lost ? old : null)) {
+      Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();
+      if (!run(session.executor(forward, rescue.directory(), allowIncomplete), promotion)) {
+        session.say("%s is the primary already; clients may write to it.".formatted(to));
+      } else if (rescue.dryRun()) {
+        session.say("Would then make %s a standby of %s.".formatted(old.name(), to));
+        return ExitCode.OK;
+      }
+      reverse(session, reverse);
+    }
+    return ExitCode.OK;
+  }
+
+  private void checkUsage(ConnectMirror forward, ConnectMirror reverse) {
+    if (allowIncomplete && !lost) {
+      throw new InvalidConfigurationException(List.of("--allow-incomplete needs --lost"));
+    }
+    Scope there = Scope.of(forward.prefixes(), forward.excluded());
+    Scope back = Scope.of(reverse.prefixes(), reverse.excluded());
+    if (!lost && !there.isSameAs(back)) {
+      throw new InvalidConfigurationException(
+          List.of(
+              "%s replicates %s from %s, but %s from %s. Give both sides the same prefixes"
+                  .formatted(forward.pair().file(), there, forward.from().name(), back, to)));
+    }
+  }
+
+  private void reverse(PairSession session, ConnectMirror reverse) throws InterruptedException {
+    Request request = new Request.Replicate(lost ? Consent.LOST : Consent.NONE, Trigger.START, 0);
+    try {
+      run(session.executor(reverse, rescue.directory(), false), request);
+    } catch (RefusedException e) {
+      boolean unreachable =
+          e.refusal() == Refusal.TARGET_UNREACHABLE || e.refusal() == Refusal.WORKERS_UNREACHABLE;
+      if (!lost || !unreachable) {
+        throw e;
+      }
+      session.say(
+          "%s has no copy yet: %s%nRepeat this command when %s is back."
+              .formatted(to, e.getMessage(), reverse.to().name()));
+    }
+  }
+
+  private boolean run(Executor executor, Request request) throws InterruptedException {
+    return rescue.dryRun() ? executor.dryRun(request) : executor.run(request);
   }
 }

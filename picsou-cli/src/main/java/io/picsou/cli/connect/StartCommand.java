@@ -1,19 +1,25 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.failover.RescueOptions;
+import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.planner.Request.Consent;
+import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
+import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code picsou connect start}: one side becomes a copy of the other. */
+/** {@code picsou connect start}: one side becomes a standby of the other. */
 @Command(
     name = "start",
     description = {
-      "Registers the four connectors that copy one side to the other, and waits until the copy is"
-          + " whole.",
-      "If they are there already, it gives them the settings of the file, and starts what was"
-          + " stopped or has failed.",
-      "It changes nothing if TO has keys, unless --replace allows that."
+      "Registers the four connectors that replicate FROM to TO, and waits until TO has all keys.",
+      "If the connectors exist, it applies the settings of the file, and starts those that are"
+          + " stopped or have failed.",
+      "It changes nothing if TO has writes that FROM never had, unless --replace allows that."
     })
 final class StartCommand implements Callable<Integer> {
   @Mixin private PairArguments arguments;
@@ -21,23 +27,39 @@ final class StartCommand implements Callable<Integer> {
   @Option(
       names = "--replace",
       description =
-          "Make a new copy: whatever TO has becomes equal to FROM, also if it is a copy already.")
+          "Make a new copy, even if TO is a standby already. Keys of TO that differ from FROM are"
+              + " saved to a rescue file, and then overwritten.")
   private boolean replace;
 
+  @Option(
+      names = "--discard-epoch",
+      paramLabel = "EPOCH",
+      description = "Overwrite TO although it was promoted in this epoch, as after a split brain.")
+  private long discardedEpoch;
+
+  @Mixin private RescueOptions rescue;
   @Mixin private ConnectOptions options;
 
   @Override
   public Integer call() throws InterruptedException {
-    ConnectMirror wanted = arguments.mirror(replace);
-    return options.run(
-        wanted.pair(),
-        (sites, comparison) -> {
-          MirrorStart start = new MirrorStart(sites, comparison, options::say);
-          if (replace) {
-            start.runAnew(wanted);
-          } else {
-            start.run(wanted);
-          }
-        });
+    ConnectMirror wanted = arguments.mirror(false);
+    Request request =
+        new Request.Replicate(
+            replace ? Consent.REPLACE : Consent.NONE,
+            replace ? Trigger.NEW_COPY : Trigger.START,
+            discardedEpoch);
+    try (PairSession session = options.open(wanted.pair(), null)) {
+      Scope scope = Scope.of(wanted.prefixes(), wanted.excluded());
+      if (!scope.equals(Scope.ALL)) {
+        session.say("The pair replicates " + scope + " only.");
+      }
+      Executor executor = session.executor(wanted, rescue.directory(), false);
+      if (rescue.dryRun()) {
+        executor.dryRun(request);
+      } else {
+        executor.run(request);
+      }
+    }
+    return ExitCode.OK;
   }
 }

@@ -1,26 +1,27 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.rsm.RsmException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code picsou connect stop}: nothing is copied any more. */
+/** {@code picsou connect stop}: stops replication. It does not need the etcd clusters. */
 @Command(
     name = "stop",
     description = {
-      "Stops the connectors of a pair. They keep their place, and 'start' lets them go on.",
-      "If the workers of one side do not answer, it stops those of the other, and fails."
+      "Stops the connectors of a pair. They keep their offsets, and 'start' resumes them.",
+      "If the workers of one side do not answer, it stops those of the other side, and fails."
     })
 final class StopCommand implements Callable<Integer> {
   @Mixin private PairFile file;
 
-  @Option(names = "--remove", description = "Remove them as well. The next start copies anew.")
+  @Option(names = "--remove", description = "Delete them as well. The next start makes a new copy.")
   private boolean remove;
 
   @Mixin private ConnectOptions options;
@@ -28,42 +29,47 @@ final class StopCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Pair pair = file.read();
-    return options.run(pair, (sites, comparison) -> stop(pair, sites));
-  }
-
-  private void stop(Pair pair, Sites sites) throws InterruptedException {
-    List<String> problems = new ArrayList<>();
-    int stopped = 0;
-    for (Side side : pair.sides()) {
-      try {
-        for (Side from : pair.sides()) {
-          ConnectMirror mirror = ConnectMirror.anew(pair, from, pair.other(from), false);
-          Map<Role, JsonNode> there = sites.find(mirror, side::equals);
-          stopped += there.size();
-          stop(mirror, there, sites);
-        }
-      } catch (RsmException e) {
-        problems.add(e.getMessage());
+    try (PairSession session = options.open(pair, null)) {
+      Set<String> problems = new HashSet<>();
+      List<PairConnectors> own = new ArrayList<>();
+      for (Side from : pair.sides()) {
+        own.addAll(
+            find(session, ConnectMirror.anew(pair, from, pair.other(from), false), problems));
       }
-    }
-    if (!problems.isEmpty()) {
-      throw RsmException.fatal(
-          String.join(System.lineSeparator(), problems)
-              + System.lineSeparator()
-              + "Repeat this command when all workers answer");
-    }
-    options.say(stopped == 0 ? "There is nothing to stop." : "Nothing is copied any more.");
-  }
-
-  private void stop(ConnectMirror mirror, Map<Role, JsonNode> there, Sites sites)
-      throws InterruptedException {
-    for (Role role : Role.TO_STOP) {
-      if (there.containsKey(role)) {
-        sites.stop(mirror, role);
+      for (PairConnectors each : own) {
         if (remove) {
-          sites.remove(mirror, role);
+          each.remove(session.sites());
+        } else {
+          each.stop(session.sites());
         }
       }
+      if (!problems.isEmpty()) {
+        throw RsmException.fatal(
+            "%s%nRepeat this command when all workers answer."
+                .formatted(String.join(System.lineSeparator(), problems)));
+      }
+      session.say(own.isEmpty() ? "There is nothing to stop." : "Nothing is copied any more.");
     }
+    return ExitCode.OK;
+  }
+
+  /** The connectors of one direction, the receiving side first. Refuses those of another pair. */
+  private static List<PairConnectors> find(
+      PairSession session, ConnectMirror direction, Set<String> problems)
+      throws InterruptedException {
+    List<PairConnectors> own = new ArrayList<>();
+    Set<String> ownLinks = new HashSet<>();
+    for (Side side : List.of(direction.to(), direction.from())) {
+      PairConnectors connectors = session.find(direction, side);
+      if (connectors == null) {
+        problems.add(session.outage(side));
+      } else if (connectors.areForeign(ownLinks)) {
+        throw RsmException.fatal(connectors.foreignMessage());
+      } else if (!connectors.found().isEmpty()) {
+        ownLinks.add(connectors.link());
+        own.add(connectors);
+      }
+    }
+    return own;
   }
 }

@@ -77,6 +77,11 @@ final class Courier implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (RsmException e) {
+      // A promotion ends the sink's task before the command removes the connector.
+      if (!e.getMessage().contains("is fenced") && !stopped) {
+        throw e;
+      }
     }
   }
 

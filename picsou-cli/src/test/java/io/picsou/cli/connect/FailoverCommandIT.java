@@ -55,7 +55,7 @@ class FailoverCommandIT {
   private void refusesToReplaceKeysOfOthers() {
     try (EtcdClient client = new EtcdClient(b.endpoint(0))) {
       client.put("mine", "1");
-      assertThat(operator.connect(1, "start", "a", "b")).contains("b has 1 keys", "--replace");
+      assertThat(operator.connect(1, "start", "a", "b")).contains("key mine", "--replace");
       client.delete("mine");
     }
   }
@@ -75,7 +75,7 @@ class FailoverCommandIT {
 
     a.restartAll(0);
     courier.workers("a").start();
-    assertThat(operator.connect(1, "failover", "b")).contains("key late", "--lost");
+    assertThat(operator.connect(1, "failover", "b")).contains("key late", "--replace");
     assertThat(operator.connect(0, "failover", "b", "--lost")).contains("a has all");
   }
 

@@ -39,7 +39,7 @@ final class FakeWorkers implements AutoCloseable {
   /** Begins to answer, at the same port as before. */
   void start() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-    server.createContext("/connectors", this::answer);
+    server.createContext("/", this::answer);
     server.start();
   }
 
@@ -63,9 +63,9 @@ final class FakeWorkers implements AutoCloseable {
     String name = path.length > 2 ? path[2] : body.path("name").asText();
     String action = exchange.getRequestMethod() + (path.length > 3 ? " " + path[3] : "");
     Object found = Map.of();
-    if (action.equals("GET")) {
+    if (action.equals("GET") && exchange.getRequestURI().getPath().equals("/connectors")) {
       found = list();
-    } else {
+    } else if (path[1].equals("connectors") && !action.startsWith("GET")) {
       change(action, name, body);
       changed.run();
     }

@@ -40,6 +40,9 @@ public final class Operator {
   public String connect(int exitCode, String command, String... more) {
     List<String> all = new ArrayList<>(List.of("connect", command, pair.toString()));
     all.addAll(List.of(more));
+    if (!command.equals("stop")) {
+      all.add("--rescue-dir=" + pair.getParent());
+    }
     Output output = new Output();
     PrintWriter writer = new PrintWriter(output, true);
     int actual =

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 
@@ -20,6 +21,12 @@ record AppliedMark(ByteString key) {
   /** The sequence that a mark holds; 0 if there is no mark. */
   static long sequence(KeyValue found) {
     String value = found.getValue().toStringUtf8();
+    if (Fence.isFence(found.getValue())) {
+      throw RsmException.fatal(
+          ("The checkpoint %s is %s. The sink must not write to this cluster any more: delete the"
+                  + " connector. See docs/failover.md")
+              .formatted(found.getKey().toStringUtf8(), value));
+    }
     if (found.getVersion() > 0 && !ReservedKeys.isSequence(found.getValue())) {
       throw RsmException.fatal(
           "etcd key %s should hold the applied sequence, but holds '%s'"

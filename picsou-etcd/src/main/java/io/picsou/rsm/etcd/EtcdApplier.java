@@ -6,6 +6,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.etcd.TargetWriter.Outcome;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
@@ -42,6 +43,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private final WaitingEntries waiting;
   private final TargetWriter writer;
   private final ForeignKeys foreign;
+  private final BackupAdoption backup;
   private final PartApplier parts;
   private final EchoChecks echoes;
   private final IdlePace idle = new IdlePace(Duration.ofSeconds(1), Duration.ofHours(1));
@@ -62,11 +64,12 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     int txnBytes = config.number(EtcdConfig.TXN_BYTES);
     this.waiting = new WaitingEntries(txnBytes);
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
-    ByteString begun = ByteString.copyFromUtf8(config.appliedPrefix() + "begun/" + rsmId);
-    this.writer = new TargetWriter(target, config, mark.key(), begun, scope, patience);
+    SinkKeys sinkKeys = new SinkKeys(config.appliedPrefix(), rsmId);
+    this.writer = new TargetWriter(target, config, mark.key(), sinkKeys.scanned(), scope, patience);
+    this.backup = new BackupAdoption(writer, sinkKeys, scope);
     this.foreign = new ForeignKeys(config, target, writer, mark, rsmId, scope);
     SnapshotGuard guard = new SnapshotGuard(config, target, writer, mark, foreign);
-    this.parts = new PartApplier(config, writer, foreign, guard, reserved);
+    this.parts = new PartApplier(config, writer, foreign, guard, reserved, sinkKeys);
     this.echoes = new EchoChecks(target, mark, rsmId, txnOps, txnBytes);
   }
 
@@ -138,6 +141,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       flush();
       acceptPart(entry);
       return;
+    }
+    if (entry.sequence() == 1 && backup.adoptKeys(entry)) {
+      ask();
     }
     Changes changes = changes(entry);
     if (!fits(changes)) {

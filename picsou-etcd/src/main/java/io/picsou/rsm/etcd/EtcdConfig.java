@@ -176,7 +176,8 @@ public final class EtcdConfig {
     return SettingList.items(key, config.getList(key));
   }
 
-  String appliedPrefix() {
+  /** The prefix of the keys in which connectors keep their state. */
+  public String appliedPrefix() {
     return config.getString(APPLIED_PREFIX);
   }
 

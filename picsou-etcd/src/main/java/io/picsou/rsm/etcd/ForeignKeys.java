@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
@@ -21,9 +22,6 @@ import java.util.Map;
  * exception, the same call goes on later. Not thread-safe.
  */
 final class ForeignKeys {
-  /** Behind the prefix of marks. */
-  private static final String LISTS = "others/";
-
   private static final String DOUBT =
       ". Others have very many similar keys: after a compaction, the log's own may count as theirs";
 
@@ -34,6 +32,7 @@ final class ForeignKeys {
   private final TargetWriter writer;
   private final AppliedMark mark;
   private final ByteString listKey;
+  private final ByteString adoptedKey;
   private final KeyIntervals scope;
   private final Neighbours neighbours;
   private final boolean replaces;
@@ -42,6 +41,9 @@ final class ForeignKeys {
   private OthersKeys others;
 
   private boolean changed;
+
+  /** Keys that were last written up to this revision belong to the log. */
+  private long adoptedRevision;
 
   /** The writer's {@link TargetWriter#moves} when the list was read. */
   private long moves;
@@ -65,7 +67,9 @@ final class ForeignKeys {
     this.target = target;
     this.writer = writer;
     this.mark = mark;
-    this.listKey = ByteString.copyFromUtf8(config.appliedPrefix() + LISTS + log);
+    SinkKeys keys = new SinkKeys(config.appliedPrefix(), log);
+    this.listKey = keys.foreignKeys();
+    this.adoptedKey = keys.adopted();
     this.scope = scope;
     this.neighbours = new Neighbours(config, target, log);
     this.replaces = config.replacesForeignKeys();
@@ -144,7 +148,7 @@ final class ForeignKeys {
     if (mayBeChanged() || others == null) {
       return false;
     }
-    if (revision < writer.mark().getCreateRevision()) {
+    if (revision > adoptedRevision && revision < writer.mark().getCreateRevision()) {
       changed |= others.add(key);
     }
     return others.contains(key);
@@ -155,6 +159,7 @@ final class ForeignKeys {
     if (isStale()) {
       moves = writer.moves();
       others = null;
+      adoptedRevision = 0;
       existing = null;
       changed = false;
     }
@@ -194,6 +199,8 @@ final class ForeignKeys {
   }
 
   private OthersKeys read() throws InterruptedException {
+    KeyValue adopted = target.get("reading " + KeyText.of(adoptedKey), adoptedKey, 0);
+    adoptedRevision = SinkKeys.parseRevision(adopted.getValue());
     String name = KeyText.of(listKey);
     KeyValue list = target.get("reading " + name, listKey, 0);
     try {

@@ -9,6 +9,9 @@ import io.picsou.rsm.RsmException;
 public final class LostPlaceException extends RsmException {
   private static final long serialVersionUID = 1L;
 
+  /** How the reason ends if the history was rewritten. */
+  static final String REWRITTEN = "restored or wiped";
+
   private final String reason;
   private final boolean sameCluster;
 
@@ -30,6 +33,11 @@ public final class LostPlaceException extends RsmException {
   /** Whether the revision that was asked for is still to come, as far as the member knows. */
   boolean isAhead() {
     return reason.contains("future revision");
+  }
+
+  /** Whether the cluster has lost revisions that were read, as opposed to compacting them. */
+  public boolean isHistoryRewritten() {
+    return !sameCluster || reason.endsWith(REWRITTEN);
   }
 
   /** What happened, in a few words. */

@@ -2,8 +2,10 @@ package io.picsou.rsm.etcd;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.TargetWriter.Outcome;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
@@ -11,6 +13,7 @@ import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.keys.SideBySide;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -25,6 +28,7 @@ final class PartApplier {
   private final ForeignKeys foreign;
   private final SnapshotGuard guard;
   private final ReservedKeys reserved;
+  private final ByteString stateKey;
   private final int maxBytes;
   private Attempt attempt;
   private boolean completed;
@@ -37,7 +41,9 @@ final class PartApplier {
       TargetWriter writer,
       ForeignKeys foreign,
       SnapshotGuard guard,
-      ReservedKeys reserved) {
+      ReservedKeys reserved,
+      SinkKeys sinkKeys) {
+    this.stateKey = sinkKeys.state();
     this.writer = writer;
     this.foreign = foreign;
     this.guard = guard;
@@ -61,7 +67,14 @@ final class PartApplier {
     private Changes changes = new Changes();
     private boolean compares = true;
 
-    Attempt(long sequence, SnapshotPart part) {
+    /** Whether the target lacks entries before this chunk, which starts a snapshot. */
+    private final boolean afterGap;
+
+    private final boolean lastChunk;
+
+    Attempt(long sequence, SnapshotPart part, boolean afterGap) {
+      this.afterGap = afterGap;
+      this.lastChunk = part.isLast();
       this.sequence = sequence;
       this.keys = part.keys().without(reserved.prefixes());
       List<Page.Item> items =
@@ -78,7 +91,7 @@ final class PartApplier {
 
     private boolean isFull() {
       return changes.bytes() >= maxBytes
-          || (contended == sequence && changes.size() >= foreign.room());
+          || (contended == sequence && changes.size() >= foreign.room() - 1);
     }
 
     /**
@@ -89,6 +102,17 @@ final class PartApplier {
       return contended == sequence
           ? foreign.unchanged(changes)
           : writer.unchangedSince(compared, revision);
+    }
+
+    /** A promotion reads from the state key whether the target is a complete copy. */
+    private List<RequestOp> bookkeeping() {
+      List<RequestOp> operations = new ArrayList<>(foreign.save());
+      if (lastChunk && next == null) {
+        operations.add(Changes.operation(stateKey, SinkKeys.COMPLETE));
+      } else if (afterGap) {
+        operations.add(Changes.operation(stateKey, SinkKeys.INCOMPLETE));
+      }
+      return operations;
     }
 
     /** Writes what differs in the next keys. */
@@ -115,7 +139,7 @@ final class PartApplier {
               AppliedMark.text(marked),
               changes,
               unchanged(compared),
-              foreign.save());
+              bookkeeping());
       if (outcome == Outcome.WRITTEN) {
         foreign.saved();
         from = next;
@@ -153,7 +177,7 @@ final class PartApplier {
           if (start && sequence > before + 1) {
             guard.check(part.carried().without(reserved.prefixes()));
           }
-          attempt = new Attempt(sequence, part);
+          attempt = new Attempt(sequence, part, start && (before == 0 || sequence > before + 1));
         }
         Outcome outcome = attempt.step(AppliedMark.sequence(writer.mark()));
         if (outcome == Outcome.WRITTEN && attempt.from == null) {

@@ -149,7 +149,10 @@ final class RevisionLog {
   }
 
   private Entry take(RevisionEvents revision, List<Header> headers, byte[] payload) {
-    Entry entry = new Entry(revision.revision() + shift, null, payload, headers);
+    long sequence = revision.revision() + shift;
+    boolean followsBase = sequence == 1 && base > 1 && headers.isEmpty();
+    Entry entry =
+        new Entry(sequence, null, payload, followsBase ? BackupAdoption.headers(base) : headers);
     long bytes = EntryCodec.encodedBytes(entry);
     if (bytes > EntryCodec.MAX_ENTRY_BYTES) {
       throw RsmException.fatal(

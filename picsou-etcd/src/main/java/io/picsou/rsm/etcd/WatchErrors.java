@@ -89,7 +89,7 @@ record WatchErrors(EtcdConfig config, EtcdMember member) {
   /** The last revision that was read has other events now. */
   RsmException rewritten(long revision) {
     return new LostPlaceException(
-        "revision " + revision + " has changed: the cluster was restored or wiped",
+        "revision " + revision + " has changed: the cluster was " + LostPlaceException.REWRITTEN,
         "etcd member %s shows other changes at revision %d than were read there before:"
                 .formatted(member, revision)
             + " its cluster was restored from a backup or wiped, and has used revisions again."
@@ -105,7 +105,10 @@ record WatchErrors(EtcdConfig config, EtcdMember member) {
               + " snapshot that the target was started from, or 1 to carry the whole history");
     }
     return new LostPlaceException(
-        "the cluster went back to revision " + clusterRevision + ": it was restored or wiped",
+        "the cluster went back to revision "
+            + clusterRevision
+            + ": it was "
+            + LostPlaceException.REWRITTEN,
         "The cluster of etcd member %s is at revision %d, but was read up to revision %d before: it"
                 .formatted(member, clusterRevision, revision)
             + " was restored from a backup or wiped, and will use revisions again."

@@ -110,6 +110,16 @@ public final class SideBySide {
     return rest;
   }
 
+  /** The key at the source; null if it is not there. */
+  public Page.Item sourceItem() {
+    return atSource;
+  }
+
+  /** The key at the target; null if it is not there. */
+  public Page.Item targetItem() {
+    return atTarget;
+  }
+
   /** The value at the source; null if the key is not there. */
   public ByteString sourceValue() {
     return atSource == null ? null : atSource.value();

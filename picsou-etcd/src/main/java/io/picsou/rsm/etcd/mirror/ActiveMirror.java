@@ -2,7 +2,6 @@ package io.picsou.rsm.etcd.mirror;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.Changes;
 import io.picsou.rsm.etcd.ClusterWatch;
@@ -13,8 +12,9 @@ import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RangeWatch;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
+import io.picsou.rsm.etcd.internal.failover.Mark;
+import io.picsou.rsm.etcd.internal.failover.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
-import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import java.time.Duration;
 import java.util.Collections;
@@ -41,6 +41,15 @@ final class ActiveMirror implements AutoCloseable {
   private static final String LIMITED =
       "source: its user may read these keys only; comparing all of them";
 
+  /** The source has lost revisions that the target has. The message says how that was detected. */
+  static final class SourceRestoredException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    SourceRestoredException(String reason) {
+      super(reason);
+    }
+  }
+
   private final MirrorSettings settings;
   private final KeyRange range;
   private final Control control;
@@ -61,10 +70,12 @@ final class ActiveMirror implements AutoCloseable {
   /** Whether it has an address that it had before, or has shown the same history. */
   private boolean sourceIsKnown = true;
 
+  private boolean comparedAllKeys;
+
   private long lookedNanos = System.nanoTime();
 
   /**
-   * @param target has read the mark
+   * @param target has read a checkpoint that the planner has accepted
    */
   ActiveMirror(MirrorSettings settings, Control control, Cluster source, Target target, Turn turn) {
     this.settings = settings;
@@ -85,18 +96,16 @@ final class ActiveMirror implements AutoCloseable {
         follow(goal);
         return;
       } catch (LostPlaceException e) {
-        if (!sourceIsKnown && !settings.replace()) {
+        if (!sourceIsKnown) {
           throw otherSource(e.reason());
         }
         Topology.checkOneCluster(settings.source());
-        control.say("source: " + e.reason() + "; comparing all keys");
-      } catch (ForeignKeysException e) {
-        if (!settings.replace()) {
-          throw e;
+        if (e.isHistoryRewritten() || source.state().getRevision() < now.revision().revision()) {
+          throw new SourceRestoredException(e.reason());
         }
-        control.say(e.getMessage() + "; replacing them");
+        control.say("source: " + e.reason() + "; comparing all keys");
       } catch (RsmException e) {
-        if (source.isLimited() || !Cluster.isDenied(e) || !isLimitedNow()) {
+        if (source.isLimited() || !Requests.isDenied(e) || !source.checkLimited()) {
           throw e;
         }
         control.say(LIMITED);
@@ -105,43 +114,26 @@ final class ActiveMirror implements AutoCloseable {
     }
   }
 
-  /** Somebody may have changed what the source's user may read. */
-  private boolean isLimitedNow() throws InterruptedException {
-    source.state();
-    return source.isLimited();
-  }
-
-  /** Decides where to go on. */
+  /** Decides whether to read the source's history from the checkpoint, or to compare all keys. */
   private void begin() throws InterruptedException {
     Mark mark = target.mark();
     now = fresh();
-    if (mark == null) {
-      if (!settings.replace()) {
-        copy.refuseForeignKeys();
-      }
+    if (source.isLimited()) {
+      control.say(LIMITED);
       return;
     }
     sourceIsKnown = !Collections.disjoint(mark.from(), settings.source().addresses());
-    if (!settings.replace() && !mark.prefix().equals(range.prefix())) {
-      throw new ForeignKeysException(
-          "the target holds a mirror of the keys under '%s', not of those under '%s'"
-              .formatted(KeyText.of(mark.prefix()), KeyText.of(range.prefix())));
+    long lag = now.revision().revision() - mark.revision().revision();
+    if (sourceIsKnown && lag > ClusterWatch.LONG_WAY) {
+      control.say("source: the target is " + lag + " revisions behind; comparing all keys instead");
+      return;
     }
-    if (mark.prefix().equals(range.prefix()) && mark.cluster().equals(now.cluster())) {
-      if (source.isLimited()) {
-        sourceIsKnown = true;
-        control.say(LIMITED);
-        return;
-      }
-      long behind = now.revision().revision() - mark.revision().revision();
-      if (sourceIsKnown && behind > ClusterWatch.LONG_WAY) {
-        control.say("source: " + behind + " revisions are new; comparing all keys instead");
-        return;
-      }
-      now = mark.heldBy(turn.id());
-    } else if (!sourceIsKnown && !settings.replace()) {
-      throw otherSource("it has another cluster id");
-    }
+    now = mark.heldBy(turn.id());
+  }
+
+  /** Whether this instance has compared all keys itself. */
+  boolean hasComparedAllKeys() {
+    return comparedAllKeys;
   }
 
   private RsmException otherSource(String reason) {
@@ -152,15 +144,7 @@ final class ActiveMirror implements AutoCloseable {
 
   /** Nothing is copied yet, and the source is where it is now. */
   private Mark fresh() throws InterruptedException {
-    ResponseHeader state = source.state();
-    return new Mark(
-        LastRevision.stored(state.getRevision(), null),
-        ByteString.EMPTY,
-        Long.toHexString(state.getClusterId()),
-        range.prefix(),
-        turn.id(),
-        settings.source().addresses(),
-        false);
+    return MirrorRoles.emptyMark(settings, source, turn);
   }
 
   private void follow(long goal) throws InterruptedException {
@@ -244,6 +228,7 @@ final class ActiveMirror implements AutoCloseable {
     long end = System.nanoTime() + SLICE_NANOS;
     if (now.copied().isEmpty()) {
       control.comparedNone();
+      comparedAllKeys = true;
     }
     long revision = target.revision();
     try (Copy.Pass pass = copy.new Pass(now)) {

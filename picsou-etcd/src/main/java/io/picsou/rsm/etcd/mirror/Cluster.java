@@ -6,16 +6,17 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
-import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdLease;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.failover.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
+import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Pace;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -45,6 +46,8 @@ final class Cluster implements EtcdCaller, AutoCloseable {
 
   /** Whether its user may read no more than that. */
   private boolean limited;
+
+  private boolean checked;
 
   Cluster(MirrorEnd end, Control control, ByteString prefix) {
     this.end = end;
@@ -132,25 +135,44 @@ final class Cluster implements EtcdCaller, AutoCloseable {
     return pages.keysLeft();
   }
 
-  /** The id and the revision of the cluster. */
+  /** The ID and the current revision of the cluster. */
   ResponseHeader state() throws InterruptedException {
-    try {
-      ByteString key = limited ? prefix : ReservedKeys.MIRRORS;
-      return range("asking for the revision", RangeRequest.newBuilder().setKey(key).build())
-          .getHeader();
-    } catch (RsmException e) {
-      if (limited || prefix.isEmpty() || !isDenied(e)) {
-        throw e;
-      }
-      limited = true;
-      return state();
+    if (!checked) {
+      checkLimited();
+    }
+    // Every user of a mirror may read this key, whatever else it may read.
+    ByteString key = prefix.isEmpty() ? ReservedKeys.MIRRORS : prefix;
+    RangeRequest request = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
+    return range("reading the current revision", request).getHeader();
+  }
+
+  /** Warns of a prefix that matches no key, which is usually mistyped. */
+  void warnIfEmpty() throws InterruptedException {
+    RangeRequest count = KeyInterval.ofPrefix(prefix).request().setCountOnly(true).build();
+    if (!prefix.isEmpty() && range("counting keys", count).getCount() == 0) {
+      control.say(
+          "warning: no key in the source has the prefix '%s'. Check --prefix"
+              .formatted(KeyText.of(prefix)));
     }
   }
 
-  /** Whether the user may not read the keys that a request named. */
-  static boolean isDenied(RsmException failure) {
-    return failure.getCause() != null
-        && Status.fromThrowable(failure.getCause()).getCode() == Status.Code.PERMISSION_DENIED;
+  /** Asks the cluster whether the user may read only a part of the key space. */
+  boolean checkLimited() throws InterruptedException {
+    // etcd checks the permission first, and then rejects the revision without reading any key.
+    RangeRequest allKeys =
+        KeyInterval.ofPrefix(ByteString.EMPTY).request().setRevision(Long.MAX_VALUE).build();
+    try {
+      range("checking the user's permissions", allKeys);
+    } catch (LostPlaceException e) {
+      limited = false;
+    } catch (RsmException e) {
+      if (prefix.isEmpty() || !Requests.isDenied(e)) {
+        throw e;
+      }
+      limited = true;
+    }
+    checked = true;
+    return limited;
   }
 
   /**

@@ -128,6 +128,11 @@ final class Control {
     }
   }
 
+  /** Records why a part of the mirror cannot work, until it gets an answer or is forgotten. */
+  void outage(Object who, String reason) {
+    outages.put(who, reason);
+  }
+
   /** The request is not waited for any more. */
   void forget(Object who) {
     outages.remove(who);

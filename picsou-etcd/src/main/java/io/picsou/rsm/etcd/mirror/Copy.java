@@ -3,10 +3,9 @@ package io.picsou.rsm.etcd.mirror;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.Changes;
+import io.picsou.rsm.etcd.internal.failover.Mark;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.SideBySide;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,11 +19,6 @@ final class Copy implements AutoCloseable {
   /** How large the changes of one transaction become. */
   private static final long FULL_BYTES = 512 << 10;
 
-  /** As a revision: whichever is the newest for each page. */
-  private static final long NEWEST = 0;
-
-  private static final int ENOUGH = 5;
-
   private final Cluster source;
   private final Target target;
   private final KeyRange range;
@@ -37,19 +31,6 @@ final class Copy implements AutoCloseable {
     this.target = target;
     this.range = settings.range();
     this.control = control;
-  }
-
-  /** Refuses a target with keys that the source lacks or has otherwise, before the first copy. */
-  void refuseForeignKeys() throws InterruptedException {
-    List<ByteString> found = new ArrayList<>();
-    SideBySide keys =
-        new SideBySide(sourceAt(NEWEST, ByteString.EMPTY), target.pages(ByteString.EMPTY));
-    while (found.size() < ENOUGH && keys.targetHasMore() && keys.advance()) {
-      if (keys.targetValue() != null && !keys.same()) {
-        found.add(range.targetKey(keys.rest()));
-      }
-    }
-    Target.refuse("the target has keys that differ from the source", found);
   }
 
   /** The keys of the source at a revision, from a rest on. */

@@ -1,6 +1,10 @@
 package io.picsou.rsm.etcd.mirror;
 
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
+import io.picsou.rsm.etcd.internal.failover.Mark;
+import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
+import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -16,7 +20,11 @@ import java.util.function.Consumer;
 public final class Mirror implements AutoCloseable {
   private static final long STANDBY_MILLIS = 500;
   private static final String STANDBY =
-      "another instance is active, or ended a moment ago; waiting for my turn";
+      "another instance is active, or ended a moment ago; waiting to take over";
+
+  private static final String REPLACE_ADVICE =
+      ". The mirror has stopped without changing these keys. To save them to a rescue file and make"
+          + " the target equal to the source, add --replace";
 
   private final MirrorSettings settings;
   private final Control control;
@@ -25,6 +33,10 @@ public final class Mirror implements AutoCloseable {
   private final Cluster clock;
   private final ScheduledExecutorService timer;
   private final Turn turn;
+  private final MirrorRoles roles;
+
+  /** Why the planner is asked the next time. */
+  private Trigger trigger = Trigger.START;
 
   /**
    * Prepares a mirror.
@@ -34,6 +46,12 @@ public final class Mirror implements AutoCloseable {
    * @throws org.apache.kafka.common.config.ConfigException naming the setting that is wrong
    */
   public Mirror(MirrorSettings settings, BooleanSupplier stop, Consumer<String> log) {
+    this(settings, MirrorOptions.DEFAULT, stop, log);
+  }
+
+  /** As the other constructor, with the further options of the command. */
+  public Mirror(
+      MirrorSettings settings, MirrorOptions options, BooleanSupplier stop, Consumer<String> log) {
     settings.check();
     this.settings = settings;
     this.control = new Control(stop, log);
@@ -43,12 +61,15 @@ public final class Mirror implements AutoCloseable {
     this.timer = Executors.newSingleThreadScheduledExecutor(Control.daemon("mirror-clock"));
     var unused = timer.scheduleWithFixedDelay(this::noteRevision, 0, 1, TimeUnit.SECONDS);
     this.turn = new Turn(settings.target().config());
+    this.roles = new MirrorRoles(settings, options, control, source, target, turn);
   }
 
-  /** After a failure it ends; the thread that runs the mirror meets the same trouble. */
+  /** Runs every second, for the lag. A failure counts as an outage until the next answer. */
   private void noteRevision() {
     try {
       control.sourceIsAt(clock.state().getRevision());
+    } catch (RsmException e) {
+      control.outage(clock, e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -57,57 +78,137 @@ public final class Mirror implements AutoCloseable {
   /**
    * Runs until it is told to stop.
    *
-   * @param untilSynced whether to end once the target shows what the source had at the start
-   * @throws RsmException if the mirror cannot go on by itself
+   * @param untilSynced whether to return once the target has all that the source had at the start
+   * @throws RsmException if the mirror cannot continue by itself, or is stopped before it is synced
    */
   public void run(boolean untilSynced) throws InterruptedException {
     try {
       Topology.checkOneCluster(settings.source());
       Topology.checkOneCluster(settings.target());
+      source.warnIfEmpty();
       long goal = untilSynced ? source.state().getRevision() : Long.MAX_VALUE;
       while (!runOnce(goal)) {
-        control.say("another instance has taken over, or the target was restored");
+        if (untilSynced) {
+          // A source that was restored will not reach the old goal by itself.
+          goal = source.state().getRevision();
+        }
       }
     } catch (CancellationException e) {
       if (!control.stopped()) {
         throw e;
       }
+      if (untilSynced) {
+        throw RsmException.fatal("The mirror was stopped before the target was synced.");
+      }
     }
   }
 
-  /** Waits for its turn, and uses it. False if another instance took it away. */
+  /**
+   * Reports what {@link #run} would do first, and changes nothing.
+   *
+   * @throws RsmException if it would be refused
+   */
+  public void dryRun() throws InterruptedException {
+    Topology.checkOneCluster(settings.source());
+    Topology.checkOneCluster(settings.target());
+    while (turn.id() == 0) {
+      control.checkStopped();
+      if (turn.trouble() != null) {
+        throw RsmException.fatal(turn.trouble());
+      }
+      Thread.sleep(STANDBY_MILLIS / 10);
+    }
+    Topology.refuseCircles(settings, source, target, turn);
+    if (!roles.dryRun()) {
+      control.say("Would resume from the checkpoint.");
+    }
+  }
+
+  /** Returns true if the goal is reached, and false if the mirror must begin again. */
   private boolean runOnce(long goal) throws InterruptedException {
     try (Target writer = new Target(target, settings.target(), settings.range(), control)) {
       if (!awaitTurn(writer, goal)) {
-        return true;
+        return isSynced(goal, false);
       }
       Topology.refuseCircles(settings, source, target, turn);
-      try (ActiveMirror active = new ActiveMirror(settings, control, source, writer, turn)) {
-        active.run(goal);
-        return true;
+      roles.prepare(trigger);
+      trigger = Trigger.START;
+      Mark mark = writer.read();
+      if (mark == null || isHeld(mark)) {
+        return false;
       }
-    } catch (Target.TakenOverException e) {
-      return false;
+      return replicate(writer, goal);
     }
   }
 
-  /** False if another instance has reached the goal. */
+  private boolean replicate(Target writer, long goal) throws InterruptedException {
+    try (ActiveMirror active = new ActiveMirror(settings, control, source, writer, turn)) {
+      active.run(goal);
+      if (active.hasComparedAllKeys()) {
+        return true;
+      }
+    } catch (Target.TakenOverException e) {
+      control.say(
+          "the checkpoint has changed: another instance is active, or the target was promoted or restored");
+      return false;
+    } catch (ActiveMirror.SourceRestoredException e) {
+      control.say("source: " + e.getMessage() + "; comparing all keys");
+      trigger = Trigger.SOURCE_RESTORED;
+      return false;
+    } catch (ForeignKeysException e) {
+      if (!settings.replace()) {
+        throw new ForeignKeysException(e.getMessage() + REPLACE_ADVICE);
+      }
+      control.say(e.getMessage() + "; replacing them");
+      trigger = Trigger.NEW_COPY;
+      return false;
+    }
+    return isSynced(goal, true);
+  }
+
+  /**
+   * A checkpoint proves nothing about keys that were deleted in the target, so keys are compared.
+   */
+  private boolean isSynced(long goal, boolean active) throws InterruptedException {
+    CopyVerifier.Result result = roles.verify(goal);
+    if (result.status() == CopyVerifier.Status.CORRUPT) {
+      if (!settings.replace() || !active) {
+        throw new ForeignKeysException(
+            "the target differs from the source in "
+                + String.join(", ", result.differences())
+                + (active ? "" : ". Stop the active instance")
+                + REPLACE_ADVICE);
+      }
+      trigger = Trigger.NEW_COPY;
+    } else if (result.status() == CopyVerifier.Status.LAGGING) {
+      Thread.sleep(STANDBY_MILLIS);
+    }
+    return result.status() == CopyVerifier.Status.EQUAL;
+  }
+
+  /** Waits until no other instance is active. Returns false if one has reached the goal first. */
   private boolean awaitTurn(Target writer, long goal) throws InterruptedException {
-    String told = null;
+    String reported = null;
     while (isHeld(writer.read()) || turn.id() == 0) {
       control.checkStopped();
       Mark mark = writer.mark();
-      if (mark != null && mark.complete() && mark.revision().revision() >= goal) {
+      if (isHeld(mark) && mark.complete() && mark.revision().revision() >= goal) {
         return false;
       }
       String why = turn.id() == 0 ? turn.trouble() : mark == null ? null : STANDBY;
-      if (why != null && told == null) {
+      if (turn.id() == 0 && why != null) {
+        control.outage(turn, why);
+      } else {
+        control.forget(turn);
+      }
+      if (why != null && reported == null) {
         control.say(why);
         control.phase(MirrorProgress.Phase.WAITING);
-        told = why;
+        reported = why;
       }
-      Thread.sleep(told == null ? 10 : STANDBY_MILLIS);
+      Thread.sleep(reported == null ? 10 : STANDBY_MILLIS);
     }
+    control.forget(turn);
     return true;
   }
 

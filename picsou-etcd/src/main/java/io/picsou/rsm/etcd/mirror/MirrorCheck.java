@@ -7,6 +7,8 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.failover.Mark;
+import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -82,7 +84,7 @@ public final class MirrorCheck implements AutoCloseable {
         deadline = keys > before ? System.nanoTime() + PATIENCE.toNanos() : deadline;
         pause(
             deadline,
-            "revision %d of the source, which the target shows, is compacted, and no mirror goes on"
+            "revision %d of the source, which the target shows, is compacted, and no mirror is running"
                 .formatted(revision()));
         readPlace();
       }
@@ -116,35 +118,37 @@ public final class MirrorCheck implements AutoCloseable {
     RangeRequest key = RangeRequest.newBuilder().setKey(range.markKey()).build();
     RangeResponse answer = target.range("reading the mark", key);
     targetRevision = answer.getHeader().getRevision();
-    if (answer.getKvsCount() == 0) {
-      revision = shownBySink();
-      return revision > 0 ? null : "a snapshot of the log is still on its way";
+    KeyValue stored = answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
+    Mark mark = Target.parse(stored, range);
+    List<KeyValue> sinks =
+        Standbys.sinkCheckpoints(target, EtcdConfig.DEFAULT_APPLIED_PREFIX, targetRevision);
+    if (mark == null || hasTakenOver(sinks, stored)) {
+      revision = shownBySink(sinks);
+      return revision > 0 ? null : "the sink is still applying a snapshot";
     }
-    Mark mark = Target.parse(answer.getKvs(0), range);
     if (!mark.complete()) {
       throw RsmException.fatal(
           "the mirror is still copying: wait for it, or run it with --until-synced");
     }
     revision = mark.revision().revision();
     return mark.partial()
-        ? "the target shows half of a large transaction, and no mirror goes on with it"
+        ? "the target has only a part of a large transaction, and no mirror is running"
         : null;
   }
 
-  /**
-   * The revision that a target shows to which connectors write; 0 while a snapshot is under way.
-   */
-  private long shownBySink() throws InterruptedException {
-    RangeRequest all = KeyInterval.ofPrefix(MARKS).request().setRevision(targetRevision).build();
-    List<KeyValue> marks =
-        target.range("reading the marks of logs", all).getKvsList().stream()
-            .filter(each -> ReservedKeys.isSequence(each.getValue()))
-            .toList();
+  /** Releases without fences left a mirror's checkpoint behind when a sink took over. */
+  private static boolean hasTakenOver(List<KeyValue> sinks, KeyValue mirror) {
+    return mirror.getKey().equals(ReservedKeys.MIRRORS)
+        && sinks.stream().anyMatch(each -> each.getCreateRevision() > mirror.getModRevision());
+  }
+
+  /** The source revision that a sink has replicated; 0 while it applies a snapshot. */
+  private long shownBySink(List<KeyValue> marks) throws InterruptedException {
     if (marks.size() != 1) {
       throw RsmException.fatal(
           marks.isEmpty()
-              ? "there is no mirror in these keys of the target, and no log's sink writes to it"
-              : "several logs write to the target: only a single one can be compared");
+              ? "there is no mirror in these keys of the target, and no sink writes to it: it is not a standby"
+              : "several sinks write to the target, but only a single log can be compared");
     }
     long sequence = Long.parseLong(marks.get(0).getValue().toStringUtf8());
     ByteString log = marks.get(0).getKey().substring(MARKS.size());

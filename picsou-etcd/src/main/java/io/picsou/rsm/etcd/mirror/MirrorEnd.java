@@ -32,7 +32,7 @@ public record MirrorEnd(Map<String, String> settings, Map<String, String> names)
   }
 
   /** The same failure with the names that the user knows. */
-  RsmException inWordsOfUser(RsmException failure) {
+  public RsmException inWordsOfUser(RsmException failure) {
     return new RsmException(
         inWordsOfUser(failure.getMessage()), failure.retriable(), failure.getCause());
   }
@@ -48,7 +48,7 @@ public record MirrorEnd(Map<String, String> settings, Map<String, String> names)
   }
 
   /** The addresses of its members, without their schemes. */
-  List<String> addresses() {
+  public List<String> addresses() {
     return Arrays.stream(settings.get(EtcdConfig.ENDPOINTS).split(","))
         .map(each -> each.strip().replaceFirst("^https?://", ""))
         .toList();

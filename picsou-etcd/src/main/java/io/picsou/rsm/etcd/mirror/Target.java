@@ -8,6 +8,8 @@ import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.Changes;
 import io.picsou.rsm.etcd.TargetWriter;
 import io.picsou.rsm.etcd.TargetWriter.Outcome;
+import io.picsou.rsm.etcd.internal.failover.Mark;
+import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -54,12 +56,15 @@ final class Target implements AutoCloseable {
   /** Reads the mark, which may be another instance's. */
   Mark read() throws InterruptedException {
     KeyValue found = writer.read();
-    mark = found.getVersion() == 0 ? null : parse(found, range);
+    mark = parse(found, range);
     return mark;
   }
 
-  /** The mark that a key holds. */
+  /** The checkpoint that a key holds; null if the key is absent or fenced. */
   static Mark parse(KeyValue found, KeyRange range) {
+    if (found.getVersion() == 0 || Fence.isFence(found.getValue())) {
+      return null;
+    }
     try {
       return Mark.parse(found.getValue().toStringUtf8());
     } catch (IllegalArgumentException e) {
@@ -111,7 +116,7 @@ final class Target implements AutoCloseable {
     }
   }
 
-  static void refuse(String what, List<ByteString> keys) {
+  private static void refuse(String what, List<ByteString> keys) {
     if (!keys.isEmpty()) {
       throw new ForeignKeysException(what + ", such as " + KeyText.someOf(keys));
     }

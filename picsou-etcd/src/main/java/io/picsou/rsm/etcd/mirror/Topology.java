@@ -6,7 +6,9 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdRequests;
-import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.internal.failover.Mark;
+import io.picsou.rsm.etcd.internal.failover.Requests;
+import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.time.Duration;
 import java.util.Collections;
@@ -48,7 +50,7 @@ final class Topology {
       return Long.toHexString(
           requests.range("asking for the cluster", anyKey).getHeader().getClusterId());
     } catch (RsmException e) {
-      if (e.retriable() || Cluster.isDenied(e)) {
+      if (e.retriable() || Requests.isDenied(e)) {
         return null;
       }
       throw member.inWordsOfUser(e);
@@ -65,19 +67,13 @@ final class Topology {
   static void refuseCircles(MirrorSettings settings, Cluster source, Cluster target, Turn turn)
       throws InterruptedException {
     String targetCluster = Long.toHexString(target.state().getClusterId());
-    source.state();
     KeyRange range = settings.range();
     if (overlap(range.prefix(), range.toPrefix()) && source.lives(turn::id)) {
       throw RsmException.fatal(
           "source and target are the same cluster: mirror into another one, or to a prefix that"
               + " does not overlap with the mirrored one");
     }
-    if (source.isLimited()) {
-      // Its user does not see the marks of other mirrors.
-      return;
-    }
-    RangeRequest marks = KeyInterval.ofPrefix(ReservedKeys.MIRRORS).request().build();
-    for (KeyValue each : source.range("reading marks", marks).getKvsList()) {
+    for (KeyValue each : Standbys.mirrorCheckpoints(source)) {
       Mark mark = comesBack(each, settings, targetCluster);
       if (mark != null && source.lives(mark::lease)) {
         throw RsmException.fatal(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.LastRevision;
+import io.picsou.rsm.etcd.internal.failover.Mark;
 import java.util.HexFormat;
 import java.util.List;
 import net.jqwik.api.Arbitraries;

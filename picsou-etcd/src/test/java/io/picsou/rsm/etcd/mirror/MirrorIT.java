@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.Changes;
+import io.picsou.rsm.etcd.internal.failover.Mark;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

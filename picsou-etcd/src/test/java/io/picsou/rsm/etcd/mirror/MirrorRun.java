@@ -1,6 +1,8 @@
 package io.picsou.rsm.etcd.mirror;
 
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /** A mirror in a thread of its own. */
 final class MirrorRun implements AutoCloseable {
+  private static final MirrorOptions OPTIONS =
+      new MirrorOptions(Path.of("target/rescue"), 0, false);
   private static final int LIMIT_SECONDS = 120;
 
   private final List<String> said = new CopyOnWriteArrayList<>();
@@ -18,7 +22,7 @@ final class MirrorRun implements AutoCloseable {
   private volatile boolean stop;
 
   private MirrorRun(MirrorSettings settings, boolean untilSynced) {
-    this.mirror = new Mirror(settings, () -> stop, said::add);
+    this.mirror = new Mirror(settings, OPTIONS, () -> stop, said::add);
     this.run =
         new FutureTask<>(
             () -> {

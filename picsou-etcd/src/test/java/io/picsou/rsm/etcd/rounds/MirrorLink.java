@@ -1,15 +1,19 @@
 package io.picsou.rsm.etcd.rounds;
 
+import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;
 import io.picsou.rsm.etcd.rounds.History.Revision;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Instances of {@code picsou mirror}. */
 final class MirrorLink extends Link {
+  private static final MirrorOptions OPTIONS =
+      new MirrorOptions(Path.of("target/rescue"), 0, false);
   private static final String MARKS = Range.MARKS + "mirror/";
 
   MirrorLink(Site from, Site to, Range range) {
@@ -61,7 +65,7 @@ final class MirrorLink extends Link {
     }
 
     private void run(MirrorSettings settings) {
-      try (Mirror mirror = new Mirror(settings, () -> stop, said::add)) {
+      try (Mirror mirror = new Mirror(settings, OPTIONS, () -> stop, said::add)) {
         mirror.run(false);
         failure = stop ? null : new AssertionError("it has ended without a word");
       } catch (InterruptedException | RuntimeException | Error e) {

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.mirror;
+package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.LastRevision;
@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  * @param partial whether the target shows a part of the next transaction as well, which was too
  *     large for one
  */
-record Mark(
+public record Mark(
     LastRevision revision,
     ByteString copied,
     String cluster,
@@ -41,12 +41,12 @@ record Mark(
               + " cluster=(?<cluster>[0-9a-f]{1,16}) prefix=(?<prefix>[!-~]*)"
               + " lease=(?<lease>[0-9a-f]{1,16}) from=(?<from>[!-~]+)(?<partial> partial)?");
 
-  Mark {
+  public Mark {
     from = List.copyOf(from);
   }
 
   /** Reads the text of a mark; refuses any other text. */
-  static Mark parse(String text) {
+  public static Mark parse(String text) {
     Matcher form = FORM.matcher(text);
     if (!form.matches() || !LastRevision.isText(form.group("revision"))) {
       throw new IllegalArgumentException("'" + text + "' is no mark of version 1");
@@ -64,32 +64,32 @@ record Mark(
   }
 
   /** Whether all keys have been copied. */
-  boolean complete() {
+  public boolean complete() {
     return copied == null;
   }
 
   /** The same mark at another revision, with all that was copied. */
-  Mark at(LastRevision next) {
+  public Mark at(LastRevision next) {
     return new Mark(next, copied, cluster, prefix, lease, from, false);
   }
 
   /** The same mark with more keys copied. */
-  Mark copiedBelow(ByteString next) {
+  public Mark copiedBelow(ByteString next) {
     return new Mark(revision, next, cluster, prefix, lease, from, false);
   }
 
   /** The same mark held by another instance. */
-  Mark heldBy(long otherLease) {
+  public Mark heldBy(long otherLease) {
     return new Mark(revision, copied, cluster, prefix, otherLease, from, partial);
   }
 
   /** The same mark of a source at other addresses. */
-  Mark of(List<String> addresses) {
+  public Mark of(List<String> addresses) {
     return new Mark(revision, copied, cluster, prefix, lease, addresses, partial);
   }
 
   /** The same mark while a part of the next transaction is there. */
-  Mark withPart() {
+  public Mark withPart() {
     return new Mark(revision, copied, cluster, prefix, lease, from, true);
   }
 

@@ -1,0 +1,164 @@
+package io.picsou.cli.connect;
+
+import io.picsou.cli.failover.Confirmation;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdLease;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.failover.Operator;
+import io.picsou.rsm.etcd.internal.failover.RescueFile;
+import io.picsou.rsm.etcd.internal.failover.Site;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** The connections of one command to the etcd clusters and workers of a pair. Not thread-safe. */
+final class PairSession implements Operator, AutoCloseable {
+  private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(15);
+
+  /** A side that the operator calls lost must not delay the promotion for long. */
+  private static final Duration LOST_TIMEOUT = Duration.ofSeconds(5);
+
+  private final Pair pair;
+  private final Sites sites;
+  private final Consumer<String> out;
+  private final Duration timeout;
+  private final Side lost;
+  private final Map<Side, EtcdRequests> clusters = new HashMap<>();
+  private final Map<Side, String> outages = new HashMap<>();
+
+  /**
+   * @param timeout the longest time to wait without progress
+   * @param lost the side that is expected not to answer; null if both are needed
+   */
+  PairSession(Pair pair, Sites sites, Consumer<String> out, Duration timeout, Side lost) {
+    this.pair = pair;
+    this.sites = sites;
+    this.out = out;
+    this.timeout = timeout;
+    this.lost = lost;
+  }
+
+  Sites sites() {
+    return sites;
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+
+  /** Runs requests whose source and target are those of a direction. */
+  Executor executor(ConnectMirror direction, Path rescueDirectory, boolean allowIncomplete) {
+    return new Executor(
+        site(direction, direction.from()),
+        site(direction, direction.to()),
+        new ConnectorReplication(this, direction, allowIncomplete),
+        this,
+        new RescueFile(rescueDirectory),
+        timeout);
+  }
+
+  /** The etcd cluster of a side, with the keys that a direction replicates. */
+  Site site(ConnectMirror direction, Side side) {
+    MirrorEnd end = side.etcd();
+    Scope scope = Scope.of(direction.prefixes(), direction.excluded());
+    return Site.ofSink(
+        side.name(), etcd(side), end.config(), end.addresses(), scope, pair.other(side).name());
+  }
+
+  private EtcdRequests etcd(Side side) {
+    Duration limit = side.equals(lost) ? LOST_TIMEOUT : ETCD_TIMEOUT;
+    return clusters.computeIfAbsent(side, each -> new EtcdRequests(each.etcd().config(), limit));
+  }
+
+  /** Cluster IDs do not prove this, because they are derived from the configuration. */
+  void requireTwoClusters() throws InterruptedException {
+    EtcdLease first = new EtcdLease(etcd(pair.sides().get(0)));
+    long lease = first.grant(ETCD_TIMEOUT);
+    boolean same = new EtcdLease(etcd(pair.sides().get(1))).lives(lease);
+    first.revoke(lease);
+    if (same) {
+      throw RsmException.fatal(
+          "Both sides of %s name the same etcd cluster.".formatted(pair.file()));
+    }
+  }
+
+  /** The connectors of a direction at a side; null if its workers do not answer. */
+  PairConnectors find(ConnectMirror direction, Side side) throws InterruptedException {
+    if (outages.containsKey(side)) {
+      return null;
+    }
+    try {
+      return side.equals(lost)
+          ? findSoon(direction, side)
+          : PairConnectors.find(sites, direction, side);
+    } catch (RsmException e) {
+      if (!e.retriable() && !side.equals(lost)) {
+        throw e;
+      }
+      outages.put(side, e.getMessage());
+      return null;
+    }
+  }
+
+  /** Workers whose Kafka cluster is lost accept requests, but do not answer them. */
+  private PairConnectors findSoon(ConnectMirror direction, Side side) throws InterruptedException {
+    FutureTask<PairConnectors> task =
+        new FutureTask<>(() -> PairConnectors.find(sites, direction, side));
+    Thread thread = new Thread(task, "workers-of-" + side.name());
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      return task.get(2 * LOST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      throw new RsmException("no worker of %s answers".formatted(side.name()), true, null);
+    } catch (ExecutionException e) {
+      throw new RsmException(e.getCause().getMessage(), true, e.getCause());
+    } finally {
+      task.cancel(true);
+    }
+  }
+
+  /** Why {@link #find} has returned null for a side. */
+  String outage(Side side) {
+    return outages.get(side);
+  }
+
+  @Override
+  public void say(String line) {
+    out.accept(line);
+  }
+
+  @Override
+  public boolean confirm(String question) {
+    return Confirmation.ask(question);
+  }
+
+  @Override
+  public String replicateCommand(Site from, Site to) {
+    return "picsou connect start %s %s %s".formatted(pair.file(), from.name(), to.name());
+  }
+
+  @Override
+  public String switchCommand(Site from, Site to) {
+    return "picsou connect failover %s %s".formatted(pair.file(), to.name());
+  }
+
+  @Override
+  public String promoteLostCommand(Site site) {
+    return "picsou connect failover %s %s --lost".formatted(pair.file(), site.name());
+  }
+
+  @Override
+  public void close() {
+    clusters.values().forEach(EtcdRequests::close);
+  }
+}

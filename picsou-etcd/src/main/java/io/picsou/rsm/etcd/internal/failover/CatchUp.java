@@ -1,0 +1,222 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Result;
+import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import java.time.Duration;
+import java.util.Locale;
+
+/** Waits for a target to catch up with its source. Every wait has a timeout. Not thread-safe. */
+final class CatchUp {
+  /** Clients that have not written for this long count as stopped. */
+  private static final Duration QUIET = Duration.ofSeconds(3);
+
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+  private static final long POLL_MILLIS = 300;
+
+  private final Site source;
+  private final Site target;
+  private final Replication replication;
+  private final Operator operator;
+  private final Duration timeout;
+  private final RoleStore targetStore;
+
+  /** Null without a source. */
+  private final CopyVerifier verifier;
+
+  /** Measures the time since something last happened. */
+  private static final class Timer {
+    private long since = System.nanoTime();
+
+    void reset() {
+      since = System.nanoTime();
+    }
+
+    boolean exceeds(Duration limit) {
+      return System.nanoTime() - since > limit.toNanos();
+    }
+  }
+
+  /**
+   * @param source null if the command does not name it
+   * @param timeout the longest time without progress
+   */
+  CatchUp(Site source, Site target, Replication replication, Operator operator, Duration timeout) {
+    this.source = source;
+    this.target = target;
+    this.replication = replication;
+    this.operator = operator;
+    this.timeout = timeout;
+    this.targetStore = new RoleStore(target);
+    this.verifier = source == null ? null : new CopyVerifier(source, target);
+  }
+
+  /** Waits until the target has everything that the source has now. Clients may keep writing. */
+  void awaitCopy() throws InterruptedException {
+    long goal = RoleStore.header(source).getRevision();
+    Timer progress = new Timer();
+    Timer report = new Timer();
+    long writtenAt = 0;
+    while (true) {
+      Checkpoint checkpoint = checkpoint(source);
+      boolean moved = checkpoint.writtenAt() != writtenAt;
+      writtenAt = checkpoint.writtenAt();
+      if (!moved || checkpoint.revision() >= goal || checkpoint.revision() == 0) {
+        Result result = verifier.verify(goal);
+        if (result.status() == Status.EQUAL) {
+          replication.requireRunning();
+          operator.say(
+              String.format(
+                  Locale.ROOT,
+                  "%s has all %,d keys of %s.",
+                  target.name(),
+                  result.keys(),
+                  source.name()));
+          return;
+        }
+        refuseCorrupt(result);
+      }
+      replication.advance();
+      if (moved) {
+        progress.reset();
+      } else if (progress.exceeds(timeout)) {
+        throw RsmException.fatal(
+            "%s has made no progress for %d s: %s. Check replication with picsou status, then repeat this command."
+                .formatted(
+                    target.name(), timeout.toSeconds(), Explanations.checkpoint(checkpoint)));
+      }
+      if (report.exceeds(REPORT_INTERVAL)) {
+        report.reset();
+        operator.say("  %s: %s".formatted(target.name(), Explanations.checkpoint(checkpoint)));
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private void refuseCorrupt(Result result) {
+    if (result.status() == Status.CORRUPT) {
+      throw RsmException.fatal(
+          ("%s is not a true copy of %s: it differs in %s. To save these keys to a rescue file and"
+                  + " make it equal again, run: %s --replace")
+              .formatted(
+                  target.name(),
+                  source.name(),
+                  examples(result),
+                  operator.replicateCommand(source, target)));
+    }
+  }
+
+  /** Waits until clients have stopped writing to the source, and the target equals it. */
+  void awaitLastWrites() throws InterruptedException {
+    Timer progress = new Timer();
+    Timer report = new Timer();
+    Timer quiet = new Timer();
+    Result before = null;
+    long leastLag = Long.MAX_VALUE;
+    while (true) {
+      Result now = verifier.compareNow();
+      boolean equal = now.status() == Status.EQUAL;
+      if (!equal || !hasSameWrites(before, now)) {
+        quiet.reset();
+      } else if (quiet.exceeds(QUIET)) {
+        return;
+      }
+      before = now;
+      if (!equal) {
+        if (!replication.advance()) {
+          throw lacksWrites(now, "Replication does not run");
+        }
+        Checkpoint checkpoint = checkpoint(source);
+        long lag = now.sourceRevision() - checkpoint.position();
+        if (lag < leastLag) {
+          leastLag = lag;
+          progress.reset();
+        } else if (report.exceeds(REPORT_INTERVAL)) {
+          report.reset();
+          refuseCorrupt(verifier.verify(now.sourceRevision()));
+          operator.say("  %s still differs in %s".formatted(target.name(), examples(now)));
+        }
+      }
+      if (progress.exceeds(timeout.plus(QUIET)) && !quiet.exceeds(Duration.ofMillis(POLL_MILLIS))) {
+        throw lacksWrites(now, "Clients still write to it, or replication does not run");
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private static boolean hasSameWrites(Result before, Result now) {
+    return before != null
+        && before.status() == Status.EQUAL
+        && before.keys() == now.keys()
+        && before.lastWrite() == now.lastWrite();
+  }
+
+  private RsmException lacksWrites(Result result, String reason) {
+    return RsmException.fatal(
+        ("%s was not promoted, because it lacks the last writes to %s%s. %s. Fix that and repeat"
+                + " this command. To promote %1$s without these writes, run: %s")
+            .formatted(
+                target.name(),
+                source.name(),
+                result.differences().isEmpty() ? "" : ", such as " + examples(result),
+                reason,
+                operator.promoteLostCommand(target)));
+  }
+
+  /** Fails unless the source still equals the fenced target. */
+  void verifySource() throws InterruptedException {
+    Result result = verifier.compareNow();
+    if (result.status() != Status.EQUAL) {
+      throw RsmException.fatal(
+          ("%s has changed since replication to %s was fenced: they differ in %s. Stop the clients"
+                  + " of %1$s, then finish the promotion with: %s%nThese writes are saved to a"
+                  + " rescue file when %1$s becomes a standby.")
+              .formatted(
+                  source.name(),
+                  target.name(),
+                  examples(result),
+                  operator.promoteLostCommand(target)));
+    }
+  }
+
+  private static String examples(Result result) {
+    String noun = result.differences().size() == 1 ? "key " : "keys ";
+    return noun + String.join(", ", result.differences());
+  }
+
+  /** Waits until everything that can still reach the target is applied. */
+  void drain() throws InterruptedException {
+    if (replication.beginDrain()) {
+      Timer total = new Timer();
+      Timer quiet = new Timer();
+      long position = -1;
+      while (!quiet.exceeds(QUIET)) {
+        long now = checkpoint(null).position();
+        if (now != position) {
+          position = now;
+          quiet.reset();
+          if (total.exceeds(timeout)) {
+            throw RsmException.fatal(
+                ("%s is still receiving writes after %d s, so it was not promoted. If its source"
+                        + " is alive, use a planned switch without --lost. If it is applying a"
+                        + " backlog, repeat this command.")
+                    .formatted(target.name(), timeout.toSeconds()));
+          }
+        }
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
+    replication.finishDrain(() -> checkpoint(null).position());
+  }
+
+  private Checkpoint checkpoint(Site peer) throws InterruptedException {
+    Checkpoint checkpoint = targetStore.read(peer).state().checkpoint();
+    if (checkpoint == null) {
+      throw RsmException.fatal(
+          "%s has no checkpoint any more: another command has changed its role. Repeat this command."
+              .formatted(target.name()));
+    }
+    return checkpoint;
+  }
+}

@@ -1,0 +1,127 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.keys.KeyText;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
+import io.picsou.rsm.etcd.snapshot.Marker;
+
+/**
+ * Translates the stored checkpoint of a mirror or sink into what the planner needs.
+ *
+ * @param peer the other site; null if it is unreachable
+ * @param record the site's role record; null if there is none
+ * @param revision of the site, at which the checkpoint was read
+ */
+record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) {
+  /** After a source has lost history, its sequences start at the time in microseconds. */
+  private static final long RENUMBERED = 1_000_000_000_000_000L;
+
+  Checkpoint read(KeyValue stored) throws InterruptedException {
+    try {
+      return stored.getKey().startsWith(ReservedKeys.MIRRORS) ? ofMirror(stored) : ofSink(stored);
+    } catch (IllegalArgumentException e) {
+      throw RsmException.fatal(
+          "Cannot read the checkpoint %s in %s: %s"
+              .formatted(KeyText.of(stored.getKey()), site.name(), e.getMessage()));
+    }
+  }
+
+  private static Checkpoint ofMirror(KeyValue stored) {
+    Mark mark = Mark.parse(stored.getValue().toStringUtf8());
+    return new Checkpoint(
+        stored.getKey(),
+        mark.complete() && !mark.partial() ? Completeness.COMPLETE : Completeness.INCOMPLETE,
+        mark.revision().revision(),
+        mark.revision().revision(),
+        stored.getModRevision(),
+        new Checkpoint.Origin(mark.cluster(), mark.from(), Scope.ofPrefix(mark.prefix())),
+        false);
+  }
+
+  private Checkpoint ofSink(KeyValue stored) throws InterruptedException {
+    long sequence = Long.parseLong(stored.getValue().toStringUtf8());
+    SinkKeys keys = site.sinkKeys(stored.getKey());
+    KeyValue marker = readAtSource(keys.snapshotMarker());
+    long sourceRevision = sourceRevision(keys, sequence, marker);
+    Completeness completeness =
+        sequence == 0 ? Completeness.INCOMPLETE : completeness(keys, marker, sourceRevision);
+    boolean unknownToSource = marker != null && marker.getVersion() == 0 && !sourceHasName(keys);
+    return new Checkpoint(
+        stored.getKey(),
+        completeness,
+        sequence,
+        sourceRevision,
+        stored.getModRevision(),
+        null,
+        unknownToSource);
+  }
+
+  private boolean sourceHasName(SinkKeys keys) throws InterruptedException {
+    KeyValue name = readAtSource(keys.sourceName());
+    return name == null || name.getVersion() > 0;
+  }
+
+  /** A key of the source, of version 0 if it is absent; null if it cannot be read. */
+  private KeyValue readAtSource(ByteString key) throws InterruptedException {
+    try {
+      return peer == null ? null : peer.etcd().get("reading " + KeyText.of(key), key, 0);
+    } catch (RsmException e) {
+      if (Requests.isDenied(e)) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private long sourceRevision(SinkKeys keys, long sequence, KeyValue marker)
+      throws InterruptedException {
+    if (sequence == 0) {
+      return 0;
+    }
+    if (marker != null && Marker.isMarker(marker.getValue())) {
+      long translated = sequence - Marker.parse(marker.getValue()).shift();
+      return translated > 0 && translated < RENUMBERED ? translated : 0;
+    }
+    long base = baseRevision(keys, marker);
+    return base > 0 && sequence < RENUMBERED ? sequence + base : 0;
+  }
+
+  private long baseRevision(SinkKeys keys, KeyValue marker) throws InterruptedException {
+    if (record != null && !record.upstream().link().isEmpty()) {
+      return record.upstream().baseRevision();
+    }
+    // A target that was restored from a backup has adopted the keys up to the base revision.
+    long adopted = SinkKeys.parseRevision(value(keys.adopted()));
+    boolean neverHadSnapshot = marker != null && marker.getVersion() == 0;
+    return adopted == 0 && neverHadSnapshot ? 1 : adopted;
+  }
+
+  private Completeness completeness(SinkKeys keys, KeyValue marker, long sourceRevision)
+      throws InterruptedException {
+    ByteString state = value(keys.state());
+    if (state.equals(SinkKeys.COMPLETE) || hasPassedSnapshot(marker, sourceRevision)) {
+      return Completeness.COMPLETE;
+    }
+    boolean inSnapshot = marker != null && marker.getVersion() > 0;
+    return state.isEmpty() && !inSnapshot ? Completeness.UNKNOWN : Completeness.INCOMPLETE;
+  }
+
+  /** The evidence for sinks of releases that do not record their state. */
+  private static boolean hasPassedSnapshot(KeyValue marker, long sourceRevision) {
+    return marker != null
+        && Marker.isMarker(marker.getValue())
+        && Marker.parse(marker.getValue()).isEnd()
+        && sourceRevision >= marker.getModRevision();
+  }
+
+  private ByteString value(ByteString key) throws InterruptedException {
+    return site.etcd().get("reading " + KeyText.of(key), key, revision).getValue();
+  }
+}

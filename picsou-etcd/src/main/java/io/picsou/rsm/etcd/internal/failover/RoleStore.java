@@ -1,0 +1,223 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
+import io.picsou.rsm.etcd.internal.records.Fence;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.KeyText;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads and writes the role records and checkpoints of one site. Not thread-safe. */
+final class RoleStore {
+  private static final String READING = "reading role records and checkpoints";
+
+  /** How often a read is repeated if a compaction passes its revision. */
+  private static final int ATTEMPTS = 5;
+
+  private final Site site;
+  private boolean readOnly;
+
+  /** The prefixes of role records that the user may read. */
+  private List<ByteString> rolePrefixes = List.of();
+
+  /** No other command has written a role record up to this revision without being observed. */
+  private long observedRevision;
+
+  /** A role record and where it is stored. */
+  record StoredRecord(ByteString key, long writtenAt, RoleRecord record) {}
+
+  /**
+   * What the site held at one revision.
+   *
+   * @param records those that concern the site's keys, the one that counts first
+   * @param checkpoints of all replication that writes to these keys, the site's own first
+   */
+  record Contents(ClusterState state, List<StoredRecord> records, List<Checkpoint> checkpoints) {}
+
+  RoleStore(Site site) {
+    this.site = site;
+  }
+
+  /** From now on the site is observed as one whose record cannot be written. */
+  void markReadOnly() {
+    readOnly = true;
+  }
+
+  /**
+   * Reads the site for the planner. Later writes fail if another command writes a record first.
+   *
+   * @param peer the other site, which knows the numbering of a log; null if it is unreachable
+   */
+  ClusterState observe(Site peer) throws InterruptedException {
+    ClusterState state = read(peer).state();
+    observedRevision = state.revision();
+    return state;
+  }
+
+  /** Reads the site at its current revision. */
+  Contents read(Site peer) throws InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return readAt(header(site), peer);
+      } catch (LostPlaceException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** The cluster ID and current revision, read by a key that the site's user must have. */
+  static ResponseHeader header(Site site) throws InterruptedException {
+    ByteString key = site.scope().include().stream().findFirst().orElse(site.checkpointKey());
+    RangeRequest request = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
+    return site.etcd().range("reading the current revision", request).getHeader();
+  }
+
+  private Contents readAt(ResponseHeader header, Site peer) throws InterruptedException {
+    long revision = header.getRevision();
+    List<StoredRecord> records = new ArrayList<>();
+    List<ByteString> readable = new ArrayList<>();
+    for (ByteString prefix : List.of(Site.MIRROR_ROLES, Site.sinkRoles(site.config()))) {
+      List<KeyValue> found = readIfAllowed(site.etcd(), KeyInterval.ofPrefix(prefix), revision);
+      if (found != null) {
+        readable.add(prefix);
+        found.stream().map(each -> parse(site.name(), each)).forEach(records::add);
+      }
+    }
+    rolePrefixes = readable;
+    records.removeIf(each -> !concernsSite(each));
+    records.sort(precedence());
+    RoleRecord record = records.isEmpty() ? null : records.get(0).record();
+    CheckpointReader reader = new CheckpointReader(site, peer, record, revision);
+    List<Checkpoint> checkpoints = new ArrayList<>();
+    for (KeyValue each : storedCheckpoints(records, revision)) {
+      checkpoints.add(reader.read(each));
+    }
+    Access access = readOnly ? Access.READ_ONLY : Access.WRITABLE;
+    ClusterState state =
+        new ClusterState(
+            readable.stream().anyMatch(site.recordKey()::startsWith) ? access : Access.HIDDEN,
+            Long.toHexString(header.getClusterId()),
+            site.addresses(),
+            revision,
+            site.scope(),
+            site.checkpointKey(),
+            record,
+            checkpoints.isEmpty() ? null : checkpoints.get(0));
+    return new Contents(state, records, checkpoints);
+  }
+
+  private boolean concernsSite(StoredRecord stored) {
+    return stored.key().equals(site.recordKey()) || stored.record().scope().overlaps(site.scope());
+  }
+
+  /** The highest epoch counts, then the record of exactly these keys, then the newest one. */
+  private Comparator<StoredRecord> precedence() {
+    return Comparator.<StoredRecord>comparingLong(each -> each.record().epoch())
+        .thenComparing(each -> each.record().scope().isSameAs(site.scope()))
+        .thenComparingLong(StoredRecord::writtenAt)
+        .reversed();
+  }
+
+  static StoredRecord parse(String siteName, KeyValue stored) {
+    try {
+      RoleRecord record = RoleRecord.parse(stored.getValue().toStringUtf8());
+      return new StoredRecord(stored.getKey(), stored.getModRevision(), record);
+    } catch (IllegalArgumentException e) {
+      throw RsmException.fatal(
+          "Cannot read the role record %s in %s: %s. Use the release that wrote it."
+              .formatted(KeyText.of(stored.getKey()), siteName, e.getMessage()));
+    }
+  }
+
+  /** The site's own checkpoint, those that records name, and those of overlapping mirrors. */
+  private List<KeyValue> storedCheckpoints(List<StoredRecord> records, long revision)
+      throws InterruptedException {
+    List<KeyInterval> intervals = new ArrayList<>(List.of(single(site.checkpointKey())));
+    records.stream()
+        .map(each -> each.record().upstream().checkpoint())
+        .filter(key -> site.reserved().contains(key))
+        .forEach(key -> intervals.add(single(key)));
+    intervals.addAll(mirrorCheckpoints().intervals());
+    Map<ByteString, KeyValue> found = new LinkedHashMap<>();
+    for (KeyInterval interval : intervals) {
+      List<KeyValue> stored = readIfAllowed(site.etcd(), interval, revision);
+      if (stored != null) {
+        stored.stream().filter(this::isRelevant).forEach(each -> found.put(each.getKey(), each));
+      }
+    }
+    return List.copyOf(found.values());
+  }
+
+  private boolean isRelevant(KeyValue checkpoint) {
+    ByteString key = checkpoint.getKey();
+    return !Fence.isFence(checkpoint.getValue())
+        && (!key.startsWith(ReservedKeys.MIRRORS)
+            || Scope.ofPrefix(key.substring(ReservedKeys.MIRRORS.size())).overlaps(site.scope()));
+  }
+
+  static KeyIntervals mirrorCheckpoints() {
+    return KeyIntervals.ofPrefixes(List.of(ReservedKeys.MIRRORS)).without(Site.MIRROR_INTERNALS);
+  }
+
+  private static KeyInterval single(ByteString key) {
+    return new KeyInterval(key, KeyInterval.after(key));
+  }
+
+  /** Returns null if the user may not read these keys. */
+  static List<KeyValue> readIfAllowed(EtcdCaller etcd, KeyInterval keys, long revision)
+      throws InterruptedException {
+    try {
+      return etcd.range(READING, keys.request().setRevision(revision).build()).getKvsList();
+    } catch (RsmException e) {
+      if (Requests.isDenied(e)) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Writes the site's role record.
+   *
+   * @param conditions that must hold as well
+   * @param operations for the same transaction
+   * @return false if a condition failed, or another command has written a role record
+   */
+  boolean write(
+      EtcdCaller etcd, RoleRecord record, List<Compare> conditions, List<RequestOp> operations)
+      throws InterruptedException {
+    TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(conditions);
+    rolePrefixes.forEach(
+        each -> request.addCompare(Requests.unchangedSince(each, observedRevision)));
+    request
+        .addSuccess(Requests.put(site.recordKey(), ByteString.copyFromUtf8(record.toString())))
+        .addAllSuccess(operations);
+    TxnResponse answer = etcd.call("writing the role record", request.build());
+    if (answer.getSucceeded()) {
+      observedRevision = answer.getHeader().getRevision();
+    }
+    return answer.getSucceeded();
+  }
+}

@@ -1,0 +1,133 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.Fence;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the key ranges of a cluster that can be promoted, from its checkpoints and role records.
+ *
+ * @param name what the operator calls the cluster
+ * @param addresses of its members, without schemes
+ */
+public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<String> addresses) {
+  /** Under the applied prefix: one record for each leased key, and no checkpoints. */
+  private static final String LEASES = "leases/";
+
+  /**
+   * The ranges that are standbys or half promoted. If there is none, those that have any other
+   * role.
+   *
+   * @param wanted the keys of interest. It is also the scope of sinks that have no role record
+   */
+  public List<Site> find(Scope wanted) throws InterruptedException {
+    Map<ByteString, Site> standbys = new LinkedHashMap<>();
+    Map<ByteString, Site> others = new LinkedHashMap<>();
+    Map<ByteString, Scope> scopes = new LinkedHashMap<>();
+    for (KeyValue each :
+        read(etcd, KeyIntervals.ofPrefixes(List.of(Site.MIRROR_ROLES, sinkRoles())), 0)) {
+      RoleRecord record = RoleStore.parse(name, each).record();
+      Site site = siteOfRecord(each.getKey(), record.scope());
+      boolean promotable = record.role() == Role.STANDBY || record.role() == Role.PROMOTING;
+      (promotable ? standbys : others).put(site.checkpointKey(), site);
+      scopes.put(site.checkpointKey(), record.scope());
+    }
+    for (KeyValue each : mirrorCheckpoints(etcd)) {
+      if (!Fence.isFence(each.getValue())) {
+        standbys.put(each.getKey(), mirror(each.getKey().substring(ReservedKeys.MIRRORS.size())));
+      }
+    }
+    int prefixBytes = ByteString.copyFromUtf8(config.appliedPrefix()).size();
+    for (KeyValue each : sinkCheckpoints(etcd, config.appliedPrefix(), 0)) {
+      Scope scope = scopes.getOrDefault(each.getKey(), wanted);
+      standbys.put(each.getKey(), sink(each.getKey().substring(prefixBytes), scope));
+    }
+    standbys.values().removeIf(site -> !site.scope().overlaps(wanted));
+    others.values().removeIf(site -> !site.scope().overlaps(wanted));
+    return List.copyOf((standbys.isEmpty() ? others : standbys).values());
+  }
+
+  /** The checkpoints of all mirrors in a cluster, as far as the user may read them. */
+  public static List<KeyValue> mirrorCheckpoints(EtcdCaller etcd) throws InterruptedException {
+    return read(etcd, RoleStore.mirrorCheckpoints(), 0);
+  }
+
+  /** The checkpoints of all sinks in a cluster at a revision, as far as the user may read them. */
+  public static List<KeyValue> sinkCheckpoints(EtcdCaller etcd, String appliedPrefix, long revision)
+      throws InterruptedException {
+    KeyIntervals keys =
+        KeyIntervals.ofPrefixes(List.of(ByteString.copyFromUtf8(appliedPrefix)))
+            .without(ByteString.copyFromUtf8(appliedPrefix + LEASES));
+    return read(etcd, keys, revision).stream()
+        .filter(each -> ReservedKeys.isSequence(each.getValue()))
+        .toList();
+  }
+
+  /** The prefix that the mirror of a range reads in its source, or read before a promotion. */
+  public static ByteString sourcePrefix(Site site) throws InterruptedException {
+    Mark mark = mark(site);
+    if (mark != null) {
+      return mark.prefix();
+    }
+    RoleRecord record = new RoleStore(site).read(null).state().record();
+    boolean recorded = record != null && !record.upstream().checkpoint().isEmpty();
+    return recorded ? record.upstream().prefix() : site.root();
+  }
+
+  /** The checkpoint of a range that a mirror writes; null if there is none. */
+  public static Mark mark(Site site) throws InterruptedException {
+    KeyValue stored = site.etcd().get("reading the checkpoint", site.checkpointKey(), 0);
+    if (!site.isMirror() || stored.getVersion() == 0 || Fence.isFence(stored.getValue())) {
+      return null;
+    }
+    try {
+      return Mark.parse(stored.getValue().toStringUtf8());
+    } catch (IllegalArgumentException e) {
+      throw new RsmException("Cannot read the checkpoint in " + site.name(), false, e);
+    }
+  }
+
+  private ByteString sinkRoles() {
+    return Site.sinkRoles(config);
+  }
+
+  private Site siteOfRecord(ByteString key, Scope scope) {
+    return key.startsWith(Site.MIRROR_ROLES)
+        ? mirror(key.substring(Site.MIRROR_ROLES.size()))
+        : sink(key.substring(sinkRoles().size()), scope);
+  }
+
+  private Site mirror(ByteString prefix) {
+    return Site.ofMirror(name, etcd, config, addresses, prefix);
+  }
+
+  private Site sink(ByteString log, Scope scope) {
+    return Site.ofSink(name, etcd, config, addresses, scope, log.toStringUtf8());
+  }
+
+  /** Leaves out the intervals that the user may not read. */
+  private static List<KeyValue> read(EtcdCaller etcd, KeyIntervals keys, long revision)
+      throws InterruptedException {
+    List<KeyValue> found = new ArrayList<>();
+    for (KeyInterval interval : keys.intervals()) {
+      List<KeyValue> stored = RoleStore.readIfAllowed(etcd, interval, revision);
+      if (stored != null) {
+        found.addAll(stored);
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,112 @@
+package io.picsou.rsm.etcd.mirror;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.ResponseHeader;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.LastRevision;
+import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
+import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.failover.Mark;
+import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
+import io.picsou.rsm.etcd.internal.failover.RefusedException;
+import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.failover.Requests;
+import io.picsou.rsm.etcd.internal.failover.RescueFile;
+import io.picsou.rsm.etcd.internal.failover.Site;
+import io.picsou.rsm.etcd.internal.planner.Refusal;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.planner.Request.Consent;
+import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Connects a mirror to the planner, which decides whether the mirror may write to its target and
+ * whether it resumes or begins a new copy. Not thread-safe.
+ */
+final class MirrorRoles implements Replication {
+  private final MirrorSettings settings;
+  private final MirrorOptions options;
+  private final Cluster source;
+  private final Turn turn;
+  private final Executor executor;
+  private final CopyVerifier verifier;
+
+  MirrorRoles(
+      MirrorSettings settings,
+      MirrorOptions options,
+      Control control,
+      Cluster source,
+      Cluster target,
+      Turn turn) {
+    this.settings = settings;
+    this.options = options;
+    this.source = source;
+    this.turn = turn;
+    Site from = site(settings.source(), source, settings.range().prefix());
+    Site to = site(settings.target(), target, settings.range().toPrefix());
+    RescueFile rescue = new RescueFile(options.rescueDirectory());
+    // A mirror's plans have no step that waits.
+    this.executor = new Executor(from, to, this, control::say, rescue, Duration.ZERO);
+    this.verifier = new CopyVerifier(from, to);
+  }
+
+  private static Site site(MirrorEnd end, Cluster cluster, ByteString prefix) {
+    String name = end.settings().get(EtcdConfig.ENDPOINTS);
+    return Site.ofMirror(name, cluster, end.config(), end.addresses(), prefix);
+  }
+
+  /** Leaves a checkpoint in the target from which the mirror can run, or throws a refusal. */
+  void prepare(Trigger trigger) throws InterruptedException {
+    try {
+      executor.run(request(trigger));
+    } catch (RefusedException e) {
+      if (e.refusal() == Refusal.TARGET_DIVERGED || e.refusal() == Refusal.OTHER_UPSTREAM) {
+        throw new ForeignKeysException(e.getMessage());
+      }
+      throw e;
+    }
+  }
+
+  /** Prints what {@link #prepare} would do. Returns false if that is nothing. */
+  boolean dryRun() throws InterruptedException {
+    return executor.dryRun(request(Trigger.START));
+  }
+
+  private Request request(Trigger trigger) {
+    return new Request.Replicate(
+        settings.replace() ? Consent.REPLACE : Consent.NONE,
+        options.catchUpOnly() ? Trigger.CATCH_UP : trigger,
+        options.discardedEpoch());
+  }
+
+  /** Whether the target equals the source at the given revision or a later one. */
+  CopyVerifier.Result verify(long sourceRevision) throws InterruptedException {
+    return verifier.verify(sourceRevision);
+  }
+
+  @Override
+  public List<RequestOp> emptyCheckpoint(long savedRevision) throws InterruptedException {
+    KeyRange range = settings.range();
+    return List.of(
+        Requests.put(
+            range.markKey(), ByteString.copyFromUtf8(emptyMark(settings, source, turn).toString())),
+        Requests.put(range.begunKey(), SinkKeys.revision(savedRevision)));
+  }
+
+  /** The checkpoint of a copy that begins at the source's current revision. */
+  static Mark emptyMark(MirrorSettings settings, Cluster source, Turn turn)
+      throws InterruptedException {
+    ResponseHeader state = source.state();
+    return new Mark(
+        LastRevision.stored(state.getRevision(), null),
+        ByteString.EMPTY,
+        Long.toHexString(state.getClusterId()),
+        settings.range().prefix(),
+        turn.id(),
+        settings.source().addresses(),
+        false);
+  }
+}
