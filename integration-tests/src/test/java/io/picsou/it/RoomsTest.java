@@ -57,11 +57,11 @@ class RoomsTest {
         .whereLayer("sink")
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("config")
-        .mayOnlyBeAccessedByLayers("source", "sink", "runner")
+        .mayOnlyBeAccessedByLayers("source", "sink", "runner", "command")
         .whereLayer("rsm")
         .mayOnlyBeAccessedByLayers("source", "sink", "kafka baseline", "command", "measurements")
         .whereLayer("transport")
-        .mayOnlyBeAccessedByLayers("rsm", "source", "sink", "measurements")
+        .mayOnlyBeAccessedByLayers("rsm", "source", "sink", "command", "measurements")
         .check(CLASSES);
   }
 
