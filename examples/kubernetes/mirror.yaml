@@ -15,13 +15,15 @@ stringData:
     dest-password=change-me
 ---
 apiVersion: apps/v1
-kind: Deployment
+kind: StatefulSet
 metadata:
   name: picsou-mirror
   labels: &labels
     app.kubernetes.io/name: picsou-mirror
 spec:
   replicas: 2
+  serviceName: picsou-mirror
+  podManagementPolicy: Parallel
   selector:
     matchLabels: *labels
   template:
@@ -29,7 +31,7 @@ spec:
       labels: *labels
       annotations:
         prometheus.io/scrape: "true"
-        prometheus.io/port: "9100"
+        prometheus.io/port: "7180"
     spec:
       terminationGracePeriodSeconds: 100
       topologySpreadConstraints:
@@ -40,15 +42,18 @@ spec:
             matchLabels: *labels
       securityContext:
         runAsNonRoot: true
+        fsGroup: 1000
         seccompProfile:
           type: RuntimeDefault
       containers:
         - name: mirror
           image: picsou:1.0.0
-          args: [mirror, --config, /etc/picsou/mirror.properties, --listen, "0.0.0.0:9100"]
+          args: [mirror, --config, /etc/picsou/mirror.properties, --listen, "0.0.0.0:7180"]
+          # The mirror saves keys here before it overwrites them.
+          workingDir: /var/lib/picsou
           ports:
             - name: http
-              containerPort: 9100
+              containerPort: 7180
           livenessProbe:
             httpGet:
               path: /livez
@@ -75,9 +80,20 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: rescue
+              mountPath: /var/lib/picsou
       volumes:
         - name: config
           secret:
             secretName: picsou-mirror
         - name: tmp
           emptyDir: {}
+  volumeClaimTemplates:
+    - metadata:
+        name: rescue
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests:
+            # In the worst case it holds all keys of the target.
+            storage: 10Gi

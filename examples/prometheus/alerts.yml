@@ -1,4 +1,4 @@
-# Alerts for Prometheus, from the figures that jmx-exporter.yml names.
+# Alerts for Prometheus, on the metrics of jmx-exporter.yml and of `picsou mirror --listen`.
 groups:
   - name: picsou
     rules:
@@ -7,6 +7,33 @@ groups:
         for: 1m
         annotations:
           summary: "Connector {{ $labels.connector }} has failed. Its status says why."
+
+      # Connect does not count a task as failed if it fails while the worker builds its clients or converters.
+      - alert: PicsouTaskStartFailed
+        expr: increase(kafka_connect_task_startup_failures_total[15m]) > 0
+        annotations:
+          summary: "A task has failed to start on {{ $labels.instance }}. Run picsou status."
+
+      # Also for a connector that is stopped or paused. Adapt the pattern if you name the connectors yourself.
+      - alert: PicsouConnectorNotRunning
+        expr: >-
+          max by (connector) (kafka_connect_connector_status{connector=~".*(etcd|picsou)-(source|sink)"})
+          unless sum by (connector) (kafka_connect_running_tasks) > 0
+        for: 5m
+        annotations:
+          summary: "Connector {{ $labels.connector }} has no running task."
+
+      - alert: PicsouTaskStalled
+        expr: picsou_stall_seconds > 60
+        for: 1m
+        annotations:
+          summary: "{{ $labels.connector }} makes no progress in partition {{ $labels.partition }}. The worker's log has the reason."
+
+      - alert: PicsouInstanceDown
+        expr: up{job=~"kafka-connect|picsou-mirror"} == 0
+        for: 5m
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}."
 
       - alert: PicsouSinkLags
         expr: picsou_sink_lag_seconds > 60
@@ -24,10 +51,31 @@ groups:
         expr: picsou_source_seconds_since_success > 60
         for: 5m
         annotations:
-          summary: "Source {{ $labels.connector }} gets no answer from its log."
+          summary: "Source {{ $labels.connector }} gets no response from its log."
 
       - alert: PicsouPeerAway
         expr: picsou_sender_peer_connected == 0
         for: 10m
         annotations:
           summary: "Sender {{ $labels.replica }} of link {{ $labels.link }} cannot reach {{ $labels.peer }}."
+
+  # Give the instances of each mirror a job of their own.
+  - name: picsou-mirror
+    rules:
+      - alert: PicsouMirrorLags
+        expr: picsou_mirror_lag_seconds > 60
+        for: 5m
+        annotations:
+          summary: "Mirror {{ $labels.instance }} is {{ $value | humanizeDuration }} behind its source."
+
+      - alert: PicsouMirrorClusterUnreachable
+        expr: picsou_mirror_cluster_unanswered == 1
+        for: 5m
+        annotations:
+          summary: "Mirror {{ $labels.instance }} cannot reach an etcd cluster. Its /readyz says which."
+
+      - alert: PicsouMirrorInactive
+        expr: sum by (job) (picsou_mirror_phase{phase=~"copying|following"}) == 0
+        for: 5m
+        annotations:
+          summary: "No instance of {{ $labels.job }} is active."

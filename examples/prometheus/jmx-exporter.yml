@@ -1,9 +1,11 @@
 # Rules for Prometheus' JMX exporter in a Connect worker:
 #   KAFKA_OPTS=-javaagent:jmx_prometheus_javaagent.jar=9404:jmx-exporter.yml
-# docs/configuration.md says what the figures mean: LagEntries of a sink is picsou_sink_lag_entries.
+# docs/configuration.md says what the metrics mean: LagEntries of a sink is picsou_sink_lag_entries.
 includeObjectNames:
   - io.picsou:*
   - kafka.connect:type=connect-worker-metrics,connector=*
+  - kafka.connect:type=connect-worker-metrics
+  - kafka.connect:type=connector-metrics,connector=*
 rules:
   - pattern: 'io.picsou<type=(source|sink), connector="(.*)", partition=(\d+)><>(\w+): .*'
     attrNameSnakeCase: true
@@ -13,7 +15,14 @@ rules:
       connector: $2
       partition: $3
 
-  # What goes up and down, and then what only grows.
+  - pattern: 'io.picsou<type=stall, connector="(.*)", partition=(\d+)><>[Ss]econds: .*'
+    name: picsou_stall_seconds
+    type: GAUGE
+    labels:
+      connector: $1
+      partition: $2
+
+  # Gauges first, then counters.
   - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(lag_\w+|last_entry|entries_in_flight|peers_\w+): .*'
     attrNameSnakeCase: true
     name: picsou_$1_$4
@@ -43,3 +52,18 @@ rules:
     type: GAUGE
     labels:
       connector: $1
+  - pattern: 'kafka.connect<type=connect-worker-metrics, connector="?(.+?)"?><>connector-running-task-count: .*'
+    name: kafka_connect_running_tasks
+    type: GAUGE
+    labels:
+      connector: $1
+  - pattern: 'kafka.connect<type=connect-worker-metrics><>task-startup-failure-total: .*'
+    name: kafka_connect_task_startup_failures
+    type: COUNTER
+  - pattern: 'kafka.connect<type=connector-metrics, connector="?(.+?)"?><>status: (\w+)'
+    name: kafka_connect_connector_status
+    type: GAUGE
+    value: 1
+    labels:
+      connector: $1
+      status: $2

@@ -8,7 +8,7 @@ scrape_configs:
     static_configs:
       - targets: ["worker-a:9404", "worker-b:9404"]
 
-  # For `picsou mirror --listen 0.0.0.0:9100` on two machines:
+  # For `picsou mirror --listen 0.0.0.0:7180` on two machines:
   # - job_name: picsou-mirror
   #   static_configs:
-  #     - targets: ["mirror-0:9100", "mirror-1:9100"]
+  #     - targets: ["mirror-0:7180", "mirror-1:7180"]

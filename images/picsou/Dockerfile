@@ -3,5 +3,5 @@ ARG BASE
 FROM ${BASE}
 COPY picsou /opt/picsou
 USER 1000
-EXPOSE 9100
+EXPOSE 7180
 ENTRYPOINT ["/opt/picsou/picsou"]

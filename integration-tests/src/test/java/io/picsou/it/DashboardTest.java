@@ -38,7 +38,9 @@ class DashboardTest {
   void theAlertsAskForWhatThereIs() throws IOException {
     String alerts = Files.readString(EXAMPLES.resolve("prometheus/alerts.yml"));
 
-    assertThat(figures(alerts)).hasSizeGreaterThan(4).isSubsetOf(exported());
+    assertThat(figures(alerts.substring(0, alerts.indexOf("- name: picsou-mirror"))))
+        .hasSizeGreaterThan(4)
+        .isSubsetOf(exported());
   }
 
   private static Set<String> figures(String text) {
@@ -74,14 +76,20 @@ class DashboardTest {
     Stream<String> own =
         Meaning.ALL.stream()
             .flatMap(each -> each.types().stream().map(type -> bean(type, each.figure())));
-    String failed = "kafka.connect<type=connect-worker-metrics, connector=\"c\"><>";
-    return Stream.concat(own, Stream.of(failed + "connector-failed-task-count: 0"));
+    String ofConnector = "kafka.connect<type=connect-worker-metrics, connector=\"c\"><>";
+    return Stream.concat(
+        own,
+        Stream.of(
+            ofConnector + "connector-failed-task-count: 0",
+            ofConnector + "connector-running-task-count: 0",
+            "kafka.connect<type=connect-worker-metrics><>task-startup-failure-total: 0",
+            "kafka.connect<type=connector-metrics, connector=c><>status: stopped"));
   }
 
   private static String bean(String type, String figure) {
     String of =
         switch (type) {
-          case "source", "sink" -> "connector=\"c\", partition=0";
+          case "source", "sink", "stall" -> "connector=\"c\", partition=0";
           case "sender", "receiver" -> "link=\"l\", replica=0";
           default -> "link=\"l\", replica=0, peer=receiver-1";
         };

@@ -75,7 +75,9 @@ class StatusIT {
           .atMost(ARRIVAL)
           .until(
               prometheus::alerts,
-              List.of("Connector stray has failed. Its status says why.")::equals);
+              alerts -> alerts.contains("Connector stray has failed. Its status says why."));
+      await().atMost(ARRIVAL).until(() -> prometheus.series("picsou_stall_seconds") == 1);
+      assertThat(status(1, worker.address(), "--jmx", jmx)).contains("down has made no progress");
     }
   }
 
@@ -135,10 +137,10 @@ class StatusIT {
       throws IOException {
     String alerts = Files.readString(TestFiles.examples().resolve("prometheus/alerts.yml"));
     List<String> figures =
-        Pattern.compile("expr: (\\w+)")
+        Pattern.compile("\\b(?:kafka|picsou)_(?!mirror|stall)\\w+")
             .matcher(alerts)
             .results()
-            .map(each -> each.group(1))
+            .map(each -> each.group())
             .toList();
     assertThat(figures)
         .hasSizeGreaterThan(4)

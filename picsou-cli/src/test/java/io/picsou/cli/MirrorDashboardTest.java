@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.rsm.etcd.mirror.MirrorProgress;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -25,6 +26,16 @@ class MirrorDashboardTest {
 
     assertThat(figures(board.findValuesAsText("expr") + "" + board.findValuesAsText("query")))
         .hasSizeGreaterThan(5)
+        .isSubsetOf(figures(MirrorMetrics.text(progress)));
+  }
+
+  @Test
+  void soDoTheAlerts() throws IOException {
+    String alerts = Files.readString(Path.of("..", "examples", "prometheus", "alerts.yml"));
+    MirrorProgress progress = new MirrorProgress(Phase.FOLLOWING, 1, 1, 1, 1, 1, null);
+
+    assertThat(figures(alerts.substring(alerts.indexOf("- name: picsou-mirror"))))
+        .hasSizeGreaterThan(2)
         .isSubsetOf(figures(MirrorMetrics.text(progress)));
   }
 
