@@ -231,6 +231,7 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public void requireRunning() throws InterruptedException {
+    sites.awaitAllReplicas(link);
     long deadline = System.nanoTime() + session.timeout().plus(PROBATION).toNanos();
     while (true) {
       Map<Role, JsonNode> found = sites.find(link);

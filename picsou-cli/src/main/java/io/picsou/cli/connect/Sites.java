@@ -5,6 +5,7 @@ import io.picsou.cli.rest.RestLogin;
 import io.picsou.cli.status.Trace;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -19,6 +20,11 @@ import java.util.stream.Collectors;
 final class Sites {
   private static final long STOP_NANOS = 60_000_000_000L;
   private static final long PAUSE_MILLIS = 200;
+
+  /** A source task fails 20 s after it has found that its partition does not exist. */
+  private static final Duration FIRST_RECORD_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Duration OFFSETS_INTERVAL = Duration.ofSeconds(2);
 
   private final Map<Side, Workers> workers = new HashMap<>();
   private final Consumer<String> out;
@@ -124,6 +130,34 @@ final class Sites {
       last = Math.max(last, each.path("offset").path("seq").asLong());
     }
     return last;
+  }
+
+  /**
+   * Waits until each replica has written to its partition, or a task has failed. One replica is
+   * enough for the first copy, but a link stalls later if the others cannot write. Workers without
+   * exactly-once support commit offsets late, so this ends when such a task would have failed.
+   */
+  void awaitAllReplicas(ConnectMirror mirror) throws InterruptedException {
+    long end = System.nanoTime() + FIRST_RECORD_TIMEOUT.toNanos();
+    for (int round = 0; System.nanoTime() - end < 0; round++) {
+      if ((haveWritten(mirror, Role.ETCD_SOURCE) && haveWritten(mirror, Role.PICSOU_SOURCE))
+          || !failures(find(mirror)).isEmpty()) {
+        return;
+      }
+      if (round == 1) {
+        out.accept("  waiting for every replica to write to its partition of the topic");
+      }
+      Thread.sleep(OFFSETS_INTERVAL.toMillis());
+    }
+  }
+
+  private boolean haveWritten(ConnectMirror mirror, Role source) throws InterruptedException {
+    Side side = mirror.at(source);
+    if (side.replicas() == 1) {
+      return true;
+    }
+    JsonNode offsets = workers.get(side).offsets(mirror.name(source));
+    return !offsets.isArray() || offsets.size() >= side.replicas();
   }
 
   /** Restarts all tasks of a connector, not only those that have failed. */
