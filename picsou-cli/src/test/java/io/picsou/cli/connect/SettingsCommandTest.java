@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -108,6 +110,12 @@ class SettingsCommandTest {
         "c.workers=wc | names the workers of a, b, c; it needs two sides",
         "a.topic=x | a.topic: the command sets that itself",
         "etcd.endpoints=x:1 | put the name of a side before it",
+        "a.topic.sent=a b | is not a topic name",
+        "topic.sent=x | put the name of a side before it",
+        "a.command.etcd.usr=me | none of",
+        "a.etcd.endpoints=root:sesame@a0:1 | give the login in etcd.user",
+        "a.workers=me:sesame,x@a0 | Percent-encode the password",
+        "b.workers=http://gateway/connect | Set b.picsou.receiving.places",
         "a.workers=: | a.workers: ",
         "a.workers= | a.workers is empty",
         "a.etcd.endpoints= | a.etcd.endpoints is missing",
@@ -115,7 +123,58 @@ class SettingsCommandTest {
   void sayWhatIsWrong(String line, String problem) throws IOException {
     Path pair = Files.write(directory.resolve("pair.properties"), SIDES);
     Files.writeString(pair, Files.readString(pair) + line);
-    assertThat(run(2, "connect", "settings", "" + pair, "a", "b")).contains(problem);
+    assertThat(run(2, "connect", "settings", "" + pair, "a", "b", "--directory", "" + directory))
+        .contains(problem)
+        .doesNotContain("sesame");
+  }
+
+  @Test
+  void keepPasswordsToTheOwner() throws IOException {
+    String file = "b/a-to-b-picsou-source.json";
+    assertThat(settings("a", "b", file, "b.workers=http://me:sesame@wb:1").toString())
+        .contains("wb:7100-7109")
+        .doesNotContain("sesame");
+    assertThat(Files.getPosixFilePermissions(directory.resolve(file)))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+  }
+
+  @Test
+  void loseWhatTheFileLeavesEmpty() throws IOException {
+    String[] more = {"exactly.once.support=", "a.producer.override.linger.ms="};
+    assertThat(settings("a", "b", "a/a-to-b-etcd-source.json", more))
+        .doesNotContainKeys("exactly.once.support", "producer.override.linger.ms");
+  }
+
+  @Test
+  void shareANamedTopicButNotItsLinkId() throws IOException {
+    Map<String, String> first = settings("a", "b", "b/a-to-b-etcd-sink.json", "b.topic.received=t");
+    Map<String, String> source = read(directory.resolve("b/a-to-b-picsou-source.json"));
+    Map<String, String> second =
+        settings("a", "b", "b/a-to-b-etcd-sink.json", "b.topic.received=t");
+
+    assertThat(List.of(first.get("topics"), source.get("topic"), second.get("topics")))
+        .containsOnly("t");
+    assertThat(first.get("topic.link.id"))
+        .isEqualTo(source.get("topic.link.id"))
+        .isNotEqualTo(second.get("topic.link.id"));
+  }
+
+  @Test
+  void theCommandUsesALoginOfBothSidesAndNamesAnUnknownProvider() throws IOException {
+    settings(
+        "a",
+        "b",
+        "b/a-to-b-etcd-sink.json",
+        "etcd.user=me",
+        "etcd.password=${env:PATH}",
+        "b.etcd.password=${vault:x:y}");
+    Pair pair = Pair.read(directory.resolve("pair.properties"));
+
+    assertThat(pair.side("a").etcd().settings())
+        .containsEntry("etcd.user", "me")
+        .containsEntry("etcd.password", System.getenv("PATH"));
+    assertThatThrownBy(() -> pair.side("b").etcd())
+        .hasMessageContainingAll("'vault'", "b.command.etcd.password");
   }
 
   @Test

@@ -134,4 +134,19 @@ class StatusTest {
         .containsExactly(
             "To see how far worker w0:8083 is with receiver, add its JMX address to --jmx.");
   }
+
+  @Test
+  void aStallIsAProblemWithItsReason() {
+    Bean stall =
+        new Bean(
+            WorkerJmx.STALL,
+            Map.of("connector", READER.name(), "partition", "2"),
+            Map.of("Seconds", 12.0, "Reason", "no such partition"));
+    Status status = new Status(List.of(READER), List.of(stall), List.of());
+
+    assertThat(Verdict.of(status, new Verdict.Limits(1, 60)).problems())
+        .containsExactly(
+            READER.name() + " has made no progress in partition 2 for 12 s: no such partition");
+    assertThat(status.slowest(READER)).isNull();
+  }
 }
