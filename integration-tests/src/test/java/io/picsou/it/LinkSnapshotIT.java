@@ -123,7 +123,7 @@ class LinkSnapshotIT {
 
   private static boolean allSendersMissASnapshot() throws IOException {
     try (Stream<String> messages = Files.lines(WORK.resolve("worker-a.log"))) {
-      return messages.filter(each -> each.contains("no snapshot starts behind it")).count()
+      return messages.filter(each -> each.contains("no snapshot starts after it")).count()
           >= REPLICAS;
     }
   }

@@ -158,7 +158,7 @@ final class Dialer implements Session.Owner {
   /** Has the places looked up; what is found by the deadline is tried. */
   private void look(long nowNanos) {
     if (lookingUp) {
-      fail(unreachable("the look-up of its places takes too long"), false, nowNanos);
+      fail(unreachable("the look-up of picsou.receiving.places has timed out"), false, nowNanos);
       return;
     }
     lookingUp = true;
@@ -171,7 +171,7 @@ final class Dialer implements Session.Owner {
     places.begin(addresses);
     report = remote.address().isEmpty() ? nowhere(addresses) : null;
     if (addresses.isEmpty()) {
-      fail(unreachable("no place in picsou.receiving.places has an address"), false, nowNanos);
+      fail(unreachable("no host in picsou.receiving.places has an address"), false, nowNanos);
     } else {
       dueNanos = nowNanos;
     }
@@ -243,21 +243,21 @@ final class Dialer implements Session.Owner {
   /** The same text for the same addresses, whatever their order. */
   private static String nowhere(List<HostPort> addresses) {
     int others = Math.max(0, addresses.size() - NAMED_ADDRESSES);
-    return "not found at any place in picsou.receiving.places, which are "
+    return "not found at any address in picsou.receiving.places, which are "
         + addresses.stream()
             .map(HostPort::toString)
             .sorted()
             .limit(NAMED_ADDRESSES)
             .collect(Collectors.joining(", "))
         + (others == 0 ? "" : " and " + others + " more")
-        + "; start it, or add its place. Trying on";
+        + "; start it, or add its address. Retrying";
   }
 
   private static String unreachable(String why) {
     return "not reachable: "
         + why
         + "; start it, correct its address in picsou.receiving.replicas, or use"
-        + " picsou.tls.* at both ends alike. Trying on";
+        + " picsou.tls.* at both ends alike. Retrying";
   }
 
   private static String describe(Status status) {

@@ -111,7 +111,7 @@ public final class LinkConfig {
               + LinkKeys.u(side)
               + ", which is "
               + faulty
-              + ": liars count as failures too");
+              + ": Byzantine replicas count as failures too");
     }
     return new Thresholds(faulty, liars);
   }
@@ -149,7 +149,7 @@ public final class LinkConfig {
       throw new ConfigException(
           LinkKeys.LISTEN,
           listen,
-          "tell where receivers without an address listen, such as 0.0.0.0:7100-7109");
+          "set where receivers without an address listen, such as 0.0.0.0:7100-7109");
     }
     return listen;
   }

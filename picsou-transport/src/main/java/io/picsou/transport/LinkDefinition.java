@@ -81,10 +81,12 @@ final class LinkDefinition {
             + "'s configuration. Raise it by 1 with every change of its replicas.");
     group.stake(
         LinkKeys.u(side),
-        "Most stake of the "
+        "Maximum stake of the "
             + cluster
-            + " that may crash or lie. Empty means as much as 2u + r + 1 ≤ total stake allows.");
-    group.stake(LinkKeys.r(side), "Most stake of the " + cluster + " that may lie. Empty means 0.");
+            + " that may be faulty, crashed or Byzantine. Empty means as much as 2u + r + 1 ≤ total stake allows.");
+    group.stake(
+        LinkKeys.r(side),
+        "Maximum stake of the " + cluster + " that may be Byzantine. Empty means 0.");
   }
 
   private static void defineKeys(SettingGroup group) {
@@ -120,7 +122,7 @@ final class LinkDefinition {
         Type.INT,
         defaults.stripe(),
         atLeast(1),
-        "Most entries in one sender's turn, rounded down to a power of two. The turns of all"
+        "Maximum entries in one sender's stripe, rounded down to a power of two. The stripes of all"
             + " senders together have at most "
             + LinkKeys.PHI
             + " entries. 1 is the schedule of the Picsou paper."
@@ -130,7 +132,7 @@ final class LinkDefinition {
         Type.INT,
         defaults.stripeBytes(),
         atLeast(1),
-        "Most bytes in one sender's turn, rounded down to a power of two. The turns of all senders"
+        "Maximum bytes in one sender's stripe, rounded down to a power of two. The stripes of all senders"
             + " together have at most 4 MiB, or one entry each."
             + BOTH_ENDS);
     group.add(
@@ -138,7 +140,7 @@ final class LinkDefinition {
         Type.INT,
         defaults.phi(),
         between(0, LinkOptions.MAX_PHI),
-        "How many entries behind the first missing one an acknowledgment describes. Senders repair"
+        "How many entries after the first missing one an acknowledgment describes. Senders repair"
             + " losses among them at once."
             + BOTH_ENDS);
     group.choice(
@@ -177,7 +179,7 @@ final class LinkDefinition {
         1,
         "Time between two acknowledgments of one receiver. It grows in proportion with more than "
             + BatchOptions.ENDPOINTS
-            + " endpoints in the process for each processor.");
+            + " endpoints in the process for each CPU.");
     group.millis(
         LinkKeys.REORDER_MIN,
         defaults.minReorderWindow().toMillis(),
@@ -214,12 +216,12 @@ final class LinkDefinition {
         defaults.linger().toMillis(),
         between(0, BatchOptions.MAX_LINGER.toMillis()),
         "Time for which an endpoint collects messages before it works on them. Every hop can take"
-            + " that much longer. 0 costs processor time, and more than 1 hardly saves any. It"
+            + " that much longer. 0 costs CPU time, and more than 1 hardly saves any. It"
             + " grows in proportion with more than "
             + BatchOptions.PEERS
             + " peers, or more than "
             + BatchOptions.ENDPOINTS
-            + " endpoints in the process for each processor.");
+            + " endpoints in the process for each CPU.");
     group.bytes(
         LinkKeys.QUEUE_BYTES,
         defaults.queueBytes(),
@@ -235,7 +237,7 @@ final class LinkDefinition {
         LinkKeys.CONNECT_TIMEOUT,
         defaults.connectTimeout().toMillis(),
         1,
-        "Longest time for an answer to a new connection.");
+        "Timeout for a new connection and its handshake.");
     group.millis(
         LinkKeys.KEEP_ALIVE,
         defaults.keepAlive().toMillis(),
@@ -246,7 +248,7 @@ final class LinkDefinition {
         LinkKeys.KEEP_ALIVE_TIMEOUT,
         defaults.keepAliveTimeout().toMillis(),
         1,
-        "Time for an answer to a ping, before the connection is made anew. That can also happen if"
+        "Timeout for the response to a ping, after which the endpoint reconnects. That can also happen if"
             + " it is slower than 512 kB in this time and picsou.keepalive.ms together, or 0.3"
             + " Mbit/s by default.");
     group.millis(

@@ -105,7 +105,7 @@ final class Network {
     }
     if (link.toleratesLies() && identity.options().strategy() != Strategy.PICSOU) {
       LOG.warn(
-          "link {}: replicas may lie (r > 0), but {} is not set: only the strategy PICSOU notices"
+          "link {}: replicas may be Byzantine (r > 0), but {} is not set: only the strategy PICSOU detects"
               + " entries that {} has not committed",
           link.id(),
           LinkKeys.SENDING_KEYS,

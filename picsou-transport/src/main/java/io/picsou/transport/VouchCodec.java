@@ -39,7 +39,7 @@ final class VouchCodec {
           || run.getLast() < run.getFirst()
           || run.getDigest().size() != DIGEST_BYTES) {
         throw new IllegalArgumentException(
-            "a run of entries " + run.getFirst() + "-" + run.getLast() + " behind " + before);
+            "a run of entries " + run.getFirst() + "-" + run.getLast() + " after " + before);
       }
       before = run.getLast();
       runs.add(new Message.Run(run.getFirst(), run.getLast(), run.getDigest().toByteArray()));

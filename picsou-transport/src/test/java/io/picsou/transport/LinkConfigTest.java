@@ -149,7 +149,7 @@ class LinkConfigTest {
         "picsou.receiving.replicas | 0@a:0 | picsou.receiving.replicas | 1 and 65535",
         "picsou.receiving.replicas | 0@a:1,1@a:1 | picsou.receiving.replicas | share address a:1",
         "picsou.sending.u | 4 | picsou.sending.u | 2u+r+1=9",
-        "picsou.sending.r | 4 | picsou.sending.r | liars count as failures",
+        "picsou.sending.r | 4 | picsou.sending.r | Byzantine replicas count as failures",
         "picsou.receiving.cluster | a | picsou.receiving.cluster | must differ",
         "picsou.receiving.places | w0:9-8 | picsou.receiving.places | range of 1 to 100 ports",
         "picsou.listen | nonsense | picsou.listen | write host:port",

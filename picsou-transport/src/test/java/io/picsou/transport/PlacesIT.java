@@ -73,7 +73,7 @@ class PlacesIT {
               () ->
                   assertThat(fixture.sender(0).status())
                       .contains(
-                          "receiver 2: not found at any place in picsou.receiving.places, which are"
+                          "receiver 2: not found at any address in picsou.receiving.places, which are"
                               + " 127.0.0.1:"));
     }
   }

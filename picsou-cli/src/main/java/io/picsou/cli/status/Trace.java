@@ -28,8 +28,8 @@ public final class Trace {
       "its topic does not exist, or has too few partitions. The worker's log names the topic."
           + " Create it with one partition for each replica, then restart the task";
   private static final String REJECTED_BATCH =
-      "Kafka does not accept its records. The worker's log has the cause: max.message.bytes of the"
-          + " topic is below the producer's batch.size, or the topic was deleted. Fix that, then"
+      "the broker rejects its batches as too large. Raise max.message.bytes of the topic, or"
+          + " lower producer.override.batch.size below it, then"
           + " restart the task";
 
   private Trace() {}

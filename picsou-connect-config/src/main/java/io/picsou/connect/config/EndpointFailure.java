@@ -15,7 +15,7 @@ public final class EndpointFailure {
         cause instanceof OutOfMemoryError
             ? "Give the worker a larger heap, or lower " + windows + "."
             : "No setting causes this: it is a bug. Report it with the worker's log.";
-    return ("The %s end of link %s failed: %s. %s Nothing is lost: a restarted task goes on where this"
+    return ("The %s end of link %s failed: %s. %s Nothing is lost: a restarted task resumes where this"
             + " one was.")
         .formatted(end, link, cause, remedy);
   }

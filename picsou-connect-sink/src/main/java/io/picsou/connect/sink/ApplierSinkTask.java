@@ -156,7 +156,7 @@ abstract class ApplierSinkTask extends SinkTask {
       Frame run = entries.run(record);
       if (entries.rsm().isEmpty()) {
         throw new ConnectException(
-            "%s does not tell whose entry it is, so name that in the setting %s."
+            "%s has no header that names its log. Name the log in the setting %s."
                 .formatted(RecordEntries.place(record), RsmSettings.ID));
       }
       log.take(run, record);

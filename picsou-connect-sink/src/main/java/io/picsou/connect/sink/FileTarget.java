@@ -74,7 +74,7 @@ final class FileTarget implements EntryApplier {
 
   private SetBackException setBack(String how) {
     return new SetBackException(
-        "log %s was %s while entries up to %d were in it; start again to go on from what is there"
+        "log %s was %s while entries up to %d were in it; restart the task to resume from what is there"
             .formatted(path, how, log.applied()));
   }
 

@@ -249,15 +249,15 @@ final class HistoryReplay {
     told = news;
     if (found.length > 0) {
       LOG.warn(
-          "A receiver needs entry {}, which is no longer in the topic. It will go on at entry {},"
+          "A receiver needs entry {}, which is no longer in the topic. It will resume at entry {},"
               + " where a snapshot starts, unless another replica still has what is before it.",
           next,
           found[0]);
       return;
     }
     LOG.error(
-        "A receiver needs entry {}, which is no longer in {}, and no snapshot starts behind it."
-            + " Have the source write a snapshot, or the topic anew; and keep more in it"
+        "A receiver needs entry {}, which is no longer in {}, and no snapshot starts after it."
+            + " Have the source write a snapshot, or rewrite the topic; and retain more in it"
             + " (retention.ms, retention.bytes).",
         next,
         log.partition());

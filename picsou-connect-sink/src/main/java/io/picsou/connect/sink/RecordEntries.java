@@ -52,7 +52,7 @@ final class RecordEntries {
     try {
       return Frame.verified(ByteBuffer.wrap(value == null ? new byte[0] : value));
     } catch (CorruptEntryException e) {
-      throw bad(record, "has damaged entries (" + e.getMessage() + "). Write the topic anew");
+      throw bad(record, "has damaged entries (" + e.getMessage() + "). Rewrite the topic");
     }
   }
 
@@ -152,7 +152,7 @@ final class RecordEntries {
         "has a %s of type %s instead of bytes. Set %s.converter to"
                 .formatted(part, value.getClass().getSimpleName(), part)
             + " org.apache.kafka.connect.converters.ByteArrayConverter, here and at the source"
-            + " connector of the topic. What another converter wrote must be written anew");
+            + " connector of the topic. What another converter wrote must be rewritten");
   }
 
   private static List<Header> ownHeaders(SinkRecord record) {

@@ -119,7 +119,7 @@ final class TopicLog {
       throw new ConnectException(
           "%s is entry %d, but entry %d belongs there: entries are missing in the topic. It must"
                   .formatted(RecordEntries.place(record), sequence, last + 1)
-              + " have one writer, neither compaction nor skipped records; write it anew from the"
+              + " have one writer, neither compaction nor skipped records; rewrite it from the"
               + " log.");
     }
     nextOffset = record.kafkaOffset() + 1;

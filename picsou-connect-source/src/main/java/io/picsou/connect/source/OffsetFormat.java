@@ -17,7 +17,7 @@ final class OffsetFormat {
   static final String SEQUENCE = "seq";
 
   private static final String REMEDY =
-      "; correct it with PATCH, or start anew with DELETE, on /connectors/NAME/offsets";
+      "; correct it with PATCH, or reset it with DELETE, on /connectors/NAME/offsets";
 
   private final Map<String, Predicate<Object>> extras;
 

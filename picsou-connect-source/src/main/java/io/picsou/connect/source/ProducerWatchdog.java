@@ -48,7 +48,8 @@ final class ProducerWatchdog implements AutoCloseable {
     NO_CONNECTION(false, "the worker's producer has no connection to Kafka. Check the brokers."),
     NOT_ACKNOWLEDGED(
         false,
-        "Kafka does not acknowledge them. Check that the partition exists, has a leader, and has"
+        "Kafka does not acknowledge them. Check that the topic was not deleted, and that the"
+            + " partition has a leader and"
             + " min.insync.replicas replicas in sync.");
 
     private final boolean permanent;

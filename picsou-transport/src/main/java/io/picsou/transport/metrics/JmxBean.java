@@ -134,7 +134,7 @@ public final class JmxBean implements DynamicMBean, MBeanRegistration, Shown {
         figures.values().entrySet().stream().map(this::info).toArray(MBeanAttributeInfo[]::new);
     return new MBeanInfo(
         getClass().getName(),
-        "Figures of a Picsou " + figures.type(),
+        "Metrics of a Picsou " + figures.type(),
         attributes,
         null,
         null,

@@ -51,7 +51,7 @@ public final class Renewed<T> implements Supplier<T> {
         LOG.info("new connections use the new content of {}", files);
       } catch (ConfigException e) {
         LOG.warn(
-            "new files for TLS cannot be used; connections go on with the old ones until the files"
+            "new files for TLS cannot be used; connections keep the old ones until the files"
                 + " change again: {}",
             e.getMessage());
       }
