@@ -2,7 +2,7 @@
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
-rule_files: [alerts.yml]
+rule_files: [alerts.yml, standby-alerts.yml]
 scrape_configs:
   - job_name: kafka-connect
     static_configs:

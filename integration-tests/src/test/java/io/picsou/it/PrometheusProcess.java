@@ -45,6 +45,7 @@ final class PrometheusProcess implements AutoCloseable {
     Path home = Files.createDirectories(directory.resolve("prometheus"));
     Files.writeString(home.resolve("prometheus.yml"), config);
     Files.writeString(home.resolve("alerts.yml"), alerts.replaceAll("for: \\w+", "for: 0s"));
+    Files.copy(examples.resolve("standby-alerts.yml"), home.resolve("standby-alerts.yml"));
     process =
         BoundProcess.start(
             List.of(

@@ -69,6 +69,22 @@ final class MirrorMetrics {
         "picsou_mirror_lag_seconds",
         "Age of the oldest source revision not yet applied to the target.",
         now.lagSeconds());
+    readiness(now);
+  }
+
+  private void readiness(MirrorProgress now) {
+    gauge(
+        "picsou_mirror_revision_gap",
+        "Revisions by which the source is ahead of the target's own revision.",
+        (double) now.revisionGap());
+    gauge(
+        "picsou_mirror_target_database_bytes",
+        "Bytes in use in the target's database; 0 if unknown.",
+        (double) now.targetDatabaseBytes());
+    gauge(
+        "picsou_mirror_source_database_bytes",
+        "Size of the source's database, at least 16 MiB; 0 if unknown.",
+        (double) now.sourceDatabaseBytes());
   }
 
   private void phase(Phase now) {

@@ -10,9 +10,11 @@ import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -81,6 +83,11 @@ abstract class ApplierSinkTask extends SinkTask {
    */
   abstract EntryApplier open(AbstractConfig parsed, String rsm) throws InterruptedException;
 
+  /** Further metrics of this kind of sink; any thread may call the suppliers. */
+  List<Supplier<? extends Record>> metrics() {
+    return List.of();
+  }
+
   @Override
   public final String version() {
     return PluginVersion.current();
@@ -93,6 +100,7 @@ abstract class ApplierSinkTask extends SinkTask {
     strays = new StrayRecords(context, props);
     context.timeout(TICK.toMillis());
     reset();
+    health.add(metrics());
     health.start(context, props);
   }
 

@@ -4,6 +4,9 @@ import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.etcd.EtcdApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.StandbyApplier;
+import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
+import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /** Applies revisions to etcd. */
@@ -12,6 +15,8 @@ public final class EtcdSinkTask extends ApplierSinkTask {
 
   /** Kept, because its files may be half renewed when the target is opened again. */
   private EtcdConfig etcd;
+
+  private volatile Supplier<StandbyHealth> health = () -> StandbyHealth.UNKNOWN;
 
   /** Called by the worker. */
   public EtcdSinkTask() {
@@ -33,6 +38,18 @@ public final class EtcdSinkTask extends ApplierSinkTask {
     if (etcd == null) {
       etcd = new EtcdConfig(config);
     }
-    return StandbyApplier.of(EtcdApplier.prepare(etcd, rsm, PATIENCE), rank);
+    EtcdApplier applier = EtcdApplier.prepare(etcd, rsm, PATIENCE);
+    health =
+        () ->
+            new StandbyHealth(
+                applier.revisionGap(),
+                applier.targetDatabaseBytes(),
+                applier.sourceDatabaseBytes());
+    return StandbyApplier.of(applier, rank);
+  }
+
+  @Override
+  List<Supplier<? extends Record>> metrics() {
+    return List.of(() -> health.get());
   }
 }

@@ -6,11 +6,13 @@ import io.picsou.transport.metrics.Lag;
 import io.picsou.transport.metrics.Shown;
 import io.picsou.transport.metrics.TaskMetrics;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
@@ -35,6 +37,7 @@ final class SinkHealth {
   private SinkTaskContext context;
   private Map<String, String> settings;
   private ConsumerLag unread;
+  private List<Supplier<? extends Record>> taskMetrics = List.of();
   private volatile Shown shown = Shown.NOTHING;
   private volatile StallMetrics stall;
   private volatile Backlog backlog;
@@ -43,6 +46,14 @@ final class SinkHealth {
 
   SinkHealth(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Sets the task's own metrics, which are shown with the common ones. Call it before {@link
+   * #open}.
+   */
+  void add(List<Supplier<? extends Record>> metrics) {
+    taskMetrics = metrics;
   }
 
   void start(SinkTaskContext worker, Map<String, String> props) {
@@ -58,14 +69,11 @@ final class SinkHealth {
     successNanos = nanoTime.getAsLong();
     stall = new StallMetrics(settings, partition.partition(), SinkTaskContext.class, context);
     unread = new ConsumerLag(settings, partition);
+    List<Supplier<? extends Record>> metrics = new ArrayList<>(List.of(this::figures));
+    metrics.addAll(taskMetrics);
     shown =
         TaskMetrics.show(
-            "sink",
-            settings,
-            partition.partition(),
-            SinkTaskContext.class,
-            context,
-            List.of(this::figures));
+            "sink", settings, partition.partition(), SinkTaskContext.class, context, metrics);
   }
 
   /**

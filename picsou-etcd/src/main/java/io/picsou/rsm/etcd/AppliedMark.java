@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.records.Fence;
-import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 
 /**
@@ -37,7 +37,7 @@ record AppliedMark(ByteString key) {
 
   /** The highest sequence of all marks whose keys begin with this one; 0 if there is none. */
   long furthest(EtcdCaller target) throws InterruptedException {
-    RangeRequest marks = KeyInterval.ofPrefix(key).request().build();
+    RangeRequest marks = LeaseKeys.checkpoints(key.toStringUtf8()).request().build();
     return target.range("reading " + this, marks).getKvsList().stream()
         .filter(each -> ReservedKeys.isSequence(each.getValue()))
         .mapToLong(AppliedMark::sequence)

@@ -1,10 +1,16 @@
 package io.picsou.rsm.etcd;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RequestOp;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
+import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.keys.Page;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,10 +28,11 @@ public final class Changes {
   /** A null value deletes its key. */
   private final Map<ByteString, ByteString> values = new LinkedHashMap<>();
 
+  private final LeaseChanges leases = new LeaseChanges();
   private long bytes;
 
   public boolean isEmpty() {
-    return values.isEmpty();
+    return values.isEmpty() && leases.isEmpty();
   }
 
   /** How many keys it changes. */
@@ -35,7 +42,12 @@ public final class Changes {
 
   /** How large a request with these changes is, at most. */
   public long bytes() {
-    return bytes;
+    return bytes + leases.bytes();
+  }
+
+  /** What it changes in the lease records. */
+  LeaseChanges leases() {
+    return leases;
   }
 
   /** The keys that it changes. */
@@ -55,6 +67,46 @@ public final class Changes {
     }
     values.put(key, value);
     bytes += bytes(key, value);
+    leases.unset(key);
+  }
+
+  /** Sets a key, and records the lease that it has at the source. */
+  void set(ByteString key, ByteString value, KeyLease lease) {
+    set(key, value);
+    if (lease.exists()) {
+      leases.set(key, lease);
+    }
+  }
+
+  /**
+   * Sets a key, and records the lease that it has at the source.
+   *
+   * @param lease its ID; 0 if the key has none
+   * @param created the key's create revision at the source
+   */
+  public void set(ByteString key, ByteString value, long lease, long created) {
+    set(key, value, new KeyLease(lease, created));
+  }
+
+  /** Records the granted TTL of a lease at the source, in seconds. 0 means unknown. */
+  public void setTtl(long lease, long seconds) {
+    leases.setTtl(lease, seconds);
+  }
+
+  /** Records a revision that the source has reached. */
+  public void setSourceRevision(long revision) {
+    leases.setFact(SourceFact.REVISION, revision);
+  }
+
+  /** Records the lease of a key whose value is the source's already. */
+  void confirm(ByteString key, Page.Item source, LeaseLedger recorded) {
+    if (source.leased()) {
+      // Also if it is recorded: an older release may have written the key since.
+      leases.set(key, KeyLease.of(source));
+    } else if (recorded.has(key)) {
+      // The put makes the record stale at once, even if it is deleted later.
+      set(key, source.value());
+    }
   }
 
   private static long bytes(ByteString key, ByteString value) {
@@ -64,21 +116,26 @@ public final class Changes {
   /** Adds changes that come later. */
   public void addAll(Changes later) {
     later.values.forEach(this::set);
+    leases.addAll(later.leases);
   }
 
   /** Cuts them into requests of so many bytes at most. One change always fits. */
   public List<Changes> split(long maxBytes) {
-    if (bytes <= maxBytes) {
+    if (bytes() <= maxBytes) {
       return List.of(this);
     }
     List<Changes> requests = new ArrayList<>();
     Changes request = new Changes();
-    for (Map.Entry<ByteString, ByteString> each : values.entrySet()) {
-      if (!request.isEmpty() && request.bytes + bytes(each.getKey(), each.getValue()) > maxBytes) {
+    for (ByteString key : Sets.union(values.keySet(), leases.keys().keySet())) {
+      long record = leases.keys().containsKey(key) ? LeaseChanges.bytes(key) : 0;
+      if (!request.isEmpty() && request.bytes() + bytes(key, values.get(key)) + record > maxBytes) {
         requests.add(request);
         request = new Changes();
       }
-      request.set(each.getKey(), each.getValue());
+      if (values.containsKey(key)) {
+        request.set(key, values.get(key));
+      }
+      request.leases.addFrom(leases, key);
     }
     requests.add(request);
     return requests;

@@ -1,8 +1,17 @@
 package io.picsou.rsm.etcd;
 
+import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdRevision.Operation;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
+import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
+import io.picsou.rsm.etcd.snapshot.SnapshotPart;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +46,50 @@ final class EntryRevisions {
     }
     return new EtcdRevision(
         revision.operations().stream().filter(op -> !reserved.contains(op.key())).toList());
+  }
+
+  /**
+   * The changes of an entry, with what its headers say about leases.
+   *
+   * @param revision the operations of the entry that are to be applied
+   * @throws RsmException if a header is damaged
+   */
+  Changes changes(Entry entry, EtcdRevision revision) {
+    try {
+      Map<ByteString, KeyLease> leases =
+          LeaseHeaders.leasesOf(
+              entry, () -> decode(entry).operations().stream().map(Operation::key).toList());
+      Changes changes = new Changes();
+      for (Operation each : revision.operations()) {
+        KeyLease lease =
+            each.deletes() ? KeyLease.NONE : leases.getOrDefault(each.key(), KeyLease.NONE);
+        changes.set(each.key(), each.value(), lease);
+      }
+      LeaseHeaders.addNotes(entry, changes.leases());
+      return changes;
+    } catch (IllegalArgumentException e) {
+      throw new RsmException("entry %d: %s".formatted(entry.sequence(), e.getMessage()), false, e);
+    }
+  }
+
+  /**
+   * The snapshot chunk in an entry, with the leases of its keys.
+   *
+   * @throws IllegalArgumentException if the entry is damaged
+   */
+  static SnapshotPart chunk(Entry entry) {
+    SnapshotPart part = SnapshotPart.decode(entry.payload());
+    Map<ByteString, KeyLease> leases =
+        LeaseHeaders.leasesOf(entry, () -> part.items().stream().map(Page.Item::rest).toList());
+    if (leases.isEmpty()) {
+      return part;
+    }
+    List<Page.Item> items = new ArrayList<>();
+    for (Page.Item each : part.items()) {
+      KeyLease lease = leases.getOrDefault(each.rest(), KeyLease.NONE);
+      items.add(new Page.Item(each.rest(), each.value(), 0, lease.id(), lease.created()));
+    }
+    return new SnapshotPart(part.carried(), part.interval(), items);
   }
 
   private static EtcdRevision decode(Entry entry) {

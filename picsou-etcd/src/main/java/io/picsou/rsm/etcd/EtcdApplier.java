@@ -6,11 +6,14 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.etcd.TargetWriter.Outcome;
+import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
+import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +33,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** Revisions that change nothing take no room, but so many of them are worth a transaction. */
   private static final int MOST_ENTRIES = 5_000;
 
+  private static final long CLEANUP_NANOS = Duration.ofMillis(500).toNanos();
+
   private static final long UNKNOWN = -1;
 
   private final EtcdRequests target;
@@ -46,10 +51,12 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private final BackupAdoption backup;
   private final PartApplier parts;
   private final EchoChecks echoes;
+  private final SinkReadiness readiness;
   private final IdlePace idle = new IdlePace(Duration.ofSeconds(1), Duration.ofHours(1));
   private long applied = UNKNOWN;
   private long answeredNanos;
   private boolean overtaken;
+  private boolean hasReadLeases;
 
   /** The last entry that was taken. */
   private long last = UNKNOWN;
@@ -71,6 +78,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     SnapshotGuard guard = new SnapshotGuard(config, target, writer, mark, foreign);
     this.parts = new PartApplier(config, writer, foreign, guard, reserved, sinkKeys);
     this.echoes = new EchoChecks(target, mark, rsmId, txnOps, txnBytes);
+    this.readiness = new SinkReadiness(config, rsmId);
   }
 
   /**
@@ -159,7 +167,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** Whether an entry can share a transaction with those that wait. */
   private boolean fits(Changes changes) {
     return last <= applied
-        || (last - applied < MOST_ENTRIES && waiting.fits(changes, foreign.room()));
+        || (last - applied < MOST_ENTRIES && waiting.fits(changes, writer.batchSize()));
   }
 
   /** What an entry changes here. */
@@ -173,9 +181,12 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       }
       revision = echoes.toRepeat(entry.sequence(), author, revision);
     }
-    Changes changes = new Changes();
-    revision.operations().forEach(each -> changes.set(each.key(), each.value()));
-    return changes;
+    try {
+      return revisions.changes(entry, revision);
+    } catch (RsmException e) {
+      flush();
+      throw e;
+    }
   }
 
   /** Applies a part of a snapshot at once, for it has to be compared with the target. */
@@ -184,8 +195,11 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       return;
     }
     try {
-      SnapshotPart part = SnapshotPart.decode(entry.payload());
-      long now = parts.apply(entry.sequence(), entry.isStart(), part, applied);
+      LeaseChanges notes = new LeaseChanges();
+      LeaseHeaders.addNotes(entry, notes);
+      long now =
+          parts.apply(
+              entry.sequence(), entry.isStart(), EntryRevisions.chunk(entry), notes, applied);
       settle(now, parts.completed() ? entry.sequence() : applied);
       idle.wroteChange();
     } catch (IllegalArgumentException e) {
@@ -250,6 +264,46 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     } else if (applied == UNKNOWN || System.nanoTime() - answeredNanos >= CHECK_NANOS) {
       ask();
     }
+    if (!hasReadLeases && applied > 0 && !isOfAny) {
+      writer.leases(); // for the metrics of a sink that has nothing to write
+      hasReadLeases = true;
+    }
+    deleteStaleLeases();
+    readiness.update(writer.knownLeases(), applied(), writer.revision());
+  }
+
+  /** Deletes the lease records that earlier transactions had no room for. */
+  private void deleteStaleLeases() throws InterruptedException {
+    long end = System.nanoTime() + CLEANUP_NANOS;
+    Changes none = new Changes();
+    while (writer.hasStaleLeases() && applied > 0 && System.nanoTime() - end < 0) {
+      foreign.look();
+      String what = "deleting stale lease records";
+      if (writer.write(what, writer.mark().getValue(), none, List.of(), foreign.save())
+          == Outcome.WRITTEN) {
+        foreign.saved();
+      } else {
+        settle(AppliedMark.sequence(writer.mark()), applied);
+      }
+    }
+  }
+
+  /**
+   * By how many revisions the source is ahead of the target's own revision. Like the two sizes, it
+   * is 0 while it is unknown or another applier writes, and any thread may read it.
+   */
+  public long revisionGap() {
+    return readiness.health().revisionGap();
+  }
+
+  /** The bytes in use in the target's database. */
+  public long targetDatabaseBytes() {
+    return readiness.health().targetDatabaseBytes();
+  }
+
+  /** The size of the source's database, at least 16 MiB. */
+  public long sourceDatabaseBytes() {
+    return readiness.health().sourceDatabaseBytes();
   }
 
   @Override
@@ -293,6 +347,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   @Override
   public void close() {
+    readiness.close();
     writer.close();
     target.close();
   }

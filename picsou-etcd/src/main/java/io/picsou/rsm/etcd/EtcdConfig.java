@@ -42,6 +42,13 @@ public final class EtcdConfig {
 
   public static final String SNAPSHOT_INTERVAL = "etcd.snapshot.interval.ms";
 
+  public static final String LEASES = "etcd.leases";
+
+  /**
+   * The value of {@link #LEASES} with which new logs replicate leases, and others stay as they are.
+   */
+  static final String LEASES_AUTO = "auto";
+
   static final ServerSettings SERVER = new ServerSettings("etcd.");
 
   /** The value of {@link #ON_COMPACTION} with which a reader goes on by itself. */
@@ -150,6 +157,11 @@ public final class EtcdConfig {
     return config.getInt(key);
   }
 
+  /** The value of {@link #TXN_OPS}. */
+  public int maxTxnOps() {
+    return number(TXN_OPS);
+  }
+
   long baseRevision() {
     return config.getLong(BASE_REVISION);
   }
@@ -188,6 +200,11 @@ public final class EtcdConfig {
   /** Whether a reader that has missed revisions goes on with a snapshot. */
   boolean startsAnew() {
     return config.getString(ON_COMPACTION).equals(SNAPSHOT);
+  }
+
+  /** The value of {@link #LEASES}. */
+  String leases() {
+    return config.getString(LEASES);
   }
 
   /** Whether an applier may change keys that were there before it. */

@@ -8,6 +8,7 @@ import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
 import io.picsou.transport.settings.SettingList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -91,6 +92,7 @@ final class EtcdDefinition {
     EtcdDefinition settings = new EtcdDefinition(def);
     settings.addFilter();
     settings.addReading();
+    settings.addLeases();
     return def;
   }
 
@@ -139,6 +141,21 @@ final class EtcdDefinition {
                 + " when history is missing. Needs "
                 + EtcdConfig.ON_COMPACTION
                 + "=snapshot.");
+  }
+
+  private void addLeases() {
+    ValidString choice = ValidString.in(EtcdConfig.LEASES_AUTO, "true", "false");
+    add(MEDIUM, EtcdConfig.LEASES, Type.STRING, EtcdConfig.LEASES_AUTO, choice)
+        .means(
+            "Whether the log replicates leases, so that picsou promote can restore them. auto: a"
+                + " new log does, an existing log stays as it is. true: switch them on, with a"
+                + " snapshot; upgrade all sources and sinks of the log first. false: switch them"
+                + " off. The choice is stored in the source cluster and applies to all replicas."
+                + " Needs "
+                + EtcdConfig.ON_COMPACTION
+                + "=snapshot, and write access to "
+                + EtcdConfig.APPLIED_PREFIX
+                + ".");
   }
 
   static ConfigDef addApplier(ConfigDef def) {
@@ -190,6 +207,12 @@ final class EtcdDefinition {
         && !config.getPassword(EtcdConfig.PASSWORD).value().isEmpty()) {
       throw new ConfigException(
           EtcdConfig.PASSWORD + " is set, but " + EtcdConfig.USER + " is not");
+    }
+    Map<String, ?> values = config.values();
+    if ("true".equals(values.get(EtcdConfig.LEASES))
+        && !EtcdConfig.SNAPSHOT.equals(values.get(EtcdConfig.ON_COMPACTION))) {
+      throw new ConfigException(
+          EtcdConfig.LEASES, "true", "needs " + EtcdConfig.ON_COMPACTION + "=snapshot");
     }
     EtcdConfig.SERVER.check(config);
   }

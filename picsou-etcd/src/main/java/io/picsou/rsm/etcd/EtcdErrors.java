@@ -95,6 +95,7 @@ final class EtcdErrors {
       case UNIMPLEMENTED, OUT_OF_RANGE, PERMISSION_DENIED -> true;
       case INVALID_ARGUMENT -> !says(status, "auth store is old");
       case RESOURCE_EXHAUSTED -> says(status, "larger than max");
+      case NOT_FOUND -> says(status, "lease not found");
       case UNAUTHENTICATED -> says(status, LOGIN_REFUSED);
       default -> false;
     };

@@ -1,13 +1,22 @@
 package io.picsou.rsm.etcd;
 
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
 import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
- * Leases without keys: they tell whether a process is alive and leave no revision behind. Not
+ * Lease requests. A lease without keys shows that a process is alive, and creates no revision. Not
  * thread-safe, but for {@link #close}.
  */
 public final class EtcdLease implements AutoCloseable {
@@ -33,6 +42,50 @@ public final class EtcdLease implements AutoCloseable {
     return requests
         .call("creating a lease", request, member -> member.leaseLater().leaseGrant(request))
         .getID();
+  }
+
+  /** Creates leases with given IDs and TTLs in seconds, all at once. Existing ones stay. */
+  public void grant(Map<Long, Long> ttls) throws InterruptedException {
+    List<LeaseGrantRequest> grants =
+        ttls.entrySet().stream()
+            .map(
+                each ->
+                    LeaseGrantRequest.newBuilder()
+                        .setID(each.getKey())
+                        .setTTL(each.getValue())
+                        .build())
+            .toList();
+    requests.callAll("granting leases", grants, EtcdLease::grantUnlessPresent);
+  }
+
+  private static ListenableFuture<LeaseGrantResponse> grantUnlessPresent(
+      EtcdMember member, LeaseGrantRequest request) {
+    return Futures.catching(
+        member.leaseLater().leaseGrant(request),
+        StatusRuntimeException.class,
+        failure -> {
+          if (EtcdErrors.says(failure.getStatus(), "lease already exists")) {
+            return LeaseGrantResponse.getDefaultInstance();
+          }
+          throw failure;
+        },
+        MoreExecutors.directExecutor());
+  }
+
+  /** The TTLs in seconds with which leases were granted, asked all at once; 0 if one has ended. */
+  public Map<Long, Long> grantedTtls(List<Long> ids) throws InterruptedException {
+    List<LeaseTimeToLiveRequest> questions =
+        ids.stream().map(id -> LeaseTimeToLiveRequest.newBuilder().setID(id).build()).toList();
+    List<LeaseTimeToLiveResponse> answers =
+        requests.callAll(
+            "reading the TTLs of leases",
+            questions,
+            (member, each) -> member.leaseLater().leaseTimeToLive(each));
+    Map<Long, Long> ttls = new LinkedHashMap<>();
+    for (int i = 0; i < ids.size(); i++) {
+      ttls.put(ids.get(i), answers.get(i).getGrantedTTL());
+    }
+    return ttls;
   }
 
   /** Renews a lease; false if it has ended. */

@@ -4,6 +4,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.snapshot.Marker;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
@@ -51,7 +52,11 @@ public final class EtcdLogReader implements CommittedLogReader {
   /** Null for a log without a name, which has no snapshots. */
   private final SourceSnapshots snapshots;
 
+  /** Null for a log without a name, which has no leases. */
+  private final SourceLeases leases;
+
   private final boolean startsAnew;
+  private final boolean copiesAllKeys;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Deque<RevisionEvents> unread = new ArrayDeque<>();
   private final ReadEntries ready = new ReadEntries();
@@ -74,7 +79,11 @@ public final class EtcdLogReader implements CommittedLogReader {
     this.watch = new MemberWatch(config, member, after.clusterId());
     this.log = new RevisionLog(config, rsmId, after);
     this.lastRevision = log.last().revision();
-    this.snapshots = rsmId == null ? null : new SourceSnapshots(config, rsmId);
+    boolean resumes = after.sequence() > 0;
+    this.snapshots = rsmId == null ? null : new SourceSnapshots(config, rsmId, resumes);
+    this.leases = rsmId == null ? null : new SourceLeases(config, rsmId, resumes);
+    // A log that begins after a base revision is meant to leave out the keys before it.
+    this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
     this.startsAnew = snapshots != null && config.startsAnew();
   }
 
@@ -198,7 +207,9 @@ public final class EtcdLogReader implements CommittedLogReader {
           if (!resumed && System.nanoTime() - openedNanos < FIRST_ANSWER_NANOS) {
             return false;
           }
+          snapshots.name().writeIfRequested();
           snapshots.goOn(log.shift());
+          leases.retry();
         }
         List<RevisionEvents> revisions = watch.next(log.last(), timeout);
         if (revisions == null) {
@@ -206,7 +217,7 @@ public final class EtcdLogReader implements CommittedLogReader {
         }
         unread.addAll(revisions);
         if (startsAnew) {
-          snapshots.nameCluster();
+          snapshots.name().write();
         }
       }
       while (!unread.isEmpty() && accept(unread.getFirst())) {
@@ -233,6 +244,7 @@ public final class EtcdLogReader implements CommittedLogReader {
       LOG.warn("{}. The log goes on with a snapshot", e.reason());
     }
     lost = true;
+    snapshots.name().lostHistory(leases.isOn());
     unread.clear();
     watch.moveOn();
     if (!e.isSameCluster()) {
@@ -244,6 +256,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private boolean findPlace(Duration timeout) throws InterruptedException {
     long revision = 0;
     try {
+      snapshots.name().write();
       revision = snapshots.find(log.lastSequence());
       lostOutage = revision == 0 ? snapshots.outage() : null;
     } catch (RsmException e) {
@@ -257,31 +270,45 @@ public final class EtcdLogReader implements CommittedLogReader {
       return false;
     }
     log.skipTo(revision);
+    leases.skip();
     lost = false;
     return true;
   }
 
-  /** Makes a revision an entry; false if the member has not given its keys yet. */
+  /** Makes a revision an entry; false if the member has not answered what that takes. */
   private boolean accept(RevisionEvents revision) throws InterruptedException {
-    Marker marker = snapshots == null ? null : snapshots.in(revision);
     Entry entry;
-    if (marker == null) {
-      entry = log.next(revision);
-    } else {
-      SnapshotPart part;
-      try {
-        part = snapshots.part(revision.revision(), marker);
-      } catch (RsmException e) {
-        if (e.retriable()) {
-          return false;
-        }
-        throw e;
+    try {
+      entry = snapshots == null ? log.next(revision) : entryOfNamedLog(revision);
+    } catch (RsmException e) {
+      if (e.retriable()) {
+        return false;
       }
-      entry = log.next(revision, marker, part);
-      snapshots.passed(revision.revision(), marker, part);
+      throw e;
     }
     ready.add(new ReadEntries.Item(entry, log.place(watch.clusterId()), revision.revision()));
     return true;
+  }
+
+  private Entry entryOfNamedLog(RevisionEvents revision) throws InterruptedException {
+    Marker marker = snapshots.in(revision);
+    leases.advance(revision);
+    if (marker != null) {
+      SnapshotPart part = snapshots.part(revision.revision(), marker, leases.isOn());
+      leases.note(revision.revision(), part);
+      Entry entry = log.next(revision, marker, part, leases.isOn());
+      snapshots.passed(revision.revision(), marker, part);
+      return entry;
+    }
+    if (startsAnew
+        && copiesAllKeys
+        && leases.needsSnapshot(revision)
+        && !snapshots.requestAfter(revision.revision())) {
+      throw new UnansweredException(
+          "a snapshot for the leases of existing keys is still to be requested");
+    }
+    leases.note(unread, snapshots::isControl);
+    return log.next(revision, leases.headers(revision));
   }
 
   @Override
@@ -290,6 +317,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     watch.close();
     if (snapshots != null) {
       snapshots.close();
+      leases.close();
     }
   }
 }

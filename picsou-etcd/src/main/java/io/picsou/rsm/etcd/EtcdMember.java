@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
+import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -111,6 +112,11 @@ final class EtcdMember implements AutoCloseable {
   /** Leases, under the request deadline. */
   LeaseGrpc.LeaseFutureStub leaseLater() {
     return within(requestTimeout, LeaseGrpc.newFutureStub(channel));
+  }
+
+  /** Maintenance requests, under the request deadline. */
+  MaintenanceGrpc.MaintenanceFutureStub maintenanceLater() {
+    return within(requestTimeout, MaintenanceGrpc.newFutureStub(channel));
   }
 
   /** Renews a lease. etcd answers with a time to live of 0 if it has ended. */

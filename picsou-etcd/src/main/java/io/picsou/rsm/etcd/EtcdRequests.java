@@ -3,8 +3,11 @@ package io.picsou.rsm.etcd;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
+import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
@@ -19,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * thread-safe, but for {@link #close}.
  */
 public final class EtcdRequests implements EtcdCaller, AutoCloseable {
+  /** How many requests callers should pass at once to the methods that take several. */
+  public static final int MAX_IN_FLIGHT = 256;
+
   private static final Logger LOG = LoggerFactory.getLogger(EtcdRequests.class);
 
   private static final long FIRST_ANSWER_BYTES = 100_000;
@@ -82,10 +89,43 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
   }
 
   /** As many {@link #range}, all under way at the same time; null for what was compacted. */
-  List<RangeResponse> ranges(String what, List<RangeRequest> requests) throws InterruptedException {
-    return requests.isEmpty()
-        ? List.of()
-        : call(what, requests, member -> all(requests.stream().map(e -> one(member, e)).toList()));
+  public List<RangeResponse> ranges(String what, List<RangeRequest> requests)
+      throws InterruptedException {
+    return requests.isEmpty() ? List.of() : callAll(what, requests, this::one);
+  }
+
+  /**
+   * Sends several transactions at once, in no particular order. A retry sends all of them again.
+   */
+  public List<TxnResponse> calls(String what, List<TxnRequest> requests)
+      throws InterruptedException {
+    return callAll(
+        what, requests, (member, each) -> member.kvLater(each.getSerializedSize()).txn(each));
+  }
+
+  /** The status of one member. */
+  public StatusResponse status() throws InterruptedException {
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    return call("reading the status", request, member -> member.maintenanceLater().status(request));
+  }
+
+  /**
+   * Discards the history before a revision.
+   *
+   * @throws LostPlaceException if that revision is compacted already
+   */
+  public void compact(long revision) throws InterruptedException {
+    CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
+    call("compacting", request, member -> member.kvLater().compact(request));
+  }
+
+  <Q, A> List<A> callAll(
+      String what, List<Q> requests, BiFunction<EtcdMember, Q, ListenableFuture<A>> send)
+      throws InterruptedException {
+    return call(
+        what,
+        requests,
+        member -> all(requests.stream().map(each -> send.apply(member, each)).toList()));
   }
 
   private ListenableFuture<RangeResponse> one(EtcdMember member, RangeRequest request) {

@@ -5,6 +5,9 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.TargetWriter.Outcome;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
+import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
@@ -57,6 +60,7 @@ final class PartApplier {
     private final KeyIntervals keys;
     private final long revision = writer.revision();
     private final SideBySide both;
+    private final LeaseChanges notes;
 
     /** The first key that is not written yet. */
     private ByteString from = ByteString.EMPTY;
@@ -72,7 +76,8 @@ final class PartApplier {
 
     private final boolean lastChunk;
 
-    Attempt(long sequence, SnapshotPart part, boolean afterGap) {
+    Attempt(long sequence, SnapshotPart part, LeaseChanges notes, boolean afterGap) {
+      this.notes = notes;
       this.afterGap = afterGap;
       this.lastChunk = part.isLast();
       this.sequence = sequence;
@@ -85,13 +90,13 @@ final class PartApplier {
 
     private void addDifference() {
       if (both.sourceValue() != null || !foreign.isKept(both.rest(), both.targetRevision())) {
-        changes.set(both.rest(), both.sourceValue());
+        changes.set(both.rest(), both.sourceValue(), KeyLease.of(both.sourceItem()));
       }
     }
 
     private boolean isFull() {
       return changes.bytes() >= maxBytes
-          || (contended == sequence && changes.size() >= foreign.room() - 1);
+          || (contended == sequence && changes.size() >= writer.batchSize());
     }
 
     /**
@@ -119,7 +124,12 @@ final class PartApplier {
     Outcome step(long before) throws InterruptedException {
       if (compares) {
         foreign.look();
-        next = both.compare(this::isFull, this::addDifference);
+        LeaseLedger recorded = writer.leases();
+        next =
+            both.compare(
+                this::isFull,
+                this::addDifference,
+                () -> changes.confirm(both.rest(), both.sourceItem(), recorded));
         compares = false;
       }
       if (foreign.look()) {
@@ -131,6 +141,10 @@ final class PartApplier {
       KeyIntervals compared =
           keys.within(new KeyInterval(from, next == null ? ByteString.EMPTY : next));
       foreign.take(compared);
+      writer.sweepLeases(changes, compared);
+      if (next == null) {
+        changes.leases().addAll(notes);
+      }
       // Keys without a mark would be taken for those of others if this attempt is cut short.
       long marked = next == null ? sequence : before == 0 ? sequence - 1 : before;
       Outcome outcome =
@@ -157,12 +171,13 @@ final class PartApplier {
    *
    * @param sequence of its entry
    * @param start whether a snapshot begins with it
+   * @param notes what the entry says about the source
    * @param known the last sequence that was applied before
    * @return the sequence that is applied now; higher if another applier has got further, lower than
    *     the known one if the target was set back
    * @throws io.picsou.rsm.RsmException if the target has keys that belong to others
    */
-  long apply(long sequence, boolean start, SnapshotPart part, long known)
+  long apply(long sequence, boolean start, SnapshotPart part, LeaseChanges notes, long known)
       throws InterruptedException {
     long end = System.nanoTime() + SLICE_NANOS;
     while (true) {
@@ -177,7 +192,8 @@ final class PartApplier {
           if (start && sequence > before + 1) {
             guard.check(part.carried().without(reserved.prefixes()));
           }
-          attempt = new Attempt(sequence, part, start && (before == 0 || sequence > before + 1));
+          attempt =
+              new Attempt(sequence, part, notes, start && (before == 0 || sequence > before + 1));
         }
         Outcome outcome = attempt.step(AppliedMark.sequence(writer.mark()));
         if (outcome == Outcome.WRITTEN && attempt.from == null) {

@@ -4,6 +4,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.Pace;
@@ -70,13 +71,14 @@ final class PartReader {
    * @return null if it has none
    * @throws LostPlaceException if its revision was compacted
    */
-  SnapshotPart part(long revision, Marker marker) throws InterruptedException {
+  SnapshotPart part(long revision, Marker marker, boolean withLeases) throws InterruptedException {
     if (marker.isEnd()) {
       return null;
     }
     if (cutter == null || cutterRevision != revision) {
       asked = null;
-      cutter = new PartCutter(carried, marker, keys -> pages.at(revision, keys, false));
+      int leaseBytes = withLeases ? LeaseHeaders.BYTES_PER_KEY : 0;
+      cutter = new PartCutter(carried, marker, leaseBytes, keys -> pages.at(revision, keys, false));
       cutterRevision = revision;
     }
     SnapshotPart part = cutter.cut();

@@ -7,11 +7,14 @@ import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Header;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.snapshot.Marker;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Turns revisions into entries, one each, and makes sure that none is missing. Not thread-safe. */
 final class RevisionLog {
@@ -84,11 +87,21 @@ final class RevisionLog {
    * @throws RsmException if it is another revision, or too large for an entry
    */
   Entry next(RevisionEvents revision) {
+    return next(revision, null);
+  }
+
+  /**
+   * As the other {@code next}.
+   *
+   * @param notes headers that the entry gets; null if the log does not replicate leases
+   */
+  Entry next(RevisionEvents revision, List<Header> notes) {
     checkNext(revision);
     if (behindGap) {
       throw otherHistory(revision.revision());
     }
     List<Operation> operations = new ArrayList<>(revision.events().size());
+    List<KeyLease> leases = new ArrayList<>(revision.events().size());
     Operation mark = null;
     for (Event event : revision.events()) {
       Operation operation = operation(event);
@@ -96,15 +109,17 @@ final class RevisionLog {
         mark = mark == null ? operation : mark;
       } else if (carried.contains(operation.key())) {
         operations.add(operation);
+        leases.add(KeyLease.of(event.getKv()));
       }
     }
     if (mark == null || config.forwardApplied()) {
-      return take(revision, List.of(), new EtcdRevision(operations).encode());
+      List<Header> headers = notes == null ? List.of() : concat(notes, LeaseHeaders.leases(leases));
+      return take(revision, headers, new EtcdRevision(operations).encode());
     }
     String author = Echo.author(mark, appliedPrefix);
     List<Operation> echo = sendsBack ? Echo.of(rsmId, author, operations) : List.of();
     return echo.isEmpty()
-        ? take(revision, List.of(), new EtcdRevision(List.of()).encode())
+        ? take(revision, notes == null ? List.of() : notes, new EtcdRevision(List.of()).encode())
         : take(revision, Echo.headers(author, echo), Echo.wrap(mark.key(), echo).encode());
   }
 
@@ -115,6 +130,11 @@ final class RevisionLog {
    * @throws LostPlaceException if the marker belongs to another numbering than what was read
    */
   Entry next(RevisionEvents revision, Marker marker, SnapshotPart part) {
+    return next(revision, marker, part, false);
+  }
+
+  /** As the other {@code next} for a marker, in a log that may replicate leases. */
+  Entry next(RevisionEvents revision, Marker marker, SnapshotPart part, boolean withLeases) {
     checkNext(revision);
     boolean follows =
         marker.isFirst()
@@ -126,7 +146,16 @@ final class RevisionLog {
     behindGap = false;
     shift = marker.shift();
     byte[] payload = part == null ? new EtcdRevision(List.of()).encode() : part.encode();
-    return take(revision, marker.isFirst() ? START : List.of(), payload);
+    List<Header> headers = new ArrayList<>(marker.isFirst() ? START : List.of());
+    if (withLeases && part != null) {
+      headers.add(LeaseHeaders.revision(revision.revision()));
+      headers.addAll(LeaseHeaders.leases(part.items().stream().map(KeyLease::of).toList()));
+    }
+    return take(revision, List.copyOf(headers), payload);
+  }
+
+  private static List<Header> concat(List<Header> first, List<Header> second) {
+    return first.isEmpty() ? second : Stream.concat(first.stream(), second.stream()).toList();
   }
 
   private LostPlaceException otherHistory(long revision) {
@@ -150,9 +179,13 @@ final class RevisionLog {
 
   private Entry take(RevisionEvents revision, List<Header> headers, byte[] payload) {
     long sequence = revision.revision() + shift;
-    boolean followsBase = sequence == 1 && base > 1 && headers.isEmpty();
+    boolean followsBase = sequence == 1 && base > 1;
     Entry entry =
-        new Entry(sequence, null, payload, followsBase ? BackupAdoption.headers(base) : headers);
+        new Entry(
+            sequence,
+            null,
+            payload,
+            followsBase ? concat(headers, BackupAdoption.headers(base)) : headers);
     long bytes = EntryCodec.encodedBytes(entry);
     if (bytes > EntryCodec.MAX_ENTRY_BYTES) {
       throw RsmException.fatal(

@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -34,7 +35,7 @@ final class SourceMarks {
   private final String rsmId;
   private final ByteString markerKey;
   private final ByteString nameKey;
-  private final ByteString prefix;
+  private final KeyInterval checkpoints;
   private final boolean refusesSinks;
   private final Duration patience;
   private long retryAtNanos = System.nanoTime();
@@ -49,10 +50,15 @@ final class SourceMarks {
     this.requests = requests;
     this.rsmId = rsmId;
     this.markerKey = ByteString.copyFromUtf8(config.appliedPrefix() + ReservedKeys.MARKERS + rsmId);
-    this.nameKey = ByteString.copyFromUtf8(config.appliedPrefix() + NAMES + rsmId);
-    this.prefix = ByteString.copyFromUtf8(config.appliedPrefix());
+    this.nameKey = nameKey(config, rsmId);
+    this.checkpoints = LeaseKeys.checkpoints(config.appliedPrefix());
     this.refusesSinks = !config.forwardApplied() && config.includesAll();
     this.patience = config.duration(EtcdConfig.UNREACHABLE_TIMEOUT);
+  }
+
+  /** The key with the log's name. Its value is the {@link LeaseSwitch}. */
+  static ByteString nameKey(EtcdConfig config, String rsmId) {
+    return ByteString.copyFromUtf8(config.appliedPrefix() + NAMES + rsmId);
   }
 
   /**
@@ -62,10 +68,15 @@ final class SourceMarks {
    * @param markerRevision in which the marker's key was written; 0 if there is none
    * @param revision of the source
    * @param sink the mark of a sink that writes to the source; null if there is none, or it may
-   * @param known whether the log was read from here before
+   * @param name the key with the log's name; of version 0 if there is none
    */
   record Seen(
-      Rounds.Found marker, long markerRevision, long revision, ByteString sink, boolean known) {}
+      Rounds.Found marker, long markerRevision, long revision, ByteString sink, KeyValue name) {
+    /** Whether the log was read from this cluster before. */
+    boolean known() {
+      return markerRevision > 0 || name.getVersion() > 0;
+    }
+  }
 
   /** What a revision wrote to the marker's key: empty if it was deleted, null if nothing. */
   ByteString writtenIn(RevisionEvents revision) {
@@ -100,14 +111,10 @@ final class SourceMarks {
 
   /** Reads the marker and all marks. */
   Seen read() throws InterruptedException {
-    RangeRequest marks = KeyInterval.ofPrefix(prefix).request().build();
+    RangeRequest marks = checkpoints.request().build();
     RangeResponse answer = requests.range("looking for a snapshot", marks);
     List<KeyValue> found = answer.getKvsList();
-    KeyValue marker =
-        found.stream()
-            .filter(each -> each.getKey().equals(markerKey))
-            .findFirst()
-            .orElse(KeyValue.getDefaultInstance());
+    KeyValue marker = find(found, markerKey);
     long written = marker.getModRevision();
     Rounds.Found latest =
         Marker.isMarker(marker.getValue())
@@ -119,8 +126,25 @@ final class SourceMarks {
             .map(KeyValue::getKey)
             .findFirst()
             .orElse(null);
-    boolean known = written > 0 || found.stream().anyMatch(each -> each.getKey().equals(nameKey));
-    return new Seen(latest, written, answer.getHeader().getRevision(), sink, known);
+    return new Seen(latest, written, answer.getHeader().getRevision(), sink, find(found, nameKey));
+  }
+
+  private static KeyValue find(List<KeyValue> keys, ByteString key) {
+    return keys.stream()
+        .filter(each -> each.getKey().equals(key))
+        .findFirst()
+        .orElse(KeyValue.getDefaultInstance());
+  }
+
+  /** Whether a revision writes the marker's key or the name's. */
+  boolean isControl(RevisionEvents revision) {
+    for (Event event : revision.events()) {
+      ByteString key = event.getKv().getKey();
+      if (key.equals(markerKey) || key.equals(nameKey)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** What a sink has written would go back to where it came from. */
@@ -193,13 +217,23 @@ final class SourceMarks {
         + (refusal == null ? "" : ", for it may not begin one itself: " + refusal.getMessage());
   }
 
-  /** Leaves a key by which the cluster is known as the log's, also after a restore. */
-  void name() throws InterruptedException {
-    try {
-      requests.call("writing the name of the log", put(nameKey, ByteString.copyFromUtf8("v1"), 0));
-    } catch (RsmException e) {
-      LOG.debug("log {}: its next start tries that again", rsmId, e);
+  /**
+   * Writes the key by which the cluster is recognised as the log's, also after a restore, unless
+   * another replica has changed it since.
+   *
+   * @param stopsOldSources whether to write {@link Marker#BEGIN_WITH_LEASES} as well
+   */
+  void name(Seen seen, ByteString value, boolean stopsOldSources) throws InterruptedException {
+    TxnRequest.Builder write = put(nameKey, value, seen.name().getModRevision()).toBuilder();
+    if (stopsOldSources) {
+      write.addSuccess(Changes.operation(markerKey, Marker.BEGIN_WITH_LEASES));
     }
+    requests.call("writing the name of the log", write.build());
+  }
+
+  /** Whether etcd has refused this replica's last marker for good. */
+  boolean isRefused() {
+    return refusal != null;
   }
 
   private static TxnRequest put(ByteString key, ByteString value, long behind) {

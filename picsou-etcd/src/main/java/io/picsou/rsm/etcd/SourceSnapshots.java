@@ -49,8 +49,7 @@ final class SourceSnapshots implements AutoCloseable {
   /** When a marker was passed last. */
   private long passedMicros;
 
-  /** Whether the cluster has a key of this log. */
-  private boolean named;
+  private final LogName name;
 
   /** A user wants a snapshot to begin. */
   private boolean asked;
@@ -61,13 +60,17 @@ final class SourceSnapshots implements AutoCloseable {
   /** Whether a marker for other keys was met. */
   private boolean metOthers;
 
-  SourceSnapshots(EtcdConfig config, String rsmId) {
+  /**
+   * @param resumes whether entries were read before this reader
+   */
+  SourceSnapshots(EtcdConfig config, String rsmId, boolean resumes) {
     List<ByteString> reserved = ReservedKeys.of(config.appliedPrefix()).prefixes();
     KeyIntervals keys = config.carried().without(reserved);
     this.rsmId = rsmId;
     this.carried = keys.digest();
     this.requests = new EtcdRequests(config, PATIENCE);
     this.marks = new SourceMarks(config, requests, rsmId);
+    this.name = new LogName(marks, rsmId, config.leases(), resumes);
     this.parts = new PartReader(requests, rsmId, keys);
     this.rounds = new Rounds(carried, PART_BYTES);
     this.intervalMicros = config.duration(EtcdConfig.SNAPSHOT_INTERVAL).toNanos() / 1_000;
@@ -119,8 +122,8 @@ final class SourceSnapshots implements AutoCloseable {
   }
 
   /** As {@link PartReader#part}. */
-  SnapshotPart part(long revision, Marker marker) throws InterruptedException {
-    return parts.part(revision, marker);
+  SnapshotPart part(long revision, Marker marker, boolean withLeases) throws InterruptedException {
+    return parts.part(revision, marker, withLeases);
   }
 
   /** The entry of a marker was read, so the next marker may be written. */
@@ -147,6 +150,7 @@ final class SourceSnapshots implements AutoCloseable {
     if (seen == null) {
       return false;
     }
+    name.saw(seen);
     if (avoidsHistory(last, seen)) {
       String behind = seen.revision() - last + " revisions are still to be read";
       throw new LostPlaceException(behind, "log " + rsmId + ": " + behind);
@@ -164,7 +168,6 @@ final class SourceSnapshots implements AutoCloseable {
     }
     asked = found == null && isRead && seen.markerRevision() > 0;
     nextBehind = isRead ? seen.markerRevision() : UNREAD;
-    named = seen.known();
     passedMicros = micros();
     return true;
   }
@@ -182,12 +185,25 @@ final class SourceSnapshots implements AutoCloseable {
     return seen != null && seen.known();
   }
 
-  /** This is the right cluster. Leaves a key there by which a restored one is known again. */
-  void nameCluster() throws InterruptedException {
-    if (!named) {
-      named = true;
-      marks.name();
+  /** The key with the log's name. */
+  LogName name() {
+    return name;
+  }
+
+  /** As {@link SourceMarks#isControl}. */
+  boolean isControl(RevisionEvents revision) {
+    return marks.isControl(revision);
+  }
+
+  /** Makes sure that a snapshot begins after a revision. False if that has to be tried again. */
+  boolean requestAfter(long revision) throws InterruptedException {
+    SourceMarks.Seen seen = marks.read();
+    Rounds.Found found = seen.marker();
+    if (found == null ? seen.markerRevision() >= revision : found.start() > revision) {
+      return true;
     }
+    marks.ask(seen.markerRevision());
+    return marks.isRefused();
   }
 
   /** Reads the marks; null if the member does not answer. */

@@ -8,13 +8,20 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.lease.StoredLeases;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
+import io.picsou.rsm.etcd.keys.Page;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /**
  * Writes copies into a cluster, for logs and mirrors alike. Each transaction also writes the
@@ -26,12 +33,21 @@ import java.util.Map;
  * target in the meantime, and only then the writer looks what that was. Not thread-safe.
  */
 public final class TargetWriter implements AutoCloseable {
+  /** Stale lease records are deleted by transactions that stay below this size with them. */
+  private static final long CLEANUP_BYTES = 1 << 20;
+
   private final EtcdCaller target;
   private final ByteString markKey;
   private final int txnOps;
   private final KeyPages pages;
   private final OthersWrites others;
   private final BegunNote begun;
+  private final LeaseKeys leaseKeys;
+
+  /** Null until the lease records are read, and again after another writer has moved the mark. */
+  private LeaseLedger ledger;
+
+  private StoredLeases loading;
 
   /** Of version 0 if there is none. */
   private KeyValue mark = KeyValue.getDefaultInstance();
@@ -66,6 +82,7 @@ public final class TargetWriter implements AutoCloseable {
     this.target = target;
     this.markKey = markKey;
     this.txnOps = config.number(EtcdConfig.TXN_OPS);
+    this.leaseKeys = LeaseKeys.of(markKey, config.appliedPrefix());
     this.begun = new BegunNote(target, begunKey);
     this.pages = new KeyPages(next -> target.range("reading keys of the target", next.get()));
     this.others = new OthersWrites(target, config, pages, markKey, scope, patience);
@@ -103,7 +120,55 @@ public final class TargetWriter implements AutoCloseable {
 
   private void forget() {
     others.forget();
+    ledger = null;
+    loading = null;
     moves++;
+  }
+
+  /** The target's lease records. After a retriable exception the same call resumes. */
+  LeaseLedger leases() throws InterruptedException {
+    if (ledger == null) {
+      if (loading == null) {
+        KeyPages records = new KeyPages(next -> target.range("reading lease records", next.get()));
+        loading = new StoredLeases(leaseKeys, records);
+      }
+      ledger = new LeaseLedger(leaseKeys, loading.read());
+      loading = null;
+    }
+    return ledger;
+  }
+
+  /** The last {@link Changes#setSourceRevision} that was written; 0 if there was none. */
+  public long sourceRevision() throws InterruptedException {
+    return Objects.requireNonNullElse(leases().fact(SourceFact.REVISION), 0L);
+  }
+
+  /**
+   * Has the changes of a comparison delete the lease records that they do not confirm.
+   *
+   * @param compared the keys that were compared
+   */
+  public void sweepLeases(Changes changes, KeyIntervals compared) throws InterruptedException {
+    leases().sweep(compared, changes.leases());
+  }
+
+  /**
+   * Adds to some changes what a key needs that has the source's value already: a lease record, or
+   * the removal of one.
+   */
+  public BiConsumer<ByteString, Page.Item> confirming(Changes changes) throws InterruptedException {
+    LeaseLedger recorded = leases();
+    return (key, source) -> changes.confirm(key, source, recorded);
+  }
+
+  /** The lease records without a request; null if they are not in memory. */
+  LeaseLedger knownLeases() {
+    return ledger;
+  }
+
+  /** Whether a {@link #write} without changes would delete stale lease records. */
+  public boolean hasStaleLeases() {
+    return ledger != null && ledger.hasGarbage();
   }
 
   /**
@@ -144,6 +209,11 @@ public final class TargetWriter implements AutoCloseable {
   /** How many operations fit into a transaction beside the mark and its note, without nesting. */
   int room() {
     return txnOps - 2;
+  }
+
+  /** How many keys a transaction can compare and change, and still nest their lease records. */
+  public int batchSize() {
+    return txnOps - 5;
   }
 
   private Compare unchanged(ByteString key, long known) {
@@ -189,25 +259,35 @@ public final class TargetWriter implements AutoCloseable {
   public Outcome write(
       String what, ByteString value, Changes changes, List<Compare> unless, List<RequestOp> more)
       throws InterruptedException {
-    TxnResponse answer = target.call(what, request(value, changes, unless, more));
-    return answer.getSucceeded()
-        ? written(value, answer.getHeader().getRevision(), changes)
-        : failed(value, target.repeated(), changes);
+    LeaseLedger.Update records =
+        leases().plan(changes.keys(), changes.leases(), txnOps, CLEANUP_BYTES - changes.bytes());
+    TxnResponse answer = target.call(what, request(value, changes, unless, more, records));
+    if (!answer.getSucceeded()) {
+      return failed(value, target.repeated(), changes);
+    }
+    records.commit();
+    return written(value, answer.getHeader().getRevision(), changes);
   }
 
   private TxnRequest request(
-      ByteString value, Changes changes, List<Compare> unless, List<RequestOp> more) {
+      ByteString value,
+      Changes changes,
+      List<Compare> unless,
+      List<RequestOp> more,
+      LeaseLedger.Update records) {
     List<RequestOp> operations = new ArrayList<>(more);
     if (others.known() >= 0) {
       // A writer that may not watch lags behind. The next one cannot tell its keys from others'.
       operations.add(begun.put(Math.max(others.known(), mark.getModRevision())));
     }
     operations.addAll(changes.operations());
+    records.writes().forEach((key, record) -> operations.add(Changes.operation(key, record)));
+    List<RequestOp> nested = TxnNesting.beside(unless.size(), txnOps - 1, operations);
     return TxnRequest.newBuilder()
         .addCompare(Changes.writtenAt(markKey, mark.getModRevision()))
-        .addAllCompare(unless)
+        .addAllCompare(nested == null ? List.of() : unless)
         .addSuccess(Changes.operation(markKey, value))
-        .addAllSuccess(TxnNesting.within(txnOps - 1, operations))
+        .addAllSuccess(nested == null ? TxnNesting.within(txnOps - 1, operations) : nested)
         .build();
   }
 

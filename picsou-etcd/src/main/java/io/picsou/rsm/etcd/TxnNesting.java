@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd;
 
+import com.google.common.collect.Lists;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import java.util.ArrayList;
@@ -16,6 +17,21 @@ public final class TxnNesting {
   private static RequestOp nested(List<RequestOp> operations) {
     TxnRequest.Builder txn = TxnRequest.newBuilder().addAllSuccess(operations);
     return RequestOp.newBuilder().setRequestTxn(txn).build();
+  }
+
+  /**
+   * As {@link #within}, beside comparisons, which count against the limit of nested transactions as
+   * operations do. Null if so many comparisons leave no room.
+   */
+  static List<RequestOp> beside(int comparisons, int limit, List<RequestOp> operations) {
+    if (operations.size() <= limit || comparisons <= limit / 2) {
+      return within(limit, operations);
+    }
+    int share = limit - comparisons;
+    if (operations.size() > share * comparisons) {
+      return null;
+    }
+    return Lists.partition(operations, share).stream().map(TxnNesting::nested).toList();
   }
 
   /**

@@ -50,6 +50,25 @@ public final class EtcdClient implements AutoCloseable {
         .build();
   }
 
+  /** An operation for {@link #txn} that puts a key with a lease. */
+  public static RequestOp putOp(String key, String value, long lease) {
+    RequestOp.Builder put = putOp(key, value).toBuilder();
+    put.getRequestPutBuilder().setLease(lease);
+    return put.build();
+  }
+
+  /** Reads one key; its version is 0 if it is absent. */
+  public KeyValue get(String key) {
+    RangeResponse answer = member.kv().range(RangeRequest.newBuilder().setKey(bytes(key)).build());
+    return answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
+  }
+
+  /** The seconds for which a lease was granted; 0 if it has ended. */
+  public long grantedTtl(long lease) {
+    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+    return Futures.getUnchecked(member.leaseLater().leaseTimeToLive(request)).getGrantedTTL();
+  }
+
   /** An operation for {@link #txn}. */
   public static RequestOp deleteOp(String key) {
     return RequestOp.newBuilder()

@@ -73,8 +73,9 @@ public final class RangePages implements Page.Reader {
     for (KeyValue each : answer.getKvsList()) {
       ByteString rest = each.getKey().substring(prefixBytes);
       if (carried.test(rest)) {
+        long created = each.getLease() == 0 ? 0 : each.getCreateRevision();
         items.add(
-            new Page.Item(rest, each.getValue(), each.getModRevision(), each.getLease() != 0));
+            new Page.Item(rest, each.getValue(), each.getModRevision(), each.getLease(), created));
       }
     }
     ByteString askedEnd = KeyInterval.endOf(asked);

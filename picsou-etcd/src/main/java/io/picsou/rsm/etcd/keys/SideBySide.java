@@ -81,6 +81,16 @@ public final class SideBySide {
    */
   public ByteString compare(BooleanSupplier enough, Runnable difference)
       throws InterruptedException {
+    return compare(enough, difference, () -> {});
+  }
+
+  /**
+   * As the other {@code compare}.
+   *
+   * @param equal called at each key that is equal already
+   */
+  public ByteString compare(BooleanSupplier enough, Runnable difference, Runnable equal)
+      throws InterruptedException {
     for (int i = 0; i < MOST_KEYS && !enough.getAsBoolean(); i++) {
       if (!advance()) {
         return null;
@@ -88,6 +98,8 @@ public final class SideBySide {
       // Nobody renews the leases that a backup has brought along.
       if (!same() || (atTarget != null && atTarget.leased())) {
         difference.run();
+      } else {
+        equal.run();
       }
     }
     return KeyInterval.after(rest);

@@ -14,6 +14,8 @@ import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
 import io.picsou.rsm.etcd.internal.failover.Mark;
 import io.picsou.rsm.etcd.internal.failover.Requests;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import java.time.Duration;
@@ -33,8 +35,8 @@ final class ActiveMirror implements AutoCloseable {
   /** How often it looks whether others write to the target while it has nothing to write. */
   private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** So many keys can be compared in the transaction that changes them. */
-  private static final int MOST_KEYS = 126;
+  /** From this lag on, the target records the source's revision, which a promotion must exceed. */
+  private static final long RECORDED_LAG = 1_000;
 
   private static final long MOST_BYTES = 512 << 10;
 
@@ -57,6 +59,7 @@ final class ActiveMirror implements AutoCloseable {
   private final Target target;
   private final Turn turn;
   private final Copy copy;
+  private final Readiness readiness;
   private final IdlePace pace = new IdlePace(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /** What the target shows. The mark there may be older if no mirrored key has changed since. */
@@ -71,6 +74,7 @@ final class ActiveMirror implements AutoCloseable {
   private boolean sourceIsKnown = true;
 
   private boolean comparedAllKeys;
+  private boolean recordsLeases;
 
   private long lookedNanos = System.nanoTime();
 
@@ -85,6 +89,7 @@ final class ActiveMirror implements AutoCloseable {
     this.target = target;
     this.turn = turn;
     this.copy = new Copy(settings, control, target);
+    this.readiness = new Readiness(settings, control);
   }
 
   /** Works until it is told to stop, or the target shows this revision of the source. */
@@ -92,7 +97,9 @@ final class ActiveMirror implements AutoCloseable {
     begin();
     while (true) {
       try {
-        write(new Changes());
+        if (!beginLeaseRecords()) {
+          write(new Changes());
+        }
         follow(goal);
         return;
       } catch (LostPlaceException e) {
@@ -112,6 +119,30 @@ final class ActiveMirror implements AutoCloseable {
       }
       now = fresh();
     }
+  }
+
+  /**
+   * Releases without lease records leave no source revision in the target. Their copy is compared
+   * once more if it needs records. Returns whether it has written the mark.
+   */
+  private boolean beginLeaseRecords() throws InterruptedException {
+    if (!sourceIsKnown || recordsLeases) {
+      return false;
+    }
+    boolean copiesAll = ByteString.EMPTY.equals(now.copied());
+    if (!copiesAll && target.sourceRevision() > 0) {
+      recordsLeases = true;
+      return false;
+    }
+    if (!copiesAll && copy.sourceHasLeases()) {
+      control.say("the target has no lease records yet; comparing all keys");
+      now = now.copiedBelow(ByteString.EMPTY);
+    }
+    Changes changes = new Changes();
+    changes.setSourceRevision(now.revision().revision());
+    write(changes);
+    recordsLeases = true;
+    return true;
   }
 
   /** Decides whether to read the source's history from the checkpoint, or to compare all keys. */
@@ -149,9 +180,11 @@ final class ActiveMirror implements AutoCloseable {
 
   private void follow(long goal) throws InterruptedException {
     control.shows(now.revision().revision());
-    try (Feed feed = new Feed(settings.source(), watch(), now.revision())) {
+    try (Feed feed = new Feed(settings, control, watch(), now.revision())) {
       while (true) {
         control.checkStopped();
+        beginLeaseRecords();
+        readiness.update(new RevisionGap(sourceRevision(), target.revision()));
         control.phase(now.complete() ? Phase.FOLLOWING : Phase.COPYING);
         applyWaiting(feed);
         if (!now.complete()) {
@@ -165,6 +198,10 @@ final class ActiveMirror implements AutoCloseable {
         lookAfterTarget();
       }
     }
+  }
+
+  private long sourceRevision() {
+    return Math.max(control.sourceRevision(), now.revision().revision());
   }
 
   private RevisionWatch watch() {
@@ -181,7 +218,7 @@ final class ActiveMirror implements AutoCloseable {
       Changes changes = new Changes();
       RevisionEvents last = null;
       for (RevisionEvents next = feed.peek(); next != null; next = feed.peek()) {
-        Changes more = changes(next);
+        Changes more = changes(next, feed);
         if (!changes.isEmpty() && !fit(changes, more)) {
           break;
         }
@@ -199,19 +236,25 @@ final class ActiveMirror implements AutoCloseable {
   }
 
   /** Whether both can be one transaction. A large one arrives whole only if nothing goes before. */
-  private static boolean fit(Changes changes, Changes more) {
-    return changes.size() + more.size() <= MOST_KEYS
+  private boolean fit(Changes changes, Changes more) {
+    return changes.size() + more.size() <= target.batchSize()
         && changes.bytes() + more.bytes() <= MOST_BYTES;
   }
 
   /** What a revision changes in the keys that are copied already. */
-  private Changes changes(RevisionEvents revision) {
+  private Changes changes(RevisionEvents revision, Feed feed) {
     Changes changes = new Changes();
     for (Event event : revision.events()) {
       ByteString key = event.getKv().getKey();
       if (range.hasSource(key) && KeyRange.isBelow(range.rest(key), now.copied())) {
         boolean deleted = event.getType() == Event.EventType.DELETE;
-        changes.set(range.targetKey(range.rest(key)), deleted ? null : event.getKv().getValue());
+        KeyLease lease = KeyLease.of(event.getKv());
+        changes.set(
+            range.targetKey(range.rest(key)),
+            deleted ? null : event.getKv().getValue(),
+            lease.id(),
+            lease.created());
+        changes.setTtl(lease.id(), feed.ttl(lease.id()));
       }
     }
     if (changes.isEmpty()) {
@@ -236,6 +279,7 @@ final class ActiveMirror implements AutoCloseable {
         control.checkStopped();
         Changes changes = new Changes();
         ByteString next = pass.next(changes);
+        target.sweepLeases(changes, now.copied(), next);
         Mark then = now.copiedBelow(next).heldBy(turn.id());
         behind = true;
         onlyMarks = false;
@@ -263,6 +307,11 @@ final class ActiveMirror implements AutoCloseable {
 
   private void write(Changes changes) throws InterruptedException {
     now = now.heldBy(turn.id());
+    long recorded = target.sourceRevision();
+    if (recorded > 0
+        && sourceRevision() - Math.max(recorded, now.revision().revision()) > RECORDED_LAG) {
+      changes.setSourceRevision(sourceRevision());
+    }
     target.write(now, changes);
     written(changes);
   }
@@ -280,7 +329,9 @@ final class ActiveMirror implements AutoCloseable {
 
   /** Keeps the mark young, and notices other writers while there is nothing to write. */
   private void lookAfterTarget() throws InterruptedException {
-    if (turn.id() != now.lease() || (behind && pace.due(System.nanoTime()))) {
+    if (turn.id() != now.lease()
+        || target.hasStaleLeases()
+        || (behind && pace.due(System.nanoTime()))) {
       write(new Changes());
     } else if (System.nanoTime() - lookedNanos >= LOOK_NANOS) {
       target.check();
@@ -302,6 +353,7 @@ final class ActiveMirror implements AutoCloseable {
 
   @Override
   public void close() {
+    readiness.close();
     copy.close();
   }
 }

@@ -2,6 +2,8 @@ package io.picsou.rsm.etcd.mirror;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
+import io.picsou.rsm.etcd.internal.readiness.StandbyMonitor;
 import io.picsou.rsm.etcd.keys.TimeLeft;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import io.picsou.transport.metrics.Backlog;
@@ -40,7 +42,8 @@ final class Control {
   private volatile String left;
   private volatile long revision;
   private volatile Backlog backlog = new Backlog(0);
-  private long newest;
+  private volatile long newest;
+  private final StandbyMonitor monitor = new StandbyMonitor(text -> say("warning: " + text));
 
   Control(BooleanSupplier stop, Consumer<String> log) {
     this.stop = stop;
@@ -74,6 +77,15 @@ final class Control {
     backlog = sourceRevision < newest ? new Backlog(0) : backlog;
     newest = sourceRevision;
     backlog.reached(newest, 0, revision, System.nanoTime());
+  }
+
+  /** The source's revision as it was polled last; 0 before the first answer. */
+  long sourceRevision() {
+    return newest;
+  }
+
+  StandbyMonitor monitor() {
+    return monitor;
   }
 
   void phase(Phase now) {
@@ -142,6 +154,7 @@ final class Control {
   MirrorProgress progress() {
     long shown = revision;
     Lag lag = backlog.behind(shown, System.nanoTime());
+    StandbyHealth health = monitor.health();
     return new MirrorProgress(
         phase,
         compared.get(),
@@ -150,6 +163,9 @@ final class Control {
         lag.lagEntries(),
         lag.lagSeconds(),
         outages.values().stream().findFirst().orElse(null),
-        phase == Phase.COPYING ? left : null);
+        phase == Phase.COPYING ? left : null,
+        health.revisionGap(),
+        health.targetDatabaseBytes(),
+        health.sourceDatabaseBytes());
   }
 }

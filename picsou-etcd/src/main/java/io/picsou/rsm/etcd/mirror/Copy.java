@@ -1,15 +1,25 @@
 package io.picsou.rsm.etcd.mirror;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.Changes;
 import io.picsou.rsm.etcd.internal.failover.Mark;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.SideBySide;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Compares the keys of the target with those of the source at one revision, part by part. Not
@@ -20,6 +30,15 @@ final class Copy implements AutoCloseable {
   private static final long FULL_BYTES = 512 << 10;
 
   private final Cluster source;
+  private final SourceTtls sourceTtls;
+
+  /** Keys share leases, and a copy reads a page again after each interruption. */
+  private final Cache<Long, Long> knownTtls =
+      CacheBuilder.newBuilder()
+          .maximumSize(100_000)
+          .expireAfterWrite(Duration.ofMinutes(1))
+          .build();
+
   private final Target target;
   private final KeyRange range;
   private final Control control;
@@ -28,9 +47,41 @@ final class Copy implements AutoCloseable {
 
   Copy(MirrorSettings settings, Control control, Target target) {
     this.source = new Cluster(settings.source(), control, settings.range().prefix());
+    this.sourceTtls = new SourceTtls(settings.source(), control);
     this.target = target;
     this.range = settings.range();
     this.control = control;
+  }
+
+  /** Whether any mirrored key has a lease at the source. */
+  boolean sourceHasLeases() throws InterruptedException {
+    Page.Reader pages = sourceAt(0, ByteString.EMPTY);
+    Page page;
+    do {
+      control.checkStopped();
+      page = pages.next();
+      if (page.items().stream().anyMatch(Page.Item::leased)) {
+        return true;
+      }
+    } while (!page.last());
+    return false;
+  }
+
+  /** A page of the source, and the TTLs of the leases in it. */
+  private record SourcePage(Page page, Map<Long, Long> ttls) {}
+
+  private SourcePage read(Page.Reader pages) throws InterruptedException {
+    Page page = pages.next();
+    Set<Long> leases =
+        page.items().stream()
+            .filter(Page.Item::leased)
+            .map(Page.Item::lease)
+            .collect(Collectors.toSet());
+    Map<Long, Long> ttls = new HashMap<>(knownTtls.getAllPresent(leases));
+    Map<Long, Long> asked = sourceTtls.of(Sets.difference(leases, ttls.keySet()));
+    knownTtls.putAll(asked);
+    ttls.putAll(asked);
+    return new SourcePage(page, ttls);
   }
 
   /** The keys of the source at a revision, from a rest on. */
@@ -45,19 +96,23 @@ final class Copy implements AutoCloseable {
   final class Pass implements AutoCloseable {
     private final Page.Reader pages;
     private final SideBySide keys;
-    private Future<Page> ahead;
+    private Future<SourcePage> ahead;
+
+    /** Those of the page that is being compared. */
+    private Map<Long, Long> ttls = Map.of();
 
     Pass(Mark mark) {
       this.pages = sourceAt(mark.revision().revision(), mark.copied());
-      this.ahead = sourceThread.submit(pages::next);
+      this.ahead = sourceThread.submit(() -> read(pages));
       this.keys = new SideBySide(this::nextPage, target.pages(mark.copied()));
     }
 
     private Page nextPage() throws InterruptedException {
       try {
-        Page page = ahead.get();
-        ahead = page.last() ? null : sourceThread.submit(pages::next);
-        return page;
+        SourcePage next = ahead.get();
+        ahead = next.page().last() ? null : sourceThread.submit(() -> read(pages));
+        ttls = next.ttls();
+        return next.page();
       } catch (ExecutionException e) {
         if (e.getCause() instanceof RuntimeException cause) {
           throw cause;
@@ -68,12 +123,30 @@ final class Copy implements AutoCloseable {
 
     /** Adds what makes the next keys equal. Returns the rest behind them; null at the end. */
     ByteString next(Changes changes) throws InterruptedException {
+      BiConsumer<ByteString, Page.Item> confirm = target.confirming(changes);
       ByteString behind =
           keys.compare(
               () -> changes.bytes() >= FULL_BYTES,
-              () -> changes.set(range.targetKey(keys.rest()), keys.sourceValue()));
+              () -> {
+                KeyLease lease = lease(changes);
+                changes.set(
+                    range.targetKey(keys.rest()), keys.sourceValue(), lease.id(), lease.created());
+              },
+              () -> {
+                lease(changes);
+                confirm.accept(range.targetKey(keys.rest()), keys.sourceItem());
+              });
       control.compared(keys.takeCount(), source.keysLeft());
       return behind;
+    }
+
+    /** The lease of the current key. Its TTL is added to the changes. */
+    private KeyLease lease(Changes changes) {
+      KeyLease lease = KeyLease.of(keys.sourceItem());
+      if (lease.exists()) {
+        changes.setTtl(lease.id(), ttls.getOrDefault(lease.id(), 0L));
+      }
+      return lease;
     }
 
     @Override
@@ -87,6 +160,7 @@ final class Copy implements AutoCloseable {
   @Override
   public void close() {
     sourceThread.shutdownNow();
+    sourceTtls.close();
     source.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.mirror;
 
 import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.LostPlaceException;
@@ -8,10 +9,14 @@ import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Reads the source's revisions in a thread of its own, so that the next ones come while a
@@ -23,13 +28,18 @@ final class Feed implements AutoCloseable {
 
   private final MirrorEnd source;
   private final RevisionWatch watch;
-  private final BlockingQueue<RevisionEvents> ready = new LinkedBlockingQueue<>();
+  private final KeyRange range;
+  private final SourceTtls ttls;
+  private final BlockingQueue<Item> ready = new LinkedBlockingQueue<>();
   private final Semaphore room = new Semaphore(MOST_BYTES);
-  private RevisionEvents next;
+  private Item next;
   private volatile boolean closed;
 
   /** Set after all revisions that came before it. */
   private volatile RsmException failure;
+
+  /** A revision, and the TTLs of the leases in it. */
+  private record Item(RevisionEvents revision, Map<Long, Long> ttls) {}
 
   /**
    * Starts to read.
@@ -37,8 +47,10 @@ final class Feed implements AutoCloseable {
    * @param watch of the source; it is closed with this
    * @param after the last revision that is not wanted any more
    */
-  Feed(MirrorEnd source, RevisionWatch watch, LastRevision after) {
-    this.source = source;
+  Feed(MirrorSettings settings, Control control, RevisionWatch watch, LastRevision after) {
+    this.source = settings.source();
+    this.range = settings.range();
+    this.ttls = new SourceTtls(source, control);
     this.watch = watch;
     Thread thread = new Thread(() -> read(after), "mirror-source");
     thread.setDaemon(true);
@@ -51,9 +63,10 @@ final class Feed implements AutoCloseable {
       while (!closed) {
         List<RevisionEvents> revisions = watch.next(last, POLL);
         if (revisions != null && !revisions.isEmpty()) {
+          Map<Long, Long> granted = ttls.of(leasesIn(revisions));
           for (RevisionEvents each : revisions) {
             room.acquire(bytes(each));
-            ready.add(each);
+            ready.add(new Item(each, granted));
           }
           last = LastRevision.of(revisions.get(revisions.size() - 1));
         }
@@ -64,7 +77,18 @@ final class Feed implements AutoCloseable {
       failure = source.inWordsOfUser(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (CancellationException e) {
+      closed = true;
     }
+  }
+
+  private Set<Long> leasesIn(List<RevisionEvents> revisions) {
+    return revisions.stream()
+        .flatMap(each -> each.events().stream())
+        .map(Event::getKv)
+        .filter(key -> key.getLease() != 0 && range.hasSource(key.getKey()))
+        .map(KeyValue::getLease)
+        .collect(Collectors.toSet());
   }
 
   private static int bytes(RevisionEvents revision) {
@@ -87,12 +111,17 @@ final class Feed implements AutoCloseable {
   /** The next revision, which stays the next one; null if none is there now. */
   RevisionEvents peek() {
     next = next == null ? ready.poll() : next;
-    return next;
+    return next == null ? null : next.revision();
+  }
+
+  /** The granted TTL of a lease in the revision that {@link #peek} gave; 0 if it is unknown. */
+  long ttl(long lease) {
+    return next.ttls().getOrDefault(lease, 0L);
   }
 
   /** Goes on behind the revision that {@link #peek} gave. */
   void take() {
-    room.release(bytes(next));
+    room.release(bytes(next.revision()));
     next = null;
   }
 
@@ -106,5 +135,6 @@ final class Feed implements AutoCloseable {
     closed = true;
     room.release(Integer.MAX_VALUE / 2); // enough for all that it may have in hand
     watch.close();
+    ttls.close();
   }
 }

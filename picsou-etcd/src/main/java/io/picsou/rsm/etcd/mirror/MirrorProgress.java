@@ -11,6 +11,9 @@ package io.picsou.rsm.etcd.mirror;
  * @param lagSeconds for how long the source has been ahead
  * @param outage why it does not get on; null if it does
  * @param left how many keys and how much time a copy still takes, in words; null if not known
+ * @param revisionGap by how many revisions the source is ahead of the target's own revision
+ * @param targetDatabaseBytes bytes in use in the target's database; 0 if unknown
+ * @param sourceDatabaseBytes size of the source's database, at least 16 MiB; 0 if unknown
  */
 public record MirrorProgress(
     Phase phase,
@@ -20,7 +23,23 @@ public record MirrorProgress(
     long lagRevisions,
     double lagSeconds,
     String outage,
-    String left) {
+    String left,
+    long revisionGap,
+    long targetDatabaseBytes,
+    long sourceDatabaseBytes) {
+  /** Without the readiness metrics. */
+  public MirrorProgress(
+      Phase phase,
+      long compared,
+      long written,
+      long revision,
+      long lagRevisions,
+      double lagSeconds,
+      String outage,
+      String left) {
+    this(phase, compared, written, revision, lagRevisions, lagSeconds, outage, left, 0, 0, 0);
+  }
+
   /** Without words on what is left. */
   public MirrorProgress(
       Phase phase,

@@ -17,6 +17,7 @@ import io.picsou.rsm.etcd.keys.Page;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * The mirrored keys of the target, which belong to the mirror alone. Another instance that has
@@ -149,11 +150,7 @@ final class Target implements AutoCloseable {
   boolean write(Mark next, Changes changes, ByteString from, ByteString behind, long revision)
       throws InterruptedException {
     refuseOthers();
-    KeyIntervals compared =
-        scope.within(
-            new KeyInterval(
-                range.targetKey(from),
-                behind == null ? ByteString.EMPTY : range.targetKey(behind)));
+    KeyIntervals compared = between(from, behind);
     List<Changes> requests = changes.split(REQUEST_BYTES);
     if (requests.size() > 1) {
       // The comparison would find what the first of them has written.
@@ -161,6 +158,37 @@ final class Target implements AutoCloseable {
       return true;
     }
     return commit(next, changes, writer.unchangedSince(compared, revision)) == Outcome.WRITTEN;
+  }
+
+  private KeyIntervals between(ByteString from, ByteString end) {
+    return scope.within(
+        new KeyInterval(
+            range.targetKey(from), end == null ? ByteString.EMPTY : range.targetKey(end)));
+  }
+
+  /** See {@link TargetWriter#sourceRevision}. */
+  long sourceRevision() throws InterruptedException {
+    return writer.sourceRevision();
+  }
+
+  /** See {@link TargetWriter#confirming}. */
+  BiConsumer<ByteString, Page.Item> confirming(Changes changes) throws InterruptedException {
+    return writer.confirming(changes);
+  }
+
+  /** Has the changes of a comparison delete the lease records that it has not confirmed. */
+  void sweepLeases(Changes changes, ByteString from, ByteString end) throws InterruptedException {
+    writer.sweepLeases(changes, between(from, end));
+  }
+
+  /** Whether a write without changes would delete stale lease records. */
+  boolean hasStaleLeases() {
+    return writer.hasStaleLeases();
+  }
+
+  /** How many keys one transaction should change. */
+  int batchSize() {
+    return writer.batchSize();
   }
 
   private Outcome commit(Mark next, Changes changes, List<Compare> unless)

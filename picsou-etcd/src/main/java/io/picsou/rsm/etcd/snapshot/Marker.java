@@ -37,6 +37,12 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
           "v1 start=(?<start>[0-9]{1,19}) shift=(?<shift>-?[0-9]{1,19}) bytes=(?<bytes>[0-9]{1,9})"
               + " keys=(?<keys>[0-9a-f]{8})(?<end> end)?");
 
+  /**
+   * Requests the snapshot that brings leases into an existing log. Releases without leases take it
+   * for a marker of a later version and stop, instead of making other entries than their peers.
+   */
+  public static final ByteString BEGIN_WITH_LEASES = ByteString.copyFromUtf8("v2 start=leases");
+
   /** The first marker of a snapshot. */
   public static Marker first(long shift, int partBytes, String keys) {
     return new Marker(0, shift, partBytes, keys, ByteString.EMPTY);
@@ -48,7 +54,7 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
    */
   public static boolean isMarker(ByteString value) {
     ByteString start = value.substring(0, Math.min(value.size(), START_BYTES));
-    return START.matcher(start.toStringUtf8()).lookingAt();
+    return START.matcher(start.toStringUtf8()).lookingAt() && !value.equals(BEGIN_WITH_LEASES);
   }
 
   /**

@@ -15,6 +15,7 @@ import java.util.function.Function;
 public final class PartCutter {
   private final KeyIntervals carried;
   private final Marker marker;
+  private final int leaseBytes;
   private final Page.Reader keys;
   private final List<Page.Item> items = new ArrayList<>();
   private long bytes;
@@ -26,6 +27,20 @@ public final class PartCutter {
    * @param open reads these keys at the marker's revision
    */
   public PartCutter(KeyIntervals carried, Marker marker, Function<KeyIntervals, Page.Reader> open) {
+    this(carried, marker, 0, open);
+  }
+
+  /**
+   * As the other constructor.
+   *
+   * @param leaseBytes how much a lease adds to the size of its key
+   */
+  public PartCutter(
+      KeyIntervals carried,
+      Marker marker,
+      int leaseBytes,
+      Function<KeyIntervals, Page.Reader> open) {
+    this.leaseBytes = leaseBytes;
     this.carried = carried;
     this.marker = marker;
     this.keys = open.apply(marker.keysOf(carried));
@@ -36,11 +51,11 @@ public final class PartCutter {
     while (true) {
       Page page = keys.next();
       for (Page.Item each : page.items()) {
-        int size = each.rest().size() + each.value().size();
+        int size = each.rest().size() + each.value().size() + (each.leased() ? leaseBytes : 0);
         if (!items.isEmpty() && bytes + size > marker.partBytes()) {
           return part(KeyInterval.after(items.get(items.size() - 1).rest()));
         }
-        items.add(new Page.Item(each.rest(), each.value(), 0));
+        items.add(new Page.Item(each.rest(), each.value(), 0, each.lease(), each.created()));
         bytes += size;
       }
       if (page.last()) {

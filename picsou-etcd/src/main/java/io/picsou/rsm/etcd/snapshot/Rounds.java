@@ -31,7 +31,7 @@ public final class Rounds {
    */
   public record Found(Marker marker, long revision) {
     /** The revision of the snapshot's first marker. */
-    long start() {
+    public long start() {
       return marker.isFirst() ? revision : marker.start();
     }
   }

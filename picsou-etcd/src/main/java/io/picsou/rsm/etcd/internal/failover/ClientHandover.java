@@ -1,6 +1,9 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.promotion.Promotion;
+import io.picsou.rsm.etcd.internal.promotion.Standby;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -13,10 +16,17 @@ import java.util.function.Consumer;
  */
 record ClientHandover(Site standby, ByteString checkpointKey, long position, long sourceRevision) {
   /** Runs between the fence and the role {@code primary}. It is repeated after an interruption. */
-  void run(Consumer<String> out) throws InterruptedException {}
+  void run(Consumer<String> out) throws InterruptedException {
+    Promotion.prepareClients(range(), out);
+  }
 
   /** The lines of a dry run that say how ready the standby is. */
   List<String> readiness() throws InterruptedException {
-    return List.of();
+    return Promotion.readiness(range());
+  }
+
+  private Standby range() {
+    KeyIntervals keys = standby.scope().keys().without(standby.reserved().prefixes());
+    return new Standby(standby.config(), checkpointKey, keys, position, sourceRevision);
   }
 }

@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
@@ -24,9 +25,6 @@ import java.util.Map;
  * @param addresses of its members, without schemes
  */
 public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<String> addresses) {
-  /** Under the applied prefix: one record for each leased key, and no checkpoints. */
-  private static final String LEASES = "leases/";
-
   /**
    * The ranges that are standbys or half promoted. If there is none, those that have any other
    * role.
@@ -68,9 +66,7 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
   /** The checkpoints of all sinks in a cluster at a revision, as far as the user may read them. */
   public static List<KeyValue> sinkCheckpoints(EtcdCaller etcd, String appliedPrefix, long revision)
       throws InterruptedException {
-    KeyIntervals keys =
-        KeyIntervals.ofPrefixes(List.of(ByteString.copyFromUtf8(appliedPrefix)))
-            .without(ByteString.copyFromUtf8(appliedPrefix + LEASES));
+    KeyIntervals keys = new KeyIntervals(List.of(LeaseKeys.checkpoints(appliedPrefix)));
     return read(etcd, keys, revision).stream()
         .filter(each -> ReservedKeys.isSequence(each.getValue()))
         .toList();

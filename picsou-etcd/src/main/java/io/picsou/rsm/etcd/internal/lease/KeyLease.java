@@ -1,0 +1,29 @@
+package io.picsou.rsm.etcd.internal.lease;
+
+import io.etcd.jetcd.api.KeyValue;
+import io.picsou.rsm.etcd.keys.Page;
+
+/**
+ * The lease of one key at the source.
+ *
+ * @param id the source's lease ID; 0 if the key has no lease
+ * @param created the key's create revision at the source, which orders locks and elections
+ */
+public record KeyLease(long id, long created) {
+  public static final KeyLease NONE = new KeyLease(0, 0);
+
+  /** The lease of a key in a watch event. */
+  public static KeyLease of(KeyValue key) {
+    return key.getLease() == 0 ? NONE : new KeyLease(key.getLease(), key.getCreateRevision());
+  }
+
+  /** The lease of a key in a page, which may be null. */
+  public static KeyLease of(Page.Item key) {
+    return key == null || !key.leased() ? NONE : new KeyLease(key.lease(), key.created());
+  }
+
+  /** Whether the key has a lease. */
+  public boolean exists() {
+    return id != 0;
+  }
+}

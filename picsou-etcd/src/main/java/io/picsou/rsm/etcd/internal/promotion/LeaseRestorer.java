@@ -1,0 +1,179 @@
+package io.picsou.rsm.etcd.internal.promotion;
+
+import static io.picsou.rsm.etcd.internal.promotion.Requests.delete;
+import static io.picsou.rsm.etcd.internal.promotion.Requests.deletePrefix;
+import static io.picsou.rsm.etcd.internal.promotion.Requests.exists;
+import static io.picsou.rsm.etcd.internal.promotion.Requests.nested;
+import static io.picsou.rsm.etcd.internal.promotion.Requests.put;
+import static io.picsou.rsm.etcd.internal.promotion.Requests.txn;
+import static io.picsou.rsm.etcd.internal.promotion.Requests.writtenAt;
+
+import com.google.common.collect.Lists;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.grpc.Status;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdLease;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Grants the recorded leases and attaches their keys. It can be killed at any point and run again:
+ * a key's record is deleted by the transaction that attaches the key, and holds the value of a key
+ * that is deleted to be created again. Not thread-safe.
+ *
+ * <p>Leases get new IDs. With the old ones a client's session would stay alive, although its lock
+ * has another create revision and is no longer valid.
+ */
+final class LeaseRestorer {
+  private static final long BATCH_BYTES = 512 << 10;
+  private static final int MAX_REGRANTS = 5;
+
+  private final EtcdRequests etcd;
+  private final LeaseKeys layout;
+  private final RecordedLeases recorded;
+  private final int batchKeys;
+
+  /** Makes the new IDs. It is stored, so keys that shared a lease still do after a restart. */
+  private ByteString salt;
+
+  LeaseRestorer(EtcdRequests etcd, Standby standby, RecordedLeases recorded) {
+    this.etcd = etcd;
+    this.layout = standby.leaseKeys();
+    this.recorded = recorded;
+    // Each key takes a nested transaction with two operations and two comparisons.
+    this.batchKeys = standby.config().maxTxnOps() - 2;
+  }
+
+  void run() throws InterruptedException {
+    if (!recorded.keys().isEmpty()) {
+      salt = readSalt();
+      CreationOrder order = CreationOrder.of(recorded.keys());
+      Set<ByteString> recreated = new HashSet<>();
+      for (List<LeasedKey> batch : batches(order.recreated())) {
+        batch.forEach(key -> recreated.add(key.key()));
+        List<RequestOp> deletes =
+            batch.stream().filter(key -> !key.isDeleted()).map(this::saveAndDelete).toList();
+        etcd.call("deleting keys that are out of order", txn(deletes));
+      }
+      grant(List.copyOf(recorded.ttls().keySet()));
+      for (List<LeasedKey> round : order.rounds()) {
+        for (List<LeasedKey> batch : batches(round)) {
+          attach(batch, recreated);
+        }
+      }
+    }
+    etcd.call(
+        "deleting the lease records",
+        txn(
+            List.of(
+                deletePrefix(layout.records()),
+                deletePrefix(layout.tables()),
+                deletePrefix(layout.promotion("")))));
+  }
+
+  private ByteString readSalt() throws InterruptedException {
+    ByteString key = layout.promotion("salt");
+    ByteString value = ByteString.copyFromUtf8("v1 " + UUID.randomUUID());
+    etcd.call(
+        "beginning to restore leases",
+        TxnRequest.newBuilder().addCompare(writtenAt(key, 0)).addSuccess(put(key, value)).build());
+    return etcd.get("beginning to restore leases", key, 0).getValue();
+  }
+
+  private long newId(long sourceId) {
+    long hash =
+        Hashing.sha256()
+            .newHasher()
+            .putBytes(salt.asReadOnlyByteBuffer())
+            .putLong(sourceId)
+            .hash()
+            .asLong();
+    return Math.max(1, hash >>> 1);
+  }
+
+  private List<List<LeasedKey>> batches(List<LeasedKey> keys) {
+    List<List<LeasedKey>> batches = new ArrayList<>();
+    int from = 0;
+    long bytes = 0;
+    for (int i = 0; i < keys.size(); i++) {
+      long size = 5L * keys.get(i).key().size() + keys.get(i).value().size();
+      if (i > from && (i - from == batchKeys || bytes + size > BATCH_BYTES)) {
+        batches.add(keys.subList(from, i));
+        from = i;
+        bytes = 0;
+      }
+      bytes += size;
+    }
+    if (from < keys.size()) {
+      batches.add(keys.subList(from, keys.size()));
+    }
+    return batches;
+  }
+
+  private RequestOp saveAndDelete(LeasedKey key) {
+    ByteString saved = new LeaseRecord(key.lease(), key.value()).encode();
+    return nested(
+        TxnRequest.newBuilder()
+            .addCompare(writtenAt(key.key(), key.modified()))
+            .addSuccess(put(layout.record(key.key()), saved))
+            .addSuccess(delete(key.key())));
+  }
+
+  /** The longest TTLs first, so that the short ones lose the least time. */
+  private void grant(List<Long> sourceIds) throws InterruptedException {
+    List<Long> sorted =
+        sourceIds.stream()
+            .sorted(Comparator.comparing(recorded.ttls()::get, Comparator.reverseOrder()))
+            .toList();
+    for (List<Long> window : Lists.partition(sorted, EtcdRequests.MAX_IN_FLIGHT)) {
+      Map<Long, Long> ttls = new LinkedHashMap<>();
+      window.forEach(id -> ttls.put(newId(id), recorded.ttls().get(id)));
+      new EtcdLease(etcd).grant(ttls);
+    }
+  }
+
+  private void attach(List<LeasedKey> batch, Set<ByteString> recreated)
+      throws InterruptedException {
+    TxnRequest request =
+        txn(batch.stream().map(key -> attach(key, recreated.contains(key.key()))).toList());
+    for (int regrants = 0; ; regrants++) {
+      try {
+        etcd.call("attaching keys to their leases", request);
+        return;
+      } catch (RsmException e) {
+        if (regrants == MAX_REGRANTS
+            || Status.fromThrowable(e).getCode() != Status.Code.NOT_FOUND) {
+          throw e;
+        }
+        // A short lease has expired since it was granted.
+        grant(batch.stream().map(key -> key.lease().id()).distinct().toList());
+      }
+    }
+  }
+
+  /** Leaves a key alone that a client has written meanwhile, or that is attached already. */
+  private RequestOp attach(LeasedKey key, boolean recreated) {
+    PutRequest.Builder put =
+        PutRequest.newBuilder().setKey(key.key()).setLease(newId(key.lease().id()));
+    ByteString record = layout.record(key.key());
+    return nested(
+        TxnRequest.newBuilder()
+            .addCompare(writtenAt(key.key(), recreated ? 0 : key.modified()))
+            .addCompare(exists(record))
+            .addSuccess(put(recreated ? put.setValue(key.value()) : put.setIgnoreValue(true)))
+            .addSuccess(delete(record)));
+  }
+}

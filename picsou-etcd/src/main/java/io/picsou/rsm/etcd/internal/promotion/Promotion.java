@@ -1,0 +1,216 @@
+package io.picsou.rsm.etcd.internal.promotion;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.LostPlaceException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/** The step of a promotion between fencing the standby and letting clients use it. Stateless. */
+public final class Promotion {
+  /** How long one request may be retried. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private static final long PROGRESS_NANOS = Duration.ofSeconds(5).toNanos();
+
+  // For estimates: the lowest rates per second that were measured, with three members on two CPUs.
+  private static final double EMPTY_WRITES = 2_500;
+  private static final double GRANTS = 1_600;
+  private static final double ATTACHED_KEYS = 2_000;
+  private static final double SEQUENTIAL_WRITES = 300;
+
+  private Promotion() {}
+
+  /**
+   * Raises the revision, restores the leases and compacts. The leases come after the revision, so
+   * that their TTLs do not run out meanwhile. It may be repeated after a failure at any point.
+   *
+   * @param standby must be fenced
+   * @return false if clients that watch have to be restarted; the output says why
+   * @throws RsmException if the standby refuses a request or does not answer
+   */
+  public static boolean prepareClients(Standby standby, Consumer<String> out)
+      throws InterruptedException {
+    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
+      RevisionPlan plan = RevisionPlan.read(etcd, standby);
+      if (plan.writes() > 0) {
+        raiseRevision(etcd, standby, plan, out);
+      }
+      RecordedLeases leases = RecordedLeases.read(etcd, standby);
+      new LeaseRestorer(etcd, standby, leases).run();
+      out.accept(describe(leases, plan, "restored"));
+      if (!plan.isReachable()) {
+        out.accept("warning: the revision was not raised: " + plan.obstacle());
+      }
+      // If the source's revision is unknown, the standby may have been bumped above it.
+      return compact(etcd, standby, out) && plan.isReachable();
+    }
+  }
+
+  /** No request sets etcd's revision, and each write adds one. */
+  private static void raiseRevision(
+      EtcdRequests etcd, Standby standby, RevisionPlan plan, Consumer<String> out)
+      throws InterruptedException {
+    out.accept(
+        String.format(
+            Locale.ROOT,
+            "raising the revision from %,d to %,d",
+            plan.gap().standby(),
+            plan.goal()));
+    TxnRequest write =
+        Requests.txn(
+            List.of(Requests.put(standby.leaseKeys().promotion("write"), ByteString.EMPTY)));
+    long reportedNanos = System.nanoTime();
+    long left = plan.writes();
+    while (left > 0) {
+      int window = (int) Math.min(left, EtcdRequests.MAX_IN_FLIGHT);
+      for (TxnResponse answer :
+          etcd.calls("raising the revision", Collections.nCopies(window, write))) {
+        left = Math.min(left, plan.goal() - answer.getHeader().getRevision());
+      }
+      if (left > 0 && System.nanoTime() - reportedNanos > PROGRESS_NANOS) {
+        out.accept(
+            String.format(
+                Locale.ROOT,
+                "raising the revision: %d%%, %,d left",
+                100 - 100 * left / plan.writes(),
+                left));
+        reportedNanos = System.nanoTime();
+      }
+    }
+  }
+
+  /** A watch from a compacted revision fails, so its client lists again and sees what was lost. */
+  private static boolean compact(EtcdRequests etcd, Standby standby, Consumer<String> out)
+      throws InterruptedException {
+    long revision = RevisionPlan.revision(etcd, standby);
+    try {
+      etcd.compact(revision);
+    } catch (LostPlaceException e) {
+      // It is compacted already, by an earlier attempt or by etcd itself.
+    } catch (RsmException e) {
+      if (e.retriable()) {
+        throw e;
+      }
+      out.accept(
+          "warning: this user may not compact. Before clients connect, run `etcdctl compact %d` as root, so that they list again"
+              .formatted(revision));
+      return false;
+    }
+    out.accept(
+        String.format(
+            Locale.ROOT,
+            "compacted at revision %,d: clients that watch from an earlier revision have to list again",
+            revision));
+    return true;
+  }
+
+  /**
+   * What a promotion would find and do now, in lines for an operator. It changes nothing.
+   *
+   * @throws RsmException if the standby refuses a request or does not answer
+   */
+  public static List<String> readiness(Standby standby) throws InterruptedException {
+    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
+      RevisionPlan plan = RevisionPlan.read(etcd, standby);
+      RecordedLeases leases = RecordedLeases.read(etcd, standby);
+      List<String> lines = new ArrayList<>();
+      lines.add("lag: " + lag(standby, plan));
+      lines.add("revision gap: " + gap(plan));
+      lines.add(describe(leases, plan, "to restore"));
+      lines.add(String.format(Locale.ROOT, "estimated duration: %,d s", seconds(plan, leases)));
+      return lines;
+    }
+  }
+
+  /** The source revision of a standby's checkpoint; 0 if it is unknown. */
+  public static long appliedRevision(Standby standby) throws InterruptedException {
+    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
+      return RevisionPlan.read(etcd, standby).applied();
+    }
+  }
+
+  private static String lag(Standby standby, RevisionPlan plan) {
+    if (plan.applied() == 0) {
+      return "unknown";
+    }
+    return standby.isSourceLost()
+        ? String.format(
+            Locale.ROOT,
+            "unknown without the source; the checkpoint is at its revision %,d",
+            plan.applied())
+        : String.format(
+            Locale.ROOT,
+            "%,d revisions; the checkpoint is at revision %,d of the source",
+            Math.max(0, standby.sourceRevision() - plan.applied()),
+            plan.applied());
+  }
+
+  private static String gap(RevisionPlan plan) {
+    if (!plan.isReachable()) {
+      return plan.obstacle();
+    }
+    return String.format(
+        Locale.ROOT,
+        "%,d (source %,d, standby %,d); promotion makes %,d empty writes, and compacts",
+        plan.gap().size(),
+        plan.gap().source(),
+        plan.gap().standby(),
+        plan.writes());
+  }
+
+  private static String describe(RecordedLeases leases, RevisionPlan plan, String verb) {
+    if (!plan.hasLeases() && leases.keys().isEmpty()) {
+      return "leases: not replicated, so keys that had a lease at the source never expire. They need"
+          + " this release of picsou mirror, or etcd.leases=true at the source connectors";
+    }
+    StringBuilder text =
+        new StringBuilder(
+            String.format(
+                Locale.ROOT,
+                "leases: %,d with %,d keys %s",
+                leases.ttls().size(),
+                leases.keys().size(),
+                verb));
+    if (!leases.ttls().isEmpty()) {
+      text.append(
+          String.format(
+              Locale.ROOT,
+              ", TTLs from %,d s to %,d s",
+              Collections.min(leases.ttls().values()),
+              Collections.max(leases.ttls().values())));
+    }
+    if (leases.estimated() > 0) {
+      text.append(
+          String.format(
+              Locale.ROOT,
+              "; %,d of the TTLs were not recorded and are estimated",
+              leases.estimated()));
+    }
+    if (leases.stale() > 0) {
+      text.append(
+          String.format(
+              Locale.ROOT,
+              "; %,d more keys get no lease, because a client or an older release has written them since",
+              leases.stale()));
+    }
+    return text.toString();
+  }
+
+  private static long seconds(RevisionPlan plan, RecordedLeases leases) {
+    int rounds = CreationOrder.of(leases.keys()).rounds().size();
+    return 1
+        + Math.round(
+            plan.writes() / EMPTY_WRITES
+                + leases.ttls().size() / GRANTS
+                + leases.keys().size() / ATTACHED_KEYS
+                + rounds / SEQUENTIAL_WRITES);
+  }
+}

@@ -1,0 +1,98 @@
+package io.picsou.rsm.etcd.internal.promotion;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
+import io.picsou.rsm.etcd.internal.lease.StoredLeases;
+import io.picsou.rsm.etcd.keys.KeyPages;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The leases that a promotion has to restore.
+ *
+ * @param keys those with a valid record
+ * @param ttls seconds by the source's lease ID, for all their leases
+ * @param estimated how many of these TTLs were not recorded
+ * @param stale how many keys were written after their records, and get no lease
+ */
+record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated, int stale) {
+  /** The TTL of etcd's client sessions, for a lease of which nothing else is known. */
+  static final long DEFAULT_TTL_SECONDS = 60;
+
+  /** Reads the records, and the keys that they are about. */
+  static RecordedLeases read(EtcdRequests etcd, Standby standby) throws InterruptedException {
+    KeyPages pages = new KeyPages(next -> etcd.range("reading lease records", next.get()));
+    StoredLeases stored = new StoredLeases(standby.leaseKeys(), pages).read();
+    Iterable<ByteString> recorded =
+        Iterables.filter(stored.records().keySet(), standby.scope()::contains);
+    List<LeasedKey> keys = new ArrayList<>();
+    int stale = 0;
+    for (List<ByteString> window : Iterables.partition(recorded, EtcdRequests.MAX_IN_FLIGHT)) {
+      List<RangeResponse> answers =
+          etcd.ranges(
+              "reading leased keys",
+              window.stream().map(key -> RangeRequest.newBuilder().setKey(key).build()).toList());
+      for (int i = 0; i < window.size(); i++) {
+        RangeResponse answer = answers.get(i);
+        LeasedKey key = validate(window.get(i), stored.records().get(window.get(i)), answer);
+        if (key != null) {
+          keys.add(key);
+        } else if (answer.getKvsCount() > 0) {
+          stale++;
+        }
+      }
+    }
+    Map<Long, Long> ttls = new HashMap<>();
+    stored.tables().values().forEach(ttls::putAll);
+    return of(keys, ttls, stale);
+  }
+
+  /** Null if the key was deleted or written after its record. */
+  private static LeasedKey validate(
+      ByteString name, StoredLeases.Stored stored, RangeResponse answer) {
+    LeaseRecord record = stored.record();
+    if (answer.getKvsCount() == 0) {
+      return record.savedValue() == null
+          ? null
+          : new LeasedKey(name, record.savedValue(), record.lease(), 0, 0);
+    }
+    KeyValue key = answer.getKvs(0);
+    return key.getModRevision() > stored.revision()
+        ? null
+        : new LeasedKey(
+            name, key.getValue(), record.lease(), key.getCreateRevision(), key.getModRevision());
+  }
+
+  /**
+   * A TTL is missing if the lease had ended before it was asked for, or if the source was lost just
+   * after the key was written. Then the longest TTL in the key's directory is the best estimate.
+   */
+  static RecordedLeases of(List<LeasedKey> keys, Map<Long, Long> recorded, int stale) {
+    Map<Long, Long> ttls = new HashMap<>();
+    Map<ByteString, Long> longest = new HashMap<>();
+    for (LeasedKey key : keys) {
+      Long ttl = recorded.get(key.lease().id());
+      if (ttl != null) {
+        ttls.put(key.lease().id(), ttl);
+        longest.merge(key.directory(), ttl, Math::max);
+      }
+    }
+    int known = ttls.size();
+    for (LeasedKey key : keys) {
+      if (!recorded.containsKey(key.lease().id())) {
+        ttls.merge(
+            key.lease().id(),
+            longest.getOrDefault(key.directory(), DEFAULT_TTL_SECONDS),
+            Math::max);
+      }
+    }
+    return new RecordedLeases(keys, ttls, ttls.size() - known, stale);
+  }
+}

@@ -1,0 +1,84 @@
+package io.picsou.rsm.etcd.internal.promotion;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.RangeRequest;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
+import java.util.Locale;
+
+/**
+ * Which revision a promoted standby needs: one above all that the source's clients have seen.
+ *
+ * @param applied the source revision of the checkpoint; 0 if it is unknown
+ * @param gap its source revision is 0 if that is unknown
+ * @param margin for revisions that clients saw and the standby never learned of
+ * @param hasLeases whether the mirror or log records leases
+ */
+record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLeases) {
+  /** Twice as many revisions as a sink may read without moving its checkpoint. */
+  private static final long LOST_MARGIN = 10_000;
+
+  private static final long PLANNED_MARGIN = 1_000;
+
+  static RevisionPlan read(EtcdRequests etcd, Standby standby) throws InterruptedException {
+    Long recorded =
+        fact(etcd, standby, standby.isMirrored() ? SourceFact.REVISION : SourceFact.SHIFT);
+    long applied =
+        standby.isMirrored()
+            ? standby.checkpoint()
+            : SourceFact.revisionOf(standby.checkpoint(), recorded);
+    long seenByMirror = standby.isMirrored() && recorded != null ? recorded : 0;
+    long source =
+        standby.isSourceLost() ? Math.max(applied, seenByMirror) : standby.sourceRevision();
+    return new RevisionPlan(
+        applied,
+        new RevisionGap(source, revision(etcd, standby)),
+        standby.isSourceLost() ? LOST_MARGIN : PLANNED_MARGIN,
+        recorded != null);
+  }
+
+  private static Long fact(EtcdRequests etcd, Standby standby, SourceFact fact)
+      throws InterruptedException {
+    ByteString key = standby.leaseKeys().fact(fact);
+    return SourceFact.decode(etcd.get("reading the source's revision", key, 0).getValue());
+  }
+
+  /** The standby's own revision. */
+  static long revision(EtcdRequests etcd, Standby standby) throws InterruptedException {
+    RangeRequest checkpoint = RangeRequest.newBuilder().setKey(standby.checkpointKey()).build();
+    return etcd.range("reading the revision", checkpoint).getHeader().getRevision();
+  }
+
+  boolean isSourceKnown() {
+    return gap.source() > 0;
+  }
+
+  /** Whether empty writes reach {@link #goal} in about a minute. */
+  boolean isReachable() {
+    return isSourceKnown() && gap.isClosable();
+  }
+
+  long goal() {
+    return gap.source() + margin;
+  }
+
+  /** How many empty writes the promotion makes. */
+  long writes() {
+    return isReachable() ? Math.max(0, goal() - gap.standby()) : 0;
+  }
+
+  /** Why the revision cannot be raised, and what to do instead. */
+  String obstacle() {
+    String why =
+        isSourceKnown()
+            ? String.format(
+                Locale.ROOT, "a gap of %,d revisions is too large to close by writing", gap.size())
+            : "the source's revision is unknown, because its log does not replicate leases";
+    return why
+        + ". Unless you restart them, clients that resume a watch miss events without an"
+        + " error; with Kubernetes these are all controllers, schedulers, kubelets and kube-proxies."
+        + " To avoid the restarts, "
+        + gap.bumpAdvice();
+  }
+}

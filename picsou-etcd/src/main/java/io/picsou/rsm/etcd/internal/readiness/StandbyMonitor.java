@@ -1,0 +1,81 @@
+package io.picsou.rsm.etcd.internal.readiness;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Keeps a standby's readiness metrics, and warns once when one of them crosses its limit. One
+ * thread updates it; any thread may read {@link #health}.
+ */
+public final class StandbyMonitor {
+  /** The two sizes are measured at different times, so they may disagree for a moment. */
+  private static final long GRACE_NANOS = Duration.ofSeconds(3).toNanos();
+
+  private static final long REPEAT_NANOS = Duration.ofHours(1).toNanos();
+
+  private final Warning gapWarning;
+  private final Warning sizeWarning;
+  private volatile StandbyHealth health = StandbyHealth.UNKNOWN;
+
+  /** Passes on warnings, each at most once an hour. */
+  public StandbyMonitor(Consumer<String> warn) {
+    this.gapWarning = new Warning(warn, 0);
+    this.sizeWarning = new Warning(warn, GRACE_NANOS);
+  }
+
+  /**
+   * Takes new measurements.
+   *
+   * @param sourceBytes 0 if unknown
+   * @param targetBytes 0 if unknown
+   */
+  public void update(RevisionGap gap, long sourceBytes, long targetBytes, long nowNanos) {
+    long source = sourceBytes == 0 ? 0 : Math.max(sourceBytes, StandbyHealth.MIN_SOURCE_BYTES);
+    health = new StandbyHealth(gap.size(), targetBytes, source);
+    if (gapWarning.isDue(!gap.isClosable(), nowNanos)) {
+      gapWarning.warn.accept(gap.warning());
+    }
+    if (sizeWarning.isDue(health.outgrowsSource(), nowNanos)) {
+      sizeWarning.warn.accept(
+          ("the target's database uses %d MiB%s. Compactions are not replicated, so it may grow to"
+                  + " its quota: start the target's members with --auto-compaction-retention=5m")
+              .formatted(
+                  targetBytes >> 20,
+                  source == 0 ? "" : ", the source's at most %d MiB".formatted(source >> 20)));
+    }
+  }
+
+  /** The latest measurements. */
+  public StandbyHealth health() {
+    return health;
+  }
+
+  /** Decides when a condition has held for long enough, and was not reported recently. */
+  private static final class Warning {
+    private final Consumer<String> warn;
+    private final long graceNanos;
+    private Long sinceNanos;
+    private Long warnedNanos;
+
+    Warning(Consumer<String> warn, long graceNanos) {
+      this.warn = warn;
+      this.graceNanos = graceNanos;
+    }
+
+    boolean isDue(boolean holds, long now) {
+      if (!holds) {
+        sinceNanos = null;
+        return false;
+      }
+      if (sinceNanos == null) {
+        sinceNanos = now;
+      }
+      boolean recent = warnedNanos != null && now - warnedNanos < REPEAT_NANOS;
+      if (recent || now - sinceNanos < graceNanos) {
+        return false;
+      }
+      warnedNanos = now;
+      return true;
+    }
+  }
+}

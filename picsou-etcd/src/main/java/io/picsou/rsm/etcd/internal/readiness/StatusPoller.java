@@ -1,0 +1,48 @@
+package io.picsou.rsm.etcd.internal.readiness;
+
+import io.etcd.jetcd.api.StatusResponse;
+import io.picsou.rsm.RsmException;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Polls the status of an etcd member, for the size of its database. Not thread-safe. */
+public final class StatusPoller {
+  private static final Logger LOG = LoggerFactory.getLogger(StatusPoller.class);
+  private static final long INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** etcd 3.6 may refuse the request to users other than root. */
+  private static final long REFUSED_NANOS = Duration.ofMinutes(10).toNanos();
+
+  private final Request request;
+  private StatusResponse latest = StatusResponse.getDefaultInstance();
+  private long dueNanos = System.nanoTime();
+
+  /** Asks for the status. After a retriable exception, the next call resumes the request. */
+  @FunctionalInterface
+  public interface Request {
+    /** Sends the request. */
+    StatusResponse send() throws InterruptedException;
+  }
+
+  public StatusPoller(Request request) {
+    this.request = request;
+  }
+
+  /** The latest status, in which all numbers are 0 while it is unknown. Call it often. */
+  public StatusResponse poll() throws InterruptedException {
+    long now = System.nanoTime();
+    if (now - dueNanos >= 0) {
+      try {
+        latest = request.send();
+        dueNanos = now + INTERVAL_NANOS;
+      } catch (RsmException e) {
+        if (!e.retriable()) {
+          LOG.info("The size of the database is unknown: {}", e.getMessage());
+          dueNanos = now + REFUSED_NANOS;
+        }
+      }
+    }
+    return latest;
+  }
+}

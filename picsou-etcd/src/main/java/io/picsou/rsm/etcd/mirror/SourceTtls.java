@@ -1,0 +1,62 @@
+package io.picsou.rsm.etcd.mirror;
+
+import com.google.common.collect.Iterables;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdLease;
+import io.picsou.rsm.etcd.EtcdRequests;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+
+/**
+ * Asks the source for the granted TTLs of leases, which are in neither events nor keys. One thread
+ * uses it; {@link #close} may come from any thread.
+ */
+final class SourceTtls implements AutoCloseable {
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  private final EtcdLease leases;
+  private final Control control;
+  private boolean refused;
+  private volatile boolean closed;
+
+  SourceTtls(MirrorEnd source, Control control) {
+    this.leases = new EtcdLease(source.config(), POLL);
+    this.control = control;
+  }
+
+  /** The TTLs in seconds; 0 for a lease that has ended. Waits until the source answers. */
+  Map<Long, Long> of(Collection<Long> ids) throws InterruptedException {
+    Map<Long, Long> ttls = new HashMap<>();
+    for (List<Long> window : Iterables.partition(ids, EtcdRequests.MAX_IN_FLIGHT)) {
+      ttls.putAll(await(window));
+    }
+    return ttls;
+  }
+
+  private Map<Long, Long> await(List<Long> ids) throws InterruptedException {
+    while (!closed && !control.stopped()) {
+      try {
+        return leases.grantedTtls(ids);
+      } catch (RsmException e) {
+        if (!e.retriable()) {
+          if (!refused) {
+            control.say("source: " + e.getMessage() + ". Promotion will have to estimate TTLs");
+          }
+          refused = true;
+          return Map.of();
+        }
+      }
+    }
+    throw new CancellationException("the TTLs are no longer needed");
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    leases.close();
+  }
+}

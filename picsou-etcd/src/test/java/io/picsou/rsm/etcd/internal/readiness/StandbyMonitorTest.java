@@ -1,0 +1,58 @@
+package io.picsou.rsm.etcd.internal.readiness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class StandbyMonitorTest {
+  private final List<String> warnings = new ArrayList<>();
+  private final StandbyMonitor monitor = new StandbyMonitor(warnings::add);
+
+  private void sizes(long sourceMebibytes, long targetMebibytes, int second) {
+    monitor.update(
+        new RevisionGap(5, 9),
+        sourceMebibytes << 20,
+        targetMebibytes << 20,
+        TimeUnit.SECONDS.toNanos(second));
+  }
+
+  @Test
+  void warnsAtOnceOfAGapThatPromotionCannotClose() {
+    monitor.update(new RevisionGap(RevisionGap.MAX_CLOSABLE, 1), 0, 0, 0);
+    assertThat(warnings).isEmpty();
+    monitor.update(new RevisionGap(5_000_001, 1), 0, 0, 1);
+    monitor.update(new RevisionGap(5_000_002, 2), 0, 0, 2);
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("5,000,000", "--bump-revision 1000000000000 --mark-compacted");
+    assertThat(monitor.health().revisionGap()).isEqualTo(5_000_000);
+  }
+
+  @Test
+  void warnsWhenTheStandbyStaysLargerThanTheSource() {
+    sizes(1, 100, 0);
+    sizes(100, 120, 2);
+    sizes(100, 140, 10);
+    assertThat(warnings).isEmpty();
+    sizes(100, 141, 14);
+    sizes(100, 150, 20);
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("141 MiB", "--auto-compaction-retention");
+    assertThat(monitor.health()).isEqualTo(new StandbyHealth(0, 150 << 20, 100 << 20));
+  }
+
+  @Test
+  void withoutTheSourcesSizeItWarnsAtHalfTheDefaultQuota() {
+    sizes(0, 1_000, 0);
+    sizes(0, 1_100, 10);
+    assertThat(warnings).isEmpty();
+    sizes(0, 1_100, 20);
+    assertThat(warnings).hasSize(1);
+  }
+}
