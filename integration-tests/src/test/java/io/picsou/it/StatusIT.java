@@ -95,7 +95,7 @@ class StatusIT {
   /** Comes before any question for offsets: a worker goes on logging when it has answered one. */
   private static void withoutJmxItCannotTellAndIsQuiet(ConnectProcess worker) throws IOException {
     long before = logLines();
-    assertThat(status(3, worker.address())).contains("I cannot tell whether everything keeps up");
+    assertThat(status(3, worker.address())).contains("it is unknown whether everything keeps up");
     assertThat(logLines() - before).as("lines in the worker's log").isLessThan(20);
   }
 

@@ -109,7 +109,7 @@ final class MirrorStatus implements AutoCloseable {
   static String state(MirrorProgress now) {
     return switch (now.phase()) {
       case STARTING -> "connecting";
-      case WAITING -> "waiting for my turn";
+      case WAITING -> "waiting to take over";
       case COPYING -> copying(now);
       case FOLLOWING -> "following: at revision " + now.revision();
     };

@@ -42,7 +42,7 @@ class MirrorServerTest {
   @ParameterizedTest
   @CsvSource({
     "STARTING,,503,connecting",
-    "WAITING,,200,waiting for my turn",
+    "WAITING,,200,waiting to take over",
     "COPYING,,503,'copying: 1,000 keys compared'",
     "FOLLOWING,,200,following: at revision 812",
     "FOLLOWING,no answer,503,following: at revision 812; no answer",

@@ -59,7 +59,7 @@ class MirrorServiceIT {
       try (PicsouProcess first = start(options)) {
         awaitReady(first, "following");
         try (PicsouProcess second = start(options)) {
-          awaitReady(second, "waiting for my turn");
+          awaitReady(second, "waiting to take over");
           assertThat(get(first, "/metrics").body()).contains("picsou_mirror_keys_written_total 1");
           assertThat(first.stop()).isZero();
           awaitReady(second, "following");

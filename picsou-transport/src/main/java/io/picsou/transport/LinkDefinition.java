@@ -13,7 +13,7 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 
 /** What each of a link's settings means, with its default and its bounds. */
 final class LinkDefinition {
-  private static final String BOTH_ENDS = " The same at both ends.";
+  private static final String BOTH_ENDS = " It must be the same at both ends.";
 
   private LinkDefinition() {}
 
@@ -40,8 +40,8 @@ final class LinkDefinition {
         Type.INT,
         null,
         SettingGroup.optional(atLeast(0)),
-        "Id of the replica, if the connector is to be only one. Empty means all replicas of its"
-            + " side.");
+        "ID of the one replica that this connector runs. If empty, it runs all replicas of"
+            + " its side.");
   }
 
   private static void defineCluster(SettingGroup group, Side side) {
@@ -54,21 +54,23 @@ final class LinkDefinition {
         "Replicas",
         "Replicas of the "
             + cluster
-            + ", each as id@host:port*stake. Ids are 0, 1, 2 and so on. A stake of 1 may be left"
-            + " out. IPv6 addresses need brackets. Ids and stakes are the same at both ends."
+            + ", each as id@host:port*stake. IDs are 0, 1, 2 and so on. The stake defaults to"
+            + " 1. IPv6 addresses need brackets. IDs and stakes must be the same at both"
+            + " ends."
             + (side == Side.SENDING
                 ? " The address may be left out."
                 : " The address may be left out if "
                     + LinkKeys.PLACES
-                    + " is set. The proxy of https.proxyHost is not used."));
+                    + " is set. The JVM's https.proxyHost is ignored."));
     if (side == Side.RECEIVING) {
       group.add(
           LinkKeys.PLACES,
           Type.LIST,
           List.of(),
           null,
-          "Where to look for receivers without an address, as host:port or host:first-last. Name"
-              + " every worker that may run one, or one name that stands for all."
+          "Endpoints at which to look for receivers that have no fixed address, as host:port"
+              + " or host:first-last. List every worker that may run a receiver, or one DNS"
+              + " name that resolves to all of them."
               + BOTH_ENDS);
     }
     group.add(
@@ -76,14 +78,15 @@ final class LinkDefinition {
         Type.LONG,
         0L,
         atLeast(0),
-        "Number of the "
+        "Version of the "
             + cluster
             + "'s configuration. Raise it by 1 with every change of its replicas.");
     group.stake(
         LinkKeys.u(side),
         "Maximum stake of the "
             + cluster
-            + " that may be faulty, crashed or Byzantine. Empty means as much as 2u + r + 1 ≤ total stake allows.");
+            + " that may be faulty, crashed or Byzantine. If empty, it is the largest u for"
+            + " which 2u + r + 1 ≤ total stake.");
     group.stake(
         LinkKeys.r(side),
         "Maximum stake of the " + cluster + " that may be Byzantine. Empty means 0.");
@@ -103,9 +106,9 @@ final class LinkDefinition {
         Type.LIST,
         List.of(),
         null,
-        "Keys of earlier epochs, whose entries may still come. Each epoch is"
-            + " EPOCH:NEEDED:KEY*STAKE:KEY*STAKE… NEEDED is the stake that had to sign, u + r +"
-            + " 1. *STAKE may be left out for 1. At most "
+        "Public keys of earlier epochs whose entries may still arrive. Each epoch is"
+            + " EPOCH:NEEDED:KEY*STAKE:KEY*STAKE… NEEDED is the stake that had to sign, u + r"
+            + " + 1. *STAKE may be left out for 1. At most "
             + (ProofVerifier.MAX_EPOCHS - 1)
             + " epochs.");
   }
@@ -114,8 +117,8 @@ final class LinkDefinition {
     group.choice(
         LinkKeys.STRATEGY,
         Strategy.PICSOU,
-        "Protocol of the link. The others are for comparisons, and docs/protocol.md describes"
-            + " them. With ost, lost entries stay missing."
+        "Protocol of the link. All values except picsou are baselines for benchmarks, which"
+            + " docs/protocol.md describes. With ost, lost entries are never resent."
             + BOTH_ENDS);
     group.add(
         LinkKeys.STRIPE,
@@ -164,8 +167,8 @@ final class LinkDefinition {
         LinkKeys.RECEIVE_WINDOW,
         defaults.receiveWindowBytes(),
         1,
-        "Memory for entries that a receiver has not delivered yet. It drops what does not fit, and"
-            + " gets that again later. At least twice "
+        "Memory for entries that a receiver has not delivered yet. Entries that do not fit"
+            + " are dropped, and sent again later. At least twice "
             + LinkKeys.SEND_WINDOW
             + ".");
     group.bytes(
@@ -177,21 +180,22 @@ final class LinkDefinition {
         LinkKeys.ACK_INTERVAL,
         defaults.ackInterval().toMillis(),
         1,
-        "Time between two acknowledgments of one receiver. It grows in proportion with more than "
+        "Time between two acknowledgments of one receiver. It is scaled up when there are"
+            + " more than "
             + BatchOptions.ENDPOINTS
-            + " endpoints in the process for each CPU.");
+            + " endpoints per CPU in the process.");
     group.millis(
         LinkKeys.REORDER_MIN,
         defaults.minReorderWindow().toMillis(),
         1,
-        "Shortest time before a missing entry counts as lost. Raise it where replicas pause for"
-            + " longer, or they send entries twice.");
+        "Minimum time before a missing entry counts as lost. If replicas pause for longer"
+            + " than this, raise it to avoid unnecessary resends.");
     group.millis(
         LinkKeys.REORDER_MAX,
         defaults.maxReorderWindow().toMillis(),
         1,
-        "Longest time before a missing entry counts as lost, and longest pause between two probes"
-            + " of a sender.");
+        "Maximum time before a missing entry counts as lost, and maximum interval between a"
+            + " sender's probes.");
   }
 
   private static void defineBatching(SettingGroup group, BatchOptions defaults) {
@@ -202,32 +206,34 @@ final class LinkDefinition {
         null,
         "Address host:port that a receiver listens on. Empty means its address in "
             + LinkKeys.replicas(Side.RECEIVING)
-            + ". Set it where peers use another address, as with containers. Of host:first-last,"
-            + " receiver i takes port first + i, or another free one.");
+            + ". Set it if peers connect to a different address, as with containers. With"
+            + " host:first-last, receiver i uses port first + i, or another free port in"
+            + " the range.");
     group.add(
         LinkKeys.BATCH_BYTES,
         Type.INT,
         defaults.batchBytes(),
         between(1, 64 << 20),
-        "Largest batch of entries to a peer. A larger entry goes alone.");
+        "Maximum size of a batch of entries to a peer. A larger entry is sent in its own"
+            + " batch.");
     group.add(
         LinkKeys.LINGER,
         Type.LONG,
         defaults.linger().toMillis(),
         between(0, BatchOptions.MAX_LINGER.toMillis()),
-        "Time for which an endpoint collects messages before it works on them. Every hop can take"
-            + " that much longer. 0 costs CPU time, and more than 1 hardly saves any. It"
-            + " grows in proportion with more than "
+        "Time for which an endpoint collects messages before it processes them. It can add"
+            + " this much latency to every hop. 0 costs CPU time, and more than 1 hardly"
+            + " saves any. It is scaled up when there are more than "
             + BatchOptions.PEERS
             + " peers, or more than "
             + BatchOptions.ENDPOINTS
-            + " endpoints in the process for each CPU.");
+            + " endpoints per CPU in the process.");
     group.bytes(
         LinkKeys.QUEUE_BYTES,
         defaults.queueBytes(),
         1,
-        "Entries that may always wait for one peer. More may wait while all peers together stay"
-            + " below "
+        "Guaranteed size of the send queue to each peer. A queue may grow larger while all"
+            + " queues together stay below "
             + LinkKeys.SEND_WINDOW
             + ". The rest is dropped and repaired later.");
   }
@@ -242,25 +248,26 @@ final class LinkDefinition {
         LinkKeys.KEEP_ALIVE,
         defaults.keepAlive().toMillis(),
         1_000,
-        "Silence after which an endpoint pings its peer. The end that connects waits at least"
-            + " 10000.");
+        "Idle time after which an endpoint pings its peer. The end that opened the connection"
+            + " waits at least 10000 ms.");
     group.millis(
         LinkKeys.KEEP_ALIVE_TIMEOUT,
         defaults.keepAliveTimeout().toMillis(),
         1,
-        "Timeout for the response to a ping, after which the endpoint reconnects. That can also happen if"
-            + " it is slower than 512 kB in this time and picsou.keepalive.ms together, or 0.3"
-            + " Mbit/s by default.");
+        "Timeout for the response to a ping, after which the endpoint reconnects. A"
+            + " connection can also time out if it transfers less than 512 kB in this time"
+            + " plus picsou.keepalive.ms, which is 0.3 Mbit/s by default.");
     group.millis(
         LinkKeys.RECONNECT_MIN,
         defaults.reconnectMin().toMillis(),
         1,
-        "Pause before the first attempt to reconnect. It doubles each time.");
+        "Backoff before the first attempt to reconnect. It doubles with each attempt.");
     group.millis(
         LinkKeys.RECONNECT_MAX,
         defaults.reconnectMax().toMillis(),
         1,
-        "Longest pause between attempts to reconnect, and the pause after a refusal.");
+        "Maximum backoff between attempts to reconnect. It also applies after a peer has"
+            + " refused the handshake.");
     group.add(
         LinkKeys.FLOW_WINDOW,
         Type.INT,
@@ -282,8 +289,8 @@ final class LinkDefinition {
     file(
         group,
         LinkKeys.TLS_CERT,
-        "PEM file with this replica's certificate, followed by those between it and the authority."
-            + " It names the replica by the URI picsou://CLUSTER/ID.");
+        "PEM file with this replica's certificate, followed by any intermediate certificates."
+            + " Its subject alternative names must include the URI picsou://CLUSTER/ID.");
     file(
         group,
         LinkKeys.TLS_KEY,
@@ -291,7 +298,7 @@ final class LinkDefinition {
             + LinkKeys.TLS_CERT
             + ": RSA, EC or Ed25519, in PKCS#8, PKCS#1 or SEC1 form, without a password. It may be"
             + " the same file.");
-    file(group, LinkKeys.TLS_CA, "PEM file with the authorities that may certify peers.");
+    file(group, LinkKeys.TLS_CA, "PEM file with the CA certificates to trust for peers.");
   }
 
   private static void file(SettingGroup group, String key, String doc) {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       "0:everything keeps up",
       "1:something has failed, lags or does not answer",
-      "2:wrong usage or configuration",
+      "2:invalid usage or configuration",
       "3:nothing has failed, but --jmx does not cover all workers"
     })
 public final class StatusCommand implements Callable<Integer> {

@@ -35,7 +35,7 @@ final class StatusText {
       return "Everything keeps up.";
     }
     return verdict.problems().isEmpty()
-        ? "Nothing has failed, but I cannot tell whether everything keeps up:"
+        ? "Nothing has failed, but it is unknown whether everything keeps up:"
         : "Not everything keeps up:";
   }
 

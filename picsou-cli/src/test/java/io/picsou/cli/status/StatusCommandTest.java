@@ -109,7 +109,7 @@ class StatusCommandTest {
     connector("other", "org.example.FileStreamSource", List.of(task(0, "FAILED")));
 
     assertThat(status(3, address(), "--committed"))
-        .startsWith("Nothing has failed, but I cannot tell whether everything keeps up:\n")
+        .startsWith("Nothing has failed, but it is unknown whether everything keeps up:\n")
         .containsPattern("reader 1 +w0:8083 +running +2,000 +-")
         .containsPattern("receivers +w0:8083 +running +1,400 +600")
         .doesNotContain("other");

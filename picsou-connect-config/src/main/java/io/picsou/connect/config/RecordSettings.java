@@ -42,29 +42,30 @@ public final class RecordSettings {
                 ConfigDef.NO_DEFAULT_VALUE,
                 ConfigDef.LambdaValidator.with(RecordSettings::checkTopic, () -> "a topic name"),
                 Importance.HIGH,
-                "The connector's own topic, with a partition for each replica that it runs.")
+                "The topic to write to. It needs one partition per replica, and no other"
+                    + " producer may write to it.")
             .define(
                 MAX_BYTES,
                 ConfigDef.Type.INT,
                 4 << 20,
                 Range.atLeast(1),
                 Importance.LOW,
-                "About how many bytes of entries one poll hands to Connect.")
+                "Approximate maximum number of bytes that one poll returns to Connect.")
             .define(
                 MAX_RECORDS,
                 ConfigDef.Type.INT,
                 10_000,
                 Range.atLeast(1),
                 Importance.LOW,
-                "About how many entries one poll hands to Connect.")
+                "Approximate maximum number of entries that one poll returns to Connect.")
             .define(
                 PACKED,
                 ConfigDef.Type.BOOLEAN,
                 false,
                 Importance.MEDIUM,
-                "Packs small entries into records of up to 512 kB, so that workers carry several"
-                    + " times as many. Only Picsou's sinks can read the topic, and only those of"
-                    + " a release with this setting.");
+                "Packs small entries into records of up to 512 kB, which raises their"
+                    + " throughput several times. Only Picsou's sinks can read the topic, and"
+                    + " only in releases that have this setting.");
     return new SettingsGroup(GROUP, defineLinkId(def), RecordSettings::checkOutput);
   }
 

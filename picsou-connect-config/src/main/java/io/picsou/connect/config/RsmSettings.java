@@ -20,8 +20,8 @@ public final class RsmSettings {
                 ConfigDef.NO_DEFAULT_VALUE,
                 new ConfigDef.NonEmptyString(),
                 Importance.HIGH,
-                "Name of the log, the same for all replicas of its cluster. With a new name, a"
-                    + " source starts at the first entry."));
+                "Name of the log. It must be the same for all replicas of the cluster. With a"
+                    + " new name, a source starts again from the first entry."));
   }
 
   /** The id of the RSM whose log is applied. */
@@ -34,7 +34,7 @@ public final class RsmSettings {
                 ConfigDef.Type.STRING,
                 "",
                 Importance.MEDIUM,
-                "Name of the log to apply. Records of another log are refused. If empty, the first"
-                    + " record names it."));
+                "Name of the log to apply. Records of other logs are rejected. If empty, the"
+                    + " name is taken from the first record."));
   }
 }

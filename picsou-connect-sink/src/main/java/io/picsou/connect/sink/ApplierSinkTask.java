@@ -138,7 +138,7 @@ abstract class ApplierSinkTask extends SinkTask {
       health.stalled(null);
       hold(false);
     } catch (SetBackException e) {
-      LOG.warn("{}. The task does that by itself", e.getMessage());
+      LOG.warn("{}. The task does that automatically", e.getMessage());
       closeTarget();
       context.timeout(1);
     } catch (UnansweredException e) {

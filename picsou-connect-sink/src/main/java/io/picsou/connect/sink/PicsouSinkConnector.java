@@ -48,7 +48,7 @@ public final class PicsouSinkConnector extends SingleTaskSinkConnector {
                       Importance.MEDIUM,
                       "Time without progress after which the task fails, if "
                           + ON_STALL
-                          + " is fail. 0 means never.")));
+                          + " is fail. 0 disables the timeout.")));
 
   /** Called by the worker. */
   public PicsouSinkConnector() {

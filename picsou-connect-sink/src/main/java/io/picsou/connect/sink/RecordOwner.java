@@ -55,7 +55,7 @@ final class RecordOwner {
   }
 
   private String mismatch(String found) {
-    return "is of the replicated state machine '%s', but this connector carries '%s'. Check the"
+    return "is of the replicated state machine '%s', but this connector replicates '%s'. Check the"
             .formatted(found, rsm)
         + " settings topics, rsm.id and picsou.sending.cluster";
   }

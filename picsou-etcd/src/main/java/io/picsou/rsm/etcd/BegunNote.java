@@ -51,7 +51,7 @@ final class BegunNote {
   private long lastButOne(KeyValue mark) throws InterruptedException {
     long written = mark.getModRevision();
     try {
-      KeyValue before = target.get("reading the last mark but one", mark.getKey(), written - 1);
+      KeyValue before = target.get("reading the previous checkpoint", mark.getKey(), written - 1);
       return before.getVersion() == 0 ? written : before.getModRevision();
     } catch (LostPlaceException e) {
       return written;

@@ -333,11 +333,11 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       throw new SetBackException(
           "etcd %s: key %s says that entry %d was applied last, but it was entry %d: the cluster was"
                   .formatted(target, mark, now, applied)
-              + " restored or set up anew, or somebody changed the key; start again to go on from"
-              + " there");
+              + " restored or recreated, or another client changed the key; restart the task to"
+              + " resume from there");
     }
     if (applied != UNKNOWN && now > expected) {
-      LOG.debug("etcd {}: another applier has got to entry {} of {}", target, now, mark);
+      LOG.debug("etcd {}: another applier has reached entry {} of {}", target, now, mark);
       overtaken = true;
     }
     answeredNanos = System.nanoTime();

@@ -56,11 +56,12 @@ final class EtcdDefinition {
   private void addMembers() {
     add(HIGH, EtcdConfig.ENDPOINTS, Type.LIST, ConfigDef.NO_DEFAULT_VALUE, ENDPOINTS)
         .means(
-            "Client addresses of the cluster's members, each as host:port, http://host:port or"
-                + " https://host:port. A source runs a task for each. A sink uses one, and the"
-                + " next when that one fails. The proxy of https.proxyHost is not used.");
+            "Client endpoints of the cluster's members, each as host:port, http://host:port"
+                + " or https://host:port. A source runs one task per endpoint. A sink uses"
+                + " one endpoint, and switches to the next when it fails. The JVM's"
+                + " https.proxyHost is ignored.");
     add(MEDIUM, EtcdConfig.USER, Type.STRING, "")
-        .means("Name of the etcd user. Empty if etcd has no authentication.");
+        .means("Name of the etcd user. Leave it empty if authentication is disabled.");
     add(MEDIUM, EtcdConfig.PASSWORD, Type.PASSWORD, "")
         .means("Password of " + EtcdConfig.USER + ".");
   }
@@ -68,12 +69,12 @@ final class EtcdDefinition {
   private void addTls() {
     add(MEDIUM, EtcdConfig.SSL_CA, Type.STRING, "")
         .means(
-            "PEM file with the authorities to trust for https. Empty means those that Java"
-                + " trusts.");
+            "PEM file with the CA certificates to trust for https. If empty, the JVM's trust"
+                + " store is used.");
     add(MEDIUM, EtcdConfig.SSL_CERTIFICATE, Type.STRING, "")
         .means(
-            "PEM file with the client's certificate, if etcd asks for one, followed by those"
-                + " between it and the authority.");
+            "PEM file with the client certificate, followed by any intermediate certificates."
+                + " Set it if etcd requires client certificates.");
     add(MEDIUM, EtcdConfig.SSL_KEY, Type.STRING, "")
         .means(
             "PEM file with the private key of "
@@ -98,17 +99,22 @@ final class EtcdDefinition {
 
   private void addFilter() {
     add(HIGH, EtcdConfig.INCLUDE, Type.LIST, "", PREFIXES)
-        .means("Prefixes of the keys to carry, separated by commas. Empty means all keys.");
+        .means(
+            "Comma-separated prefixes of the keys to replicate. If empty, all keys are"
+                + " replicated.");
     add(MEDIUM, EtcdConfig.EXCLUDE, Type.LIST, "", PREFIXES)
         .means(
-            "Prefixes of the keys not to carry. They count more than " + EtcdConfig.INCLUDE + ".");
+            "Prefixes of the keys to leave out. They take precedence over "
+                + EtcdConfig.INCLUDE
+                + ".");
     addAppliedPrefix(
-        "Prefix of the keys in which sinks keep the number of the last entry. Sources never"
-            + " carry them. Give all connectors of a cluster the same value.");
+        "Prefix of the keys in which sinks store their checkpoints. Sources never replicate"
+            + " them. Give all connectors of a cluster the same value.");
     add(LOW, EtcdConfig.FORWARD_APPLIED, Type.BOOLEAN, false)
         .means(
-            "Whether to carry what a sink has written. A chain of clusters, A to B to C, needs"
-                + " true at B. Two clusters that feed each other need false.");
+            "Whether to replicate the changes that a sink has applied to this cluster. In a"
+                + " chain from A to B to C, set it to true at B. For two-way replication,"
+                + " leave it false.");
   }
 
   private void addAppliedPrefix(String text) {
@@ -119,26 +125,26 @@ final class EtcdDefinition {
   private void addReading() {
     add(MEDIUM, EtcdConfig.BASE_REVISION, Type.LONG, 1L, atLeast(1))
         .means(
-            "The etcd revision before entry 1. 1 carries the whole history. Give every replica the"
-                + " same value and never change it.");
+            "The etcd revision before entry 1. The default replicates the whole history. Use"
+                + " the same value for every replica, and never change it.");
     add(LOW, EtcdConfig.STALL_TIMEOUT, Type.LONG, 5_000L, atLeast(1))
         .means(
-            "Silence after which the connector asks the member whether it has missed any"
-                + " revision.");
+            "Time without a watch response after which the connector checks whether it has"
+                + " missed any revision.");
     add(LOW, EtcdConfig.CATCH_UP_STREAMS, Type.INT, 8, between(1, 64))
         .means(
-            "How many watches read old revisions while the connector is far behind. More are"
-                + " faster and load the member more.");
+            "Number of parallel watches that read old revisions while the connector catches"
+                + " up. More watches are faster, but put more load on the member.");
     ValidString choice = ValidString.in(EtcdConfig.SNAPSHOT, "fail");
     add(MEDIUM, EtcdConfig.ON_COMPACTION, Type.STRING, EtcdConfig.SNAPSHOT, choice)
         .means(
-            "What to do when etcd was restored, or has compacted what the connector needs."
-                + " snapshot: go on with a snapshot of all keys. fail: stop with an error. Use"
-                + " fail until all connectors of the log can read snapshots.");
+            "What to do when etcd was restored, or has compacted revisions that the connector"
+                + " needs. snapshot: resume with a snapshot of all keys. fail: stop with an"
+                + " error. Use fail until all connectors of the log can read snapshots.");
     add(LOW, EtcdConfig.SNAPSHOT_INTERVAL, Type.LONG, 0L, atLeast(0))
         .means(
-            "Time between snapshots of all keys, so that topics may delete older entries. 0: only"
-                + " when history is missing. Needs "
+            "Time between snapshots of all keys, so that topics may delete older entries."
+                + " With 0, a snapshot is taken only when history is missing. Needs "
                 + EtcdConfig.ON_COMPACTION
                 + "=snapshot.");
   }
@@ -162,8 +168,8 @@ final class EtcdDefinition {
     EtcdDefinition settings = new EtcdDefinition(def);
     if (!def.names().contains(EtcdConfig.APPLIED_PREFIX)) {
       settings.addAppliedPrefix(
-          "Prefix of the key in which the sink keeps the number of the last entry. The log's name"
-              + " follows.");
+          "Prefix of the key in which the sink stores its checkpoint. The log's name is"
+              + " appended to it.");
     }
     settings.addWriting();
     return def;
@@ -174,13 +180,14 @@ final class EtcdDefinition {
         .means("The target's --max-txn-ops. The sink nests larger transactions.");
     add(LOW, EtcdConfig.TXN_BYTES, Type.INT, 512 << 10, atLeast(1))
         .means(
-            "Size up to which entries share a transaction. Keep it below the target's"
-                + " --max-request-bytes.");
+            "Maximum size of a transaction that batches several entries. Keep it below the"
+                + " target's --max-request-bytes.");
     ValidString choice = ValidString.in("fail", EtcdConfig.REPLACE);
     add(MEDIUM, EtcdConfig.FOREIGN_KEYS, Type.STRING, "fail", choice)
         .means(
-            "What to do before the log changes keys that others have written to the target. fail:"
-                + " stop with an error that names some. replace: change them.");
+            "What to do before the log changes foreign keys, which other clients have written"
+                + " to the target. fail: stop with an error that lists some of them. replace:"
+                + " overwrite them.");
   }
 
   private static void checkEndpoints(String key, Object value) {

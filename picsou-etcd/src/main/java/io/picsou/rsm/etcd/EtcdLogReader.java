@@ -241,7 +241,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     if (log.lastSequence() == 0) {
       LOG.info("{}. The log begins with a snapshot", e.reason());
     } else {
-      LOG.warn("{}. The log goes on with a snapshot", e.reason());
+      LOG.warn("{}. The log resumes with a snapshot", e.reason());
     }
     lost = true;
     snapshots.name().lostHistory(leases.isOn());

@@ -230,7 +230,7 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
       throw EtcdErrors.refused(what, "member " + member, status);
     }
     if (trouble == null) {
-      LOG.info("etcd member {}: {}; trying again soon", member, EtcdErrors.text(status));
+      LOG.info("etcd member {}: {}; retrying", member, EtcdErrors.text(status));
     }
     trouble = status;
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {

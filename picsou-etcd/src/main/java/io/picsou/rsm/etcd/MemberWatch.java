@@ -168,7 +168,7 @@ final class MemberWatch implements RevisionWatch {
     List<RevisionEvents> unread =
         revisions.stream().filter(each -> each.revision() > last.revision()).toList();
     if (hasGap(last.revision(), unread)) {
-      Status gap = Status.DATA_LOSS.withDescription("revisions are missing behind " + last);
+      Status gap = Status.DATA_LOSS.withDescription("revisions are missing after " + last);
       doubt(gap, errors.skipped(last.revision()));
       return null;
     }
@@ -218,7 +218,7 @@ final class MemberWatch implements RevisionWatch {
     long now = System.nanoTime();
     retryAtNanos = now + retry.failed(now);
     member.refresh(status);
-    LOG.info("etcd member {}: {}; watching again soon", member, EtcdErrors.text(status));
+    LOG.info("etcd member {}: {}; reopening the watch", member, EtcdErrors.text(status));
     if (retry.exhausted(now)) {
       retry.succeeded();
       throw EtcdErrors.unreachable("etcd member " + member, retry.limit(), status);
@@ -248,7 +248,10 @@ final class MemberWatch implements RevisionWatch {
       if (seen.stream().map(LastRevision::of).noneMatch(last::equals)) {
         refuseOtherCluster();
       }
-      LOG.warn("etcd member {}: the history goes on in cluster {}, a copy", member, otherId);
+      LOG.warn(
+          "etcd member {}: the history continues in cluster {}, which is a restored copy",
+          member,
+          otherId);
       clusterId = otherId;
       otherId = null;
     }

@@ -45,13 +45,14 @@ final class OthersKeys {
   static OthersKeys parse(String text) {
     List<String> words = Arrays.asList(text.split(" ", -1));
     if (!words.get(0).equals(VERSION)) {
-      throw new IllegalArgumentException("'" + words.get(0) + "' is no list of version 1");
+      throw new IllegalArgumentException(
+          "'" + words.get(0) + "' is not a version 1 list of foreign keys");
     }
     OthersKeys others = new OthersKeys();
     for (String word : words.subList(1, words.size())) {
       char kind = word.isEmpty() ? ' ' : word.charAt(0);
       if (kind != KEY && kind != BEGINNING) {
-        throw new IllegalArgumentException("'" + word + "' is no key of others");
+        throw new IllegalArgumentException("'" + word + "' is not a valid foreign key");
       }
       (kind == KEY ? others.keys : others.beginnings).add(KeyText.parse(word.substring(1)));
     }

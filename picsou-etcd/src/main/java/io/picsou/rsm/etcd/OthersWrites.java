@@ -114,7 +114,7 @@ final class OthersWrites implements AutoCloseable {
   void refused(Collection<ByteString> keys, long written) throws InterruptedException {
     nextScanNanos = System.nanoTime();
     for (ByteString key : blind ? keys : List.<ByteString>of()) {
-      long last = target.get("reading a key of others", key, 0).getModRevision();
+      long last = target.get("reading a foreign key", key, 0).getModRevision();
       if (last > known && last != written && last != ownRevision(key)) {
         met.put(key, false);
       }
@@ -233,7 +233,7 @@ final class OthersWrites implements AutoCloseable {
     newer.entrySet().removeIf(each -> each.getValue() == ownRevision(each.getKey()));
     newer.values().removeIf(revision -> revision == written);
     if (newer.values().stream().anyMatch(revision -> revision > newest)
-        && target.get("reading the mark", markKey, 0).getModRevision() != written) {
+        && target.get("reading the checkpoint", markKey, 0).getModRevision() != written) {
       newer.values().removeIf(revision -> revision > newest); // another writer has taken over
     }
     lookFrom(newest);

@@ -149,7 +149,7 @@ final class PartApplier {
       long marked = next == null ? sequence : before == 0 ? sequence - 1 : before;
       Outcome outcome =
           writer.write(
-              "a part of a snapshot",
+              "a snapshot chunk",
               AppliedMark.text(marked),
               changes,
               unchanged(compared),

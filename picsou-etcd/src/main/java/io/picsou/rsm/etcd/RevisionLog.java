@@ -160,7 +160,7 @@ final class RevisionLog {
 
   private LostPlaceException otherHistory(long revision) {
     return new LostPlaceException(
-        "revision " + revision + " does not go on where the log is",
+        "revision " + revision + " does not continue the log",
         "etcd member %s has another history at revision %d than what was read up to entry %d: its"
                 .formatted(config.endpoints(), revision, lastSequence)
             + " cluster was restored from a backup."
@@ -173,7 +173,7 @@ final class RevisionLog {
       throw RsmException.fatal(
           "etcd member %s went from revision %d to %d: revisions are missing in between; compare"
                   .formatted(config.endpoints(), cursor - 1, revision.revision())
-              + " the member with its cluster (etcdctl endpoint hashkv) before reading on");
+              + " the member with its cluster (etcdctl endpoint hashkv) before you resume");
     }
   }
 

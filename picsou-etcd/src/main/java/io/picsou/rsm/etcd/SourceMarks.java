@@ -102,7 +102,8 @@ final class SourceMarks {
       return Marker.parse(value);
     } catch (IllegalArgumentException e) {
       throw new RsmException(
-          "etcd key %s should hold a marker, but %s; run one release at all sources of a log"
+          ("etcd key %s should hold a snapshot marker, but %s; run one release at all sources"
+                  + " of a log")
               .formatted(KeyText.of(markerKey), e.getMessage()),
           false,
           e);
@@ -151,7 +152,8 @@ final class SourceMarks {
   void refuseSinks(Seen seen) {
     if (seen.sink() != null) {
       throw RsmException.fatal(
-          "log %s cannot go on with a snapshot, because a sink writes to its cluster as well, and a"
+          ("log %s cannot resume with a snapshot, because a sink writes to its cluster as"
+                      + " well, and a")
                   .formatted(rsmId)
               + " snapshot would send its keys back. If that sink is gone, delete key %s. If it is"
                   .formatted(KeyText.of(seen.sink()))
@@ -180,7 +182,7 @@ final class SourceMarks {
       return false;
     }
     try {
-      requests.call("writing the marker of a snapshot", put(markerKey, marker, behind));
+      requests.call("writing the snapshot marker", put(markerKey, marker, behind));
       refusal = null;
       return true;
     } catch (RsmException e) {

@@ -112,7 +112,8 @@ final class SourceSnapshots implements AutoCloseable {
   /** After a snapshot of its own it should meet no more of them. */
   private RsmException otherKeys() {
     String why =
-        "another replica of log %s carries other keys: give all of them the same %s, %s and %s"
+        ("another replica of log %s selects different keys: give all of them the same %s, %s"
+                + " and %s")
             .formatted(rsmId, EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE, EtcdConfig.APPLIED_PREFIX);
     if (metOthers) {
       return RsmException.fatal(why);
@@ -245,7 +246,7 @@ final class SourceSnapshots implements AutoCloseable {
       marks.refuseSinks(seen);
       return true;
     } catch (RsmException e) {
-      LOG.warn("{}. The log goes on without the snapshot", e.getMessage());
+      LOG.warn("{}. The log continues without the snapshot", e.getMessage());
       return false;
     }
   }
@@ -270,7 +271,7 @@ final class SourceSnapshots implements AutoCloseable {
         return 0;
       }
       if (marks.write(step.begin().value(), seen.markerRevision())) {
-        LOG.info("log {} goes on with a new snapshot of its cluster", rsmId);
+        LOG.info("log {} resumes with a new snapshot of its cluster", rsmId);
       } else {
         marks.waitForOthers();
       }

@@ -99,7 +99,7 @@ public final class StandbyApplier implements EntryApplier {
     if (now - movedNanos < patienceNanos) {
       throw new UnansweredException("another replica applies the log, up to entry " + seen);
     }
-    LOG.info("Nobody has applied entry {}; this replica goes on", seen + 1);
+    LOG.info("No other replica has applied entry {}; this replica takes over", seen + 1);
     leads = true;
   }
 

@@ -107,7 +107,7 @@ public final class TargetWriter implements AutoCloseable {
   public KeyValue read() throws InterruptedException {
     RangeResponse answer =
         target.range(
-            "reading the mark " + KeyText.of(markKey),
+            "reading the checkpoint " + KeyText.of(markKey),
             RangeRequest.newBuilder().setKey(markKey).build());
     long before = mark.getModRevision();
     mark = answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);

@@ -14,8 +14,8 @@ record WatchErrors(EtcdConfig config, EtcdMember member) {
 
   /** What a user may do about a lost place. */
   static final String GO_ON =
-      " No wrong entry was delivered. To go on with a snapshot, upgrade all connectors of this log"
-          + " and set "
+      " No wrong entry was delivered. To resume with a snapshot, upgrade all connectors of"
+          + " this log and set "
           + EtcdConfig.ON_COMPACTION
           + "="
           + EtcdConfig.SNAPSHOT;
@@ -79,8 +79,9 @@ record WatchErrors(EtcdConfig config, EtcdMember member) {
   /** A watch leaves revisions out, again and again. */
   RsmException skipped(long revision) {
     return new LostPlaceException(
-        "revisions behind " + revision + " are missing",
-        "etcd member %s leaves out revisions behind %d; compare it with its cluster (etcdctl endpoint"
+        "revisions after " + revision + " are missing",
+        ("etcd member %s leaves out revisions after %d; compare it with its cluster (etcdctl"
+                    + " endpoint")
                 .formatted(member, revision)
             + " hashkv)."
             + GO_ON);
@@ -102,7 +103,8 @@ record WatchErrors(EtcdConfig config, EtcdMember member) {
       return RsmException.fatal(
           "%s=%d, but the cluster of etcd member %s is at revision %d only: set the revision of the"
                   .formatted(EtcdConfig.BASE_REVISION, revision, member, clusterRevision)
-              + " snapshot that the target was started from, or 1 to carry the whole history");
+              + " snapshot that the target was started from, or 1 to replicate the whole"
+              + " history");
     }
     return new LostPlaceException(
         "the cluster went back to revision "

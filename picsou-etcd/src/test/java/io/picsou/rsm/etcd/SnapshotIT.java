@@ -314,7 +314,7 @@ class SnapshotIT {
       other.start();
       Awaitility.await().until(() -> copy.failure() != null || other.failure() != null);
       Throwable failure = copy.failure() == null ? other.failure() : copy.failure();
-      assertThat(failure).hasMessageContaining("carries other keys");
+      assertThat(failure).hasMessageContaining("selects different keys");
     }
   }
 

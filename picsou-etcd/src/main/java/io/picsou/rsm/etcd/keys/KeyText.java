@@ -51,7 +51,7 @@ public final class KeyText {
     }
     ByteString key = ByteString.copyFrom(bytes.toByteArray());
     if (!of(key).equals(text)) {
-      throw new IllegalArgumentException("'" + text + "' is no key in the form of a mark");
+      throw new IllegalArgumentException("'" + text + "' is not a key in the checkpoint's format");
     }
     return key;
   }

@@ -70,7 +70,7 @@ final class Target implements AutoCloseable {
       return Mark.parse(found.getValue().toStringUtf8());
     } catch (IllegalArgumentException e) {
       throw new RsmException(
-          "key %s of the target should hold the mark of a mirror, but %s"
+          "key %s of the target should hold the checkpoint of a mirror, but %s"
               .formatted(KeyText.of(range.markKey()), e.getMessage()),
           false,
           e);
@@ -104,7 +104,7 @@ final class Target implements AutoCloseable {
             .filter(key -> range.carries(key.substring(range.toPrefix().size())))
             .sorted(KeyInterval.ORDER)
             .toList();
-    refuse("somebody else has written to the mirrored keys of the target", found);
+    refuse("another client has written to the mirrored keys of the target", found);
   }
 
   private Map<ByteString, Boolean> others() throws InterruptedException {

@@ -67,7 +67,7 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
     String text = value.substring(0, split < 0 ? value.size() : split).toStringUtf8();
     Matcher form = FORM.matcher(text);
     if (!form.matches() || (form.group("end") == null) != (split >= 0)) {
-      throw new IllegalArgumentException("'" + text + "' is no marker of version 1");
+      throw new IllegalArgumentException("'" + text + "' is not a version 1 snapshot marker");
     }
     return new Marker(
         Long.parseLong(form.group("start")),

@@ -86,7 +86,7 @@ public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page
    */
   public static SnapshotPart decode(byte[] payload) {
     if (!isPart(payload)) {
-      throw new IllegalArgumentException("no part of a snapshot of version " + VERSION);
+      throw new IllegalArgumentException("not a snapshot chunk of version " + VERSION);
     }
     CodedInputStream in = CodedInputStream.newInstance(payload, 1, payload.length - 1);
     try {
@@ -101,7 +101,7 @@ public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page
       }
       return new SnapshotPart(new KeyIntervals(carried), interval, items);
     } catch (IOException e) {
-      throw new IllegalArgumentException("part of a snapshot cut short or damaged", e);
+      throw new IllegalArgumentException("snapshot chunk is truncated or corrupt", e);
     }
   }
 }

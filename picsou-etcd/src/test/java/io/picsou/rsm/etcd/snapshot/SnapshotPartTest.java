@@ -34,7 +34,7 @@ class SnapshotPartTest {
     try {
       SnapshotPart.decode(payload);
     } catch (IllegalArgumentException e) {
-      assertThat(e).hasMessageContaining("part of a snapshot");
+      assertThat(e).hasMessageContaining("snapshot chunk");
     }
   }
 
@@ -53,7 +53,7 @@ class SnapshotPartTest {
     for (String value : List.of("", "812", "v1 start=1", "v2 start=1 shift=0 bytes=1 keys=0 end")) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> Marker.parse(ByteString.copyFromUtf8(value)))
-          .withMessageContaining("no marker");
+          .withMessageContaining("not a version 1 snapshot marker");
       assertThat(Marker.isMarker(ByteString.copyFromUtf8(value))).isEqualTo(value.startsWith("v"));
     }
   }
