@@ -110,7 +110,7 @@ final class HtmlPage {
           Base64.getEncoder().encodeToString(image));
       table(section);
     } else {
-      line("<p class=\"none\">There is nothing to draw yet.</p>");
+      line("<p class=\"none\">There is nothing to plot yet.</p>");
     }
     gaps(section);
     line("</section>");
