@@ -8,7 +8,8 @@ import picocli.CommandLine.Command;
     description = {
       "Keeps an etcd cluster equal to another by Kafka Connect workers on both sides.",
       "PAIR is a properties file with the addresses of both sides, such as"
-          + " examples/pair.properties. Each command may be repeated: it goes on where it was."
+          + " examples/pair.properties. Each command may be repeated: it resumes where it"
+          + " stopped."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {

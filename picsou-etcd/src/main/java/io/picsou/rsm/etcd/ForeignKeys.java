@@ -23,7 +23,8 @@ import java.util.Map;
  */
 final class ForeignKeys {
   private static final String DOUBT =
-      ". Others have very many similar keys: after a compaction, the log's own may count as theirs";
+      ". There are very many similar foreign keys: after a compaction, replicated keys may"
+          + " count as foreign";
 
   /** How long one call may look through the target. */
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
@@ -126,9 +127,9 @@ final class ForeignKeys {
   private void refuse(List<ByteString> taken) throws InterruptedException {
     if (!neighbours.ask()) {
       throw RsmException.fatal(
-          ("somebody else has written to %s in etcd %s, and log %s is about to change that. Check"
-                  + " that this is the right cluster. If clients use it now, stop the sink. If the log"
-                  + " may replace what others wrote, set %s=%s%s")
+          ("another client has written to %s in etcd %s, and log %s is about to change that."
+                  + " Check that this is the right cluster. If clients use it now, stop the sink."
+                  + " If the log may overwrite foreign keys, set %s=%s%s")
               .formatted(
                   KeyText.someOf(taken),
                   target,
@@ -209,7 +210,8 @@ final class ForeignKeys {
           : OthersKeys.parse(list.getValue().toStringUtf8());
     } catch (IllegalArgumentException e) {
       throw new RsmException(
-          "etcd key %s should hold keys of others, but %s; delete it if all keys may be the log's"
+          ("etcd key %s should hold the list of foreign keys, but %s; delete it if the target"
+                  + " has no foreign keys")
               .formatted(name, e.getMessage()),
           false,
           e);
@@ -218,7 +220,7 @@ final class ForeignKeys {
 
   /** Whether others have written a key last, and the log has another value for it. */
   private boolean isTaken(ByteString key, Changes changes) throws InterruptedException {
-    KeyValue there = target.get("reading a key of others", key, 0);
+    KeyValue there = target.get("reading a foreign key", key, 0);
     if (there.getVersion() == 0) {
       changed |= others.remove(key);
       return false;

@@ -48,9 +48,9 @@ final class SnapshotGuard {
       }
       if (!first.items().isEmpty()) {
         throw RsmException.fatal(
-            ("etcd %s: the log goes on with a snapshot, which would change keys that were there"
-                    + " before the log: %s. Set %s=%s if they may become equal to the source; or empty"
-                    + " the cluster, or use another one")
+            ("etcd %s: the log resumes with a snapshot, which would change keys that were"
+                    + " there before the log: %s. Set %s=%s if they may become equal to the"
+                    + " source; or empty the cluster, or use another one")
                 .formatted(
                     target,
                     KeyText.someOf(first.items().stream().map(Page.Item::rest).toList()),
@@ -71,10 +71,10 @@ final class SnapshotGuard {
     writer.lookFrom(writer.revision()); // newer writes still have to reach the list of others' keys
     if (!late.isEmpty()) {
       throw RsmException.fatal(
-          ("somebody else has written to %s in etcd %s since entry %s was applied. The snapshot"
-                  + " that follows would undo that, so nothing was changed. If clients use this"
-                  + " cluster now, stop the sink. If not, delete what they wrote; or delete key %s and"
-                  + " set %s=%s")
+          ("another client has written to %s in etcd %s since entry %s was applied. The"
+                  + " snapshot that follows would undo that, so nothing was changed. If clients"
+                  + " use this cluster now, stop the sink. If not, delete those keys; or delete"
+                  + " key %s and set %s=%s")
               .formatted(
                   KeyText.someOf(late),
                   target,

@@ -192,7 +192,7 @@ class EtcdApplierIT {
     try (EtcdApplier applier = EtcdApplier.open(config, "polite")) {
       applier.apply(frame(3, List.of(one("theirs/later", "ours"), one("polite/k", "ours"))));
       assertThatThrownBy(() -> flush(applier))
-          .hasMessageContaining("somebody else has written to theirs/later, polite/k")
+          .hasMessageContaining("another client has written to theirs/later, polite/k")
           .hasMessageContaining(EtcdConfig.FOREIGN_KEYS);
     }
     assertThat(client.content())

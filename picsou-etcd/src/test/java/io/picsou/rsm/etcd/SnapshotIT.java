@@ -364,7 +364,7 @@ class SnapshotIT {
     Awaitility.await().untilAsserted(() -> assertThat(data(target)).isEqualTo(expected));
     source.put("local/x", "ours");
     Awaitility.await().until(() -> copy.failure() != null);
-    assertThat(copy.failure()).hasMessageContaining("somebody else has written to local/x");
+    assertThat(copy.failure()).hasMessageContaining("another client has written to local/x");
     assertThat(data(target)).isEqualTo(expected);
   }
 
@@ -382,7 +382,7 @@ class SnapshotIT {
     compact();
     copy.start();
     Awaitility.await().until(() -> copy.failure() != null);
-    assertThat(copy.failure()).hasMessageContaining("somebody else has written to z");
+    assertThat(copy.failure()).hasMessageContaining("another client has written to z");
     assertThat(data(target)).isEqualTo(before);
   }
 }

@@ -116,7 +116,7 @@ public final class MirrorCheck implements AutoCloseable {
   /** Finds which revision of the source the target shows. Returns why it shows none; else null. */
   private String findPlace() throws InterruptedException {
     RangeRequest key = RangeRequest.newBuilder().setKey(range.markKey()).build();
-    RangeResponse answer = target.range("reading the mark", key);
+    RangeResponse answer = target.range("reading the checkpoint", key);
     targetRevision = answer.getHeader().getRevision();
     KeyValue stored = answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
     Mark mark = Target.parse(stored, range);
@@ -152,7 +152,7 @@ public final class MirrorCheck implements AutoCloseable {
     }
     long sequence = Long.parseLong(marks.get(0).getValue().toStringUtf8());
     ByteString log = marks.get(0).getKey().substring(MARKS.size());
-    KeyValue found = source.get("reading the marker of snapshots", MARKERS.concat(log), 0);
+    KeyValue found = source.get("reading the snapshot marker", MARKERS.concat(log), 0);
     if (found.getVersion() == 0) {
       return sequence - FIRST_SHIFT;
     }

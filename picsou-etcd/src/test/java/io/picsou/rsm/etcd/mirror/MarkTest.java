@@ -59,7 +59,7 @@ class MarkTest {
   void aLaterVersionIsRefused() {
     assertThatThrownBy(() -> Mark.parse(TEXT.replace("v1", "v2")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("no mark of version 1");
+        .hasMessageContaining("not a version 1 checkpoint");
   }
 
   @Provide

@@ -49,7 +49,7 @@ public record Mark(
   public static Mark parse(String text) {
     Matcher form = FORM.matcher(text);
     if (!form.matches() || !LastRevision.isText(form.group("revision"))) {
-      throw new IllegalArgumentException("'" + text + "' is no mark of version 1");
+      throw new IllegalArgumentException("'" + text + "' is not a version 1 checkpoint");
     }
     String revision = form.group("revision");
     String copied = form.group("copied");
