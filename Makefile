@@ -8,6 +8,7 @@ test: install            ## format, warnings, rules, unit tests, and the main pa
 	$(MVN) -T2 verify -DexcludedGroups=slow $(DRAW) $(BUILT)
 
 test-all: test           ## then everything else: long rounds, benchmarks, every version, compose
+	scripts/install-kubernetes.sh
 	scripts/with-containers.sh $(MVN) -T2 verify -Dgroups='slow|random' -Dpicsou.rounds=5 -Dpicsou.histories=1000 $(DRAW) $(BUILT)
 	scripts/with-containers.sh scripts/compose.sh check
 

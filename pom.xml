@@ -52,6 +52,8 @@
     <kafka.newest.version>4.4.0</kafka.newest.version>
     <scala.version>2.13.12</scala.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <!-- The one that this jetcd depends on; only tests use it. -->
+    <vertx.version>5.1.2</vertx.version>
     <jmx-exporter.version>1.0.1</jmx-exporter.version>
     <slf4j.version>1.7.36</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
@@ -226,6 +228,16 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>connect-mirror</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.etcd</groupId>
+        <artifactId>jetcd-core</artifactId>
+        <version>${jetcd.version}</version>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>

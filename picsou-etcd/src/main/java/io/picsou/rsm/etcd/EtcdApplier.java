@@ -33,6 +33,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** Revisions that change nothing take no room, but so many of them are worth a transaction. */
   private static final int MOST_ENTRIES = 5_000;
 
+  /** A promotion learns the source's revision from the checkpoint, so it must not be too old. */
+  private static final int MAX_IDLE_ENTRIES = 1_000;
+
   private static final long CLEANUP_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final long UNKNOWN = -1;
@@ -258,7 +261,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   public void keepUp() throws InterruptedException {
     if (!waiting.changes().isEmpty()) {
       flush();
-    } else if (last > applied && idle.due(System.nanoTime())) {
+    } else if (last > applied
+        && (last - applied >= MAX_IDLE_ENTRIES || idle.due(System.nanoTime()))) {
       flush();
       idle.wroteAlone();
     } else if (applied == UNKNOWN || System.nanoTime() - answeredNanos >= CHECK_NANOS) {

@@ -16,8 +16,11 @@ import java.util.Locale;
  * @param hasLeases whether the mirror or log records leases
  */
 record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLeases) {
-  /** Twice as many revisions as a sink may read without moving its checkpoint. */
-  private static final long LOST_MARGIN = 10_000;
+  /**
+   * Mirrors and sinks record the source's revision at least every 1,000 revisions; the rest is for
+   * lag. More would lengthen the outage, and with it the retry backoff of clients.
+   */
+  private static final long LOST_MARGIN = 5_000;
 
   private static final long PLANNED_MARGIN = 1_000;
 

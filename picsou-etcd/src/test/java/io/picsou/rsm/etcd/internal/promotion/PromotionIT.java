@@ -258,7 +258,7 @@ class PromotionIT {
       long revision = pair.source.revision();
       assertThat(Promotion.appliedRevision(pair.standby(0))).isBetween(revision - 3, revision);
       assertThat(Promotion.readiness(pair.standby(0)))
-          .anyMatch(line -> line.matches("revision gap: .* makes 10,\\d{3} empty writes.*"));
+          .anyMatch(line -> line.matches("revision gap: .* makes 5,\\d{3} empty writes.*"));
     }
   }
 
