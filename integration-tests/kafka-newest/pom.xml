@@ -11,19 +11,25 @@
   </parent>
   <artifactId>kafka-newest</artifactId>
   <packaging>pom</packaging>
-  <description>The jars of a Connect worker of the newest Kafka in target/libs, for tests that run the plugins
+  <description>The jars of a broker and a Connect worker of the newest Kafka in target/libs, for tests that run the plugins
     in it, and the agent that shows its JMX to Prometheus. On no module's class path.</description>
 
   <properties>
     <kafka.version>${kafka.newest.version}</kafka.version>
     <!-- What that Kafka has. -->
     <jackson.version>2.21.7</jackson.version>
+    <scala.version>2.13.18</scala.version>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka_2.13</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -1,0 +1,148 @@
+package io.picsou.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.cli.Picsou;
+import io.picsou.rsm.etcd.EtcdClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Replication and failover with all restrictions of docs/connect-clusters.md at once, and with no
+ * other ACLs than that page lists.
+ */
+@Tag("slow")
+class LockedDownClusterIT {
+  private static final Path WORK = TestFiles.workDirectory(LockedDownClusterIT.class);
+
+  private final Map<String, String> expected = new TreeMap<>();
+  private Path pair;
+  private List<String> settings;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"oldest", "newest"})
+  void replicatesAndFailsOver(String version) throws Exception {
+    Path work = WORK.resolve(version);
+    Path libs = version.equals("oldest") ? TestFiles.kafkaLibs() : TestFiles.newestKafkaLibs();
+    Path plugins = work.resolve("plugins");
+    TestFiles.unpack(TestFiles.sourceArchive(), plugins);
+    TestFiles.unpack(TestFiles.sinkArchive(), plugins);
+    try (SecuredKafka kafka =
+            new SecuredKafka(work.resolve("kafka"), new JavaProcess.Jvm(libs, List.of()));
+        LockedDownSide a = new LockedDownSide("a", work, kafka);
+        LockedDownSide b = new LockedDownSide("b", work, kafka)) {
+      a.start(plugins, libs);
+      b.start(plugins, libs);
+      a.awaitWorker();
+      b.awaitWorker();
+      pair = work.resolve("pair.properties");
+      settings = Stream.concat(a.settings().stream(), b.settings().stream()).toList();
+      try (EtcdClient atA = a.client();
+          EtcdClient atB = b.client()) {
+        put(atA, "old", "1");
+        checkFindsWhatIsMissing(a, b, atB);
+        moveClients(atA, atB);
+      }
+      for (LockedDownSide side : List.of(a, b)) {
+        assertThat(Files.readString(side.log()).contains("pa$$word"))
+            .as("password in log")
+            .isFalse();
+      }
+      assertThat(Files.readString(b.log()).contains("is of another link")).as("skipped").isTrue();
+    }
+  }
+
+  private void checkFindsWhatIsMissing(LockedDownSide a, LockedDownSide b, EtcdClient atB)
+      throws Exception {
+    long revision = atB.revision();
+    describe();
+    assertThat(connect(1, "start", "a", "b"))
+        .contains("topic picsou-a-sent does not exist", "topic picsou-b-received does not exist");
+    a.createTopics();
+    b.createTopics();
+
+    describe("a.workers.password=wrong", "b.etcd.user=reader", "b.command.etcd.password=reader");
+    assertThat(connect(1, "check", "a")).contains("Check the REST user", "permission denied");
+    describe("b.etcd.password=${absent:key}", "a.producer.override.linger.ms=1");
+    assertThat(connect(1, "check", "a"))
+        .contains("config.providers", "producer.override.linger.ms");
+
+    describe();
+    assertThat(connect(0, "check"))
+        .contains("no exactly-once support", "consumer.isolation.level=read_committed")
+        .contains("ok: b: topic picsou-b-sent is suitable")
+        .doesNotContain("error:", "unknown:");
+    assertThat(atB.revision()).as("a check changes nothing").isEqualTo(revision);
+  }
+
+  /** The third link finds the records of the first one in its topics. */
+  private void moveClients(EtcdClient atA, EtcdClient atB) {
+    connect(0, "start", "a", "b");
+    put(atA, "moved", "a");
+    awaitCopy(atB);
+
+    connect(0, "failover", "b");
+    put(atB, "moved", "b");
+    atB.delete("old");
+    expected.remove("old");
+    awaitCopy(atA);
+
+    connect(0, "failover", "a");
+    put(atA, "new", "1");
+    awaitCopy(atB);
+    connect(0, "stop");
+    awaitCopy(atA);
+  }
+
+  private void put(EtcdClient cluster, String key, String value) {
+    cluster.put(key, value);
+    expected.put(key, value);
+  }
+
+  private void awaitCopy(EtcdClient cluster) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(
+            () -> {
+              Map<String, String> content = new TreeMap<>(cluster.content());
+              content.keySet().removeIf(key -> key.startsWith("picsou/"));
+              assertThat(content).isEqualTo(expected);
+            });
+  }
+
+  /** Writes the pair file. A later line replaces an earlier one. */
+  private void describe(String... changes) throws IOException {
+    Map<String, String> lines = new TreeMap<>();
+    Stream.concat(settings.stream(), Stream.of(changes))
+        .forEach(line -> lines.put(line.substring(0, line.indexOf('=')), line));
+    Files.write(pair, lines.values());
+  }
+
+  private String connect(int exitCode, String command, String... more) {
+    List<String> arguments = new ArrayList<>(List.of("connect", command, pair.toString()));
+    arguments.addAll(List.of(more));
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    int actual =
+        Picsou.commandLine()
+            .setOut(writer)
+            .setErr(writer)
+            .execute(arguments.toArray(String[]::new));
+    assertThat(actual).as("%s%n%s", arguments, output).isEqualTo(exitCode);
+    assertThat(output.toString()).doesNotContain("pa$$word");
+    return output.toString();
+  }
+}

@@ -1,0 +1,72 @@
+package io.picsou.it;
+
+import com.sun.net.httpserver.BasicAuthenticator;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+
+/** A gateway in front of a worker's REST API, with a base path and basic authentication. */
+final class RestGateway implements AutoCloseable {
+  private static final String BASE = "/connect";
+
+  private final HttpClient client =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpServer server;
+  private final String worker;
+
+  /**
+   * @param worker its URL
+   */
+  RestGateway(String worker, String user, String password) throws IOException {
+    this.worker = worker;
+    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server
+        .createContext(BASE, this::forward)
+        .setAuthenticator(
+            new BasicAuthenticator("connect") {
+              @Override
+              public boolean checkCredentials(String givenUser, String givenPassword) {
+                return givenUser.equals(user) && givenPassword.equals(password);
+              }
+            });
+    server.start();
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + server.getAddress().getPort() + BASE;
+  }
+
+  private void forward(HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().toString().substring(BASE.length());
+    byte[] body = exchange.getRequestBody().readAllBytes();
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(worker + path))
+            .timeout(Duration.ofMinutes(2))
+            .header("Content-Type", "application/json")
+            .method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(body))
+            .build();
+    try (exchange) {
+      HttpResponse<byte[]> response = client.send(request, BodyHandlers.ofByteArray());
+      int length = response.body().length;
+      exchange.sendResponseHeaders(response.statusCode(), length == 0 ? -1 : length);
+      if (length > 0) {
+        exchange.getResponseBody().write(response.body());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}
