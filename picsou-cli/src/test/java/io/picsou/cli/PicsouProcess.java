@@ -102,6 +102,10 @@ public final class PicsouProcess implements AutoCloseable {
     return process.exitValue();
   }
 
+  public boolean isAlive() {
+    return process.isAlive();
+  }
+
   public String output() throws IOException {
     return Files.readString(output);
   }

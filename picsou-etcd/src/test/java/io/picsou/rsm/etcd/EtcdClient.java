@@ -1,4 +1,5 @@
 package io.picsou.rsm.etcd;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
@@ -183,6 +184,17 @@ public final class EtcdClient implements AutoCloseable {
   public Map<String, String> content() {
     Map<String, String> content = new TreeMap<>();
     read(kv -> content.put(kv.getKey().toStringUtf8(), kv.getValue().toStringUtf8()));
+    return content;
+  }
+
+  /** The keys with a prefix, and their values. */
+  public Map<String, String> content(String prefix) {
+    Map<String, String> content = new TreeMap<>();
+    member
+        .kv()
+        .range(KeyInterval.ofPrefix(bytes(prefix)).request().build())
+        .getKvsList()
+        .forEach(each -> content.put(each.getKey().toStringUtf8(), each.getValue().toStringUtf8()));
     return content;
   }
 

@@ -22,7 +22,7 @@ public final class Mirror implements AutoCloseable {
   private static final String STANDBY =
       "another instance is active, or ended a moment ago; waiting to take over";
 
-  private static final String REPLACE_ADVICE =
+  static final String REPLACE_ADVICE =
       ". The mirror has stopped without changing these keys. To save them to a rescue file and make"
           + " the target equal to the source, add --replace";
 
@@ -138,6 +138,10 @@ public final class Mirror implements AutoCloseable {
         return false;
       }
       return replicate(writer, goal);
+    } catch (Target.TakenOverException e) {
+      control.say(
+          "the checkpoint has changed: another instance is active, or the target was promoted or restored");
+      return false;
     }
   }
 
@@ -147,10 +151,6 @@ public final class Mirror implements AutoCloseable {
       if (active.hasComparedAllKeys()) {
         return true;
       }
-    } catch (Target.TakenOverException e) {
-      control.say(
-          "the checkpoint has changed: another instance is active, or the target was promoted or restored");
-      return false;
     } catch (ActiveMirror.SourceRestoredException e) {
       control.say("source: " + e.getMessage() + "; comparing all keys");
       trigger = Trigger.SOURCE_RESTORED;

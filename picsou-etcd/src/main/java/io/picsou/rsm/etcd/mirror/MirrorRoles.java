@@ -30,6 +30,8 @@ final class MirrorRoles implements Replication {
   private final MirrorSettings settings;
   private final MirrorOptions options;
   private final Cluster source;
+  private final Cluster target;
+  private final Control control;
   private final Turn turn;
   private final Executor executor;
   private final CopyVerifier verifier;
@@ -44,6 +46,8 @@ final class MirrorRoles implements Replication {
     this.settings = settings;
     this.options = options;
     this.source = source;
+    this.target = target;
+    this.control = control;
     this.turn = turn;
     Site from = site(settings.source(), source, settings.range().prefix());
     Site to = site(settings.target(), target, settings.range().toPrefix());
@@ -90,10 +94,24 @@ final class MirrorRoles implements Replication {
   @Override
   public List<RequestOp> emptyCheckpoint(long savedRevision) throws InterruptedException {
     KeyRange range = settings.range();
+    if (!settings.replace() && options.discardedEpoch() == 0) {
+      refuseForeignWrites();
+    }
     return List.of(
         Requests.put(
             range.markKey(), ByteString.copyFromUtf8(emptyMark(settings, source, turn).toString())),
         Requests.put(range.begunKey(), SinkKeys.revision(savedRevision)));
+  }
+
+  /** Following a restored source is no permission to overwrite what clients wrote to the target. */
+  private void refuseForeignWrites() throws InterruptedException {
+    try (Target writer = new Target(target, settings.target(), settings.range(), control)) {
+      if (writer.read() != null) {
+        writer.check();
+      }
+    } catch (ForeignKeysException e) {
+      throw new ForeignKeysException(e.getMessage() + Mirror.REPLACE_ADVICE);
+    }
   }
 
   /** The checkpoint of a copy that begins at the source's current revision. */

@@ -172,6 +172,9 @@ final class OneWayRound extends Round {
    */
   @Override
   void changeDirection() {
+    if (!log && !stopWithCompleteCopy()) {
+      return;
+    }
     exchange();
     source.clients.write(random.nextInt(60));
     if (log) {
@@ -182,6 +185,20 @@ final class OneWayRound extends Round {
     settle();
     link.stopAll();
     startLink();
+  }
+
+  /** A mirror refuses to reverse an incomplete copy. Returns false if it was started again. */
+  private boolean stopWithCompleteCopy() {
+    settle();
+    link.stopAll();
+    look();
+    String checkpoint = target.history.content().get(Range.MARKS + "mirror/" + range.prefix());
+    if (checkpoint != null && checkpoint.contains(" copied=all ") && !checkpoint.endsWith(" partial")) {
+      return true;
+    }
+    tell("the copy is incomplete");
+    startLink();
+    return false;
   }
 
   private void exchange() {
@@ -202,21 +219,23 @@ final class OneWayRound extends Round {
 
   @Override
   void changeDirectionAndBack() {
+    if (!log) {
+      // FailoverRoundsIT restarts a forgotten mirror after a change of direction.
+      super.changeDirectionAndBack();
+      return;
+    }
     settle();
     Link old = link;
     changeDirection();
     exchange();
-    if (log && random.nextBoolean()) {
+    if (random.nextBoolean()) {
       tell("marks are deleted");
       forgetMarks();
     }
     connect(old);
-    String author = target.clients.tag().substring(0, 1);
-    check.expectOthers(value -> log || value.startsWith(author));
-    if (log) {
-      // An old topic begins with old entries.
-      check.pardon();
-    }
+    check.expectOthers();
+    // An old topic begins with old entries.
+    check.pardon();
     source.clients.write(random.nextInt(60));
     startLink();
     settle();

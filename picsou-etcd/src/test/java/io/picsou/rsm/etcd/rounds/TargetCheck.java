@@ -56,14 +56,9 @@ final class TargetCheck {
     return others.different(source, state);
   }
 
-  /** Some of the keys that are there were written by others. */
-  void expectOthers(Predicate<String> values) {
-    state.forEach(
-        (key, value) -> {
-          if (values.test(value)) {
-            others.add(key, source.count());
-          }
-        });
+  /** The keys that are in the target now count as foreign keys. */
+  void expectOthers() {
+    state.keySet().forEach(key -> others.add(key, source.count()));
   }
 
   /** Until the target is up to date, it may show what the source never had. */

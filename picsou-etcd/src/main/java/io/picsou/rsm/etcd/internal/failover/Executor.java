@@ -221,7 +221,8 @@ public final class Executor {
       if (!e.retriable() && !lost) {
         throw e;
       }
-      outage = "etcd of %s does not answer: %s".formatted(site.name(), e.getMessage());
+      String reason = (e.getCause() == null ? e : e.getCause()).getMessage();
+      outage = "etcd of %s does not answer (%s)".formatted(site.name(), reason);
       return false;
     }
   }

@@ -62,8 +62,8 @@ record Explanations(Site source, Site target, Operator operator) {
           "The promotion of %s was interrupted. Finish it first: %s"
               .formatted(from(), operator.switchCommand(target, source));
       case SOURCE_INCOMPLETE ->
-          "%s is an incomplete copy of %s, so it may not overwrite it. To complete the copy, run: %s"
-              .formatted(from(), to(), operator.replicateCommand(target, source));
+          "%s is an incomplete copy of %s, so it may not overwrite it. To complete the copy, run: %s%nTo use it as it is, run: %s --allow-incomplete"
+              .formatted(from(), to(), operator.replicateCommand(target, source), operator.promoteLostCommand(source));
       case SOURCE_OUTDATED ->
           ("%s has lost data that %s has: it was restored or wiped. To keep that data, run: %s%nTo"
                   + " give it up, run: %s --replace")
