@@ -4,7 +4,7 @@ import io.picsou.local.LocalPorts;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;

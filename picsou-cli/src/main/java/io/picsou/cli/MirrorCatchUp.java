@@ -2,7 +2,7 @@ package io.picsou.cli;
 
 import io.picsou.rsm.etcd.EtcdLease;
 import io.picsou.rsm.etcd.internal.failover.Mark;
-import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.Standbys;

@@ -2,7 +2,7 @@ package io.picsou.cli;
 
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorCheck;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;

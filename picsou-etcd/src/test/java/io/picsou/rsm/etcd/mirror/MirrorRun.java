@@ -1,7 +1,7 @@
 package io.picsou.rsm.etcd.mirror;
 
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

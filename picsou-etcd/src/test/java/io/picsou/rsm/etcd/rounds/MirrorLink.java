@@ -1,6 +1,6 @@
 package io.picsou.rsm.etcd.rounds;
 
-import io.picsou.rsm.etcd.internal.failover.MirrorOptions;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.internal.failover;
+package io.picsou.rsm.etcd.mirror;
 
 import java.nio.file.Path;
 
