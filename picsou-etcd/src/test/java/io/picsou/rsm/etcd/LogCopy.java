@@ -135,7 +135,7 @@ public final class LogCopy implements AutoCloseable {
   }
 
   /** Why it has ended; null if it goes on. */
-  Throwable failure() {
+  public Throwable failure() {
     return failure;
   }
 

@@ -1,0 +1,207 @@
+package io.picsou.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.LogCopy;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The procedures of docs/failover.md for {@code picsou mirror}, on real clusters. */
+class PromoteCommandIT {
+  /** A prefix that must be escaped in checkpoints and role records. */
+  private static final String PREFIX = "/café, 100%/";
+
+  @TempDir private Path directory;
+  private EtcdCluster clusterA;
+  private EtcdCluster clusterB;
+  private EtcdClient clientA;
+  private EtcdClient clientB;
+  private String a;
+  private String b;
+
+  @BeforeEach
+  void start() {
+    clusterA = EtcdCluster.start(directory.resolve("a"), 1);
+    clusterB = EtcdCluster.start(directory.resolve("b"), 1);
+    clientA = clusterA.client(0);
+    clientB = clusterB.client(0);
+    a = clusterA.endpoints();
+    b = clusterB.endpoints();
+    clientA.put(PREFIX + "stock", "10");
+    clientA.put(PREFIX + "price", "5");
+    clientA.put("billing", "only in a");
+  }
+
+  @AfterEach
+  void stop() {
+    clientA.close();
+    clientB.close();
+    clusterA.close();
+    clusterB.close();
+  }
+
+  private String picsou(int exitCode, String... arguments) {
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    int actual = Picsou.commandLine().setOut(writer).setErr(writer).execute(arguments);
+    assertThat(actual).as("%s%n%s", List.of(arguments), output).isEqualTo(exitCode);
+    return output.toString();
+  }
+
+  private String mirror(int exitCode, String from, String to, String... more) {
+    List<String> all = new ArrayList<>(List.of("mirror", from, to, "--until-synced"));
+    all.addAll(List.of("--prefix", PREFIX, "--rescue-dir", directory.resolve("rescue").toString()));
+    all.addAll(List.of(more));
+    return picsou(exitCode, all.toArray(String[]::new));
+  }
+
+  private Path rescueFile() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("rescue"))) {
+      List<Path> all = files.toList();
+      assertThat(all).hasSize(1);
+      return all.get(0);
+    }
+  }
+
+  private void assertChangesNothing(Runnable commands) {
+    List<Long> before = List.of(clientA.revision(), clientB.revision());
+    commands.run();
+    assertThat(List.of(clientA.revision(), clientB.revision())).isEqualTo(before);
+  }
+
+  @Test
+  void theLastWritesOfALostPrimaryAreNamedSavedAndLoaded() throws IOException {
+    mirror(0, a, b);
+    clientA.put(PREFIX + "order", "paid");
+    clientA.put(PREFIX + "price", "6");
+    assertChangesNothing(
+        () -> assertThat(picsou(0, "promote", "--lost", b, "--dry-run")).contains("Would fence"));
+    assertThat(picsou(0, "promote", "--lost", b)).contains("primary in epoch 1");
+    clientB.put(PREFIX + "stock", "3");
+
+    assertChangesNothing(
+        () -> {
+          assertThat(picsou(0, "promote", "--lost", b)).contains("the primary already");
+          assertThat(mirror(1, a, b, "--replace")).contains("promoted to primary in epoch 1");
+          assertThat(picsou(1, "promote", a, "--source", b)).contains("does not have its writes");
+          assertThat(picsou(1, "promote", b, "--source", a)).contains("order", "price");
+          assertThat(mirror(1, b, a)).contains("2 keys", "order", "price", "--replace");
+          assertThat(mirror(0, b, a, "--replace", "--dry-run")).contains("Would save 2 keys");
+          assertThat(picsou(1, "mirror", b, a, "--replace")).contains("never replicated");
+        });
+    assertThat(mirror(0, b, a, "--replace")).contains(rescueFile().toString());
+    assertThat(clientA.content(PREFIX)).isEqualTo(clientB.content(PREFIX));
+    assertThat(clientA.content("billing")).hasSize(1);
+
+    String file = rescueFile().toString();
+    assertThat(picsou(1, "rescue", file, b)).contains("price exists", "Loaded 1 of 3");
+    assertThat(clientB.content(PREFIX)).containsEntry(PREFIX + "price", "5");
+    picsou(0, "rescue", file, b, "--overwrite");
+    assertThat(clientB.content(PREFIX))
+        .isEqualTo(Map.of(PREFIX + "order", "paid", PREFIX + "price", "6", PREFIX + "stock", "3"));
+  }
+
+  @Tag("slow")
+  @Test
+  void aPairWithoutRoleRecordsSwitchesAndBackWithTheLeastPermissions() {
+    mirror(0, a, b);
+    clientA.deletePrefix("picsou/mirror/picsou/role/");
+    clientB.deletePrefix("picsou/mirror/picsou/role/");
+    clientA.put(PREFIX + "order", "not yet copied");
+    for (EtcdCluster each : List.of(clusterA, clusterB)) {
+      Etcdctl.addUser(each, "mirror", List.of(PREFIX, "picsou/mirror/"), List.of());
+      Etcdctl.enableAuthentication(each);
+    }
+    String[] login = {"--user=mirror:secret", "--dest-user=mirror:secret"};
+    assertThat(picsou(0, "promote", b, "--source", a, login[0], login[1])).contains("epoch 1");
+    mirror(0, b, a, login);
+    assertThat(mirror(1, a, b, login)).contains("is not the primary");
+    assertThat(picsou(0, "promote", a, "--source", b, login[0], login[1])).contains("epoch 2");
+    mirror(0, a, b, login);
+    assertThat(mirror(0, a, b, login[0], login[1], "--check")).contains("0 of 3 keys differ");
+    assertThat(directory.resolve("rescue")).doesNotExist();
+  }
+
+  @Tag("slow")
+  @Test
+  void aSplitBrainIsRefusedUntilOneEpochIsDiscarded() throws IOException {
+    mirror(0, a, b);
+    picsou(0, "promote", "--lost", b);
+    picsou(0, "promote", "--lost", a);
+    clientA.put(PREFIX + "stock", "at a");
+    clientB.put(PREFIX + "stock", "at-b");
+    assertChangesNothing(
+        () -> {
+          assertThat(mirror(1, a, b, "--replace")).contains("Split brain", "--discard-epoch 1");
+          assertThat(mirror(1, b, a, "--replace")).contains("Split brain");
+          mirror(1, a, b, "--discard-epoch=2");
+        });
+    mirror(0, a, b, "--discard-epoch=1");
+    assertThat(clientB.content(PREFIX)).containsEntry(PREFIX + "stock", "at a");
+    assertThat(rescueFile()).content().contains("stock at-b");
+  }
+
+  @Test
+  void anIncompleteCopyIsNotPromotedUnasked() {
+    mirror(0, a, b);
+    String key = "picsou/mirror/" + PREFIX;
+    clientB.put(key, clientB.content(key).get(key).replace("copied=all", "copied=<s"));
+    clientB.delete(PREFIX + "stock");
+    assertChangesNothing(
+        () -> {
+          assertThat(picsou(1, "promote", "--lost", b)).contains("--allow-incomplete");
+          assertThat(mirror(1, b, a, "--replace")).contains("incomplete copy");
+        });
+  }
+
+  @Test
+  void aMirrorSavesWhatItsWipedSourceHasLost() throws IOException {
+    Etcdctl.save(clusterB, directory.resolve("empty"));
+    mirror(0, a, b);
+    clusterA.restore(directory.resolve("empty"), true);
+    assertThat(picsou(1, "promote", b, "--source", a)).contains("restored or wiped");
+    mirror(0, a, b);
+    assertThat(clientB.content(PREFIX)).isEmpty();
+    picsou(0, "rescue", rescueFile().toString(), a);
+    assertThat(clientB.content(PREFIX)).isEmpty();
+    mirror(0, a, b);
+    assertThat(clientB.content(PREFIX)).hasSize(2);
+  }
+
+  @Test
+  void untilSyncedFindsAKeyThatWasDeletedInTheTarget() {
+    mirror(0, a, b);
+    clientB.delete(PREFIX + "stock");
+    assertThat(mirror(1, a, b)).contains("stock", "--replace");
+    mirror(0, a, b, "--replace");
+    assertThat(clientB.content(PREFIX)).isEqualTo(clientA.content(PREFIX));
+  }
+
+  @Tag("slow")
+  @Test
+  void aPromotionFencesASinkThatWasRegisteredByHand() {
+    LogCopy copy = new LogCopy(clusterA, 0, clusterB).start();
+    await().until(() -> clientB.content("billing").size() == 1);
+    assertThat(picsou(0, "promote", b, "--source", a)).contains("primary in epoch 1");
+    clientA.put(PREFIX + "stock", "too late");
+    await().until(() -> copy.failure() != null);
+    assertThat(copy.failure()).hasMessageContaining("is fenced");
+    assertThat(clientB.content(PREFIX)).containsEntry(PREFIX + "stock", "10");
+  }
+}

@@ -1,0 +1,79 @@
+package io.picsou.rsm.etcd.internal.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Upstream;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
+import java.util.List;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.constraints.LongRange;
+
+class RoleRecordTest {
+  private static final String VERSION_1 =
+      "v1 pair=5c1 id=5b1 epoch=2 role=promoting include=/caf%C3%A9%20a,b/ exclude=/x/ source=5a1"
+          + " source-cluster=cdf8 source-prefix=/p/ checkpoint=picsou/applied/a link=a-to-b-1"
+          + " base=7 branch=812 position=805 promoted-at=90 incomplete=1 has-standby=1";
+
+  @Example
+  void readsVersion1AndIgnoresNewFields() {
+    RoleRecord record = RoleRecord.parse(VERSION_1 + " later=1");
+    assertThat(record).hasToString(VERSION_1);
+    assertThat(record.scope()).isEqualTo(Scope.of(List.of("/café a,b/"), List.of("/x/")));
+    assertThat(record.branch()).isEqualTo(new Branch(812, 805, 90, true));
+  }
+
+  @Example
+  void refusesOtherVersions() {
+    assertThatThrownBy(() -> RoleRecord.parse(VERSION_1.replace("v1", "v2")))
+        .hasMessageContaining("version 1");
+  }
+
+  @Property(seed = "1", tries = 300)
+  void keepsAnyPrefix(
+      @ForAll byte[] include,
+      @ForAll byte[] exclude,
+      @ForAll Role role,
+      @ForAll @LongRange(min = 0) long number) {
+    ByteString prefix = ByteString.copyFrom(include);
+    Scope scope = new Scope(List.of(prefix), List.of(ByteString.copyFrom(exclude)));
+    RoleRecord record =
+        RoleRecord.of("pair", "id", number, role, scope)
+            .withUpstream(new Upstream("a b", "", prefix, prefix, "é", number));
+    assertThat(RoleRecord.parse(record.toString())).isEqualTo(record);
+  }
+
+  @Property(seed = "2", tries = 500)
+  void damageIsAnIllegalArgumentOrAnotherRecord(
+      @ForAll @IntRange(max = 200) int index, @ForAll char replacement) {
+    StringBuilder text = new StringBuilder(VERSION_1);
+    text.setCharAt(index, replacement);
+    Throwable failure = catchThrowable(() -> RoleRecord.parse(text.toString()));
+    assertThat(failure == null || failure instanceof IllegalArgumentException).isTrue();
+  }
+
+  @Example
+  void comparesScopesByTheirKeys() {
+    Scope shop = Scope.of(List.of("/shop/", "/shop/cart/"), List.of());
+    Scope withoutCart = Scope.of(List.of("/shop/"), List.of("/shop/cart/"));
+    assertThat(shop.isSameAs(Scope.of(List.of("/shop/"), List.of("/mail/")))).isTrue();
+    assertThat(shop.contains(withoutCart)).isTrue();
+    assertThat(withoutCart.contains(shop)).isFalse();
+    assertThat(Scope.ALL.contains(shop)).isTrue();
+    assertThat(withoutCart.overlaps(Scope.of(List.of("/shop/cart/1"), List.of()))).isFalse();
+  }
+
+  /** Writers of all releases stop at a checkpoint that is neither a number nor begins with v1. */
+  @Example
+  void aFenceIsNoCheckpoint() {
+    assertThat(ReservedKeys.isSequence(Fence.value("1"))).isFalse();
+    assertThat(Fence.value("").toStringUtf8()).isEqualTo("fenced: ");
+  }
+}
