@@ -1,5 +1,4 @@
 package io.picsou.it;
-import java.util.concurrent.Callable;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -105,7 +105,8 @@ final class FailoverRound {
       }
       recover();
       checkWrites();
-      assertThat(List.of(content(0, "outside").get("outside"), content(1, "outside").get("outside")))
+      assertThat(
+              List.of(content(0, "outside").get("outside"), content(1, "outside").get("outside")))
           .isEqualTo(outside);
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed %d%n%s%n%s".formatted(seed, story, e), e);
@@ -234,7 +235,9 @@ final class FailoverRound {
       }
       kills += process.isAlive() ? 1 : 0;
       process.close();
-      tell("$ %s%n%s(exit code %d)".formatted(String.join(" ", arguments), process.output(), process.awaitEnd()));
+      tell(
+          "$ %s%n%s(exit code %d)"
+              .formatted(String.join(" ", arguments), process.output(), process.awaitEnd()));
     }
   }
 
@@ -258,7 +261,8 @@ final class FailoverRound {
     }
     pair.calmDown();
     String addresses = pair.cluster(primary).endpoints();
-    require(List.of("promote", "--lost", addresses, "--prefix", pair.prefix(), "--allow-incomplete"));
+    require(
+        List.of("promote", "--lost", addresses, "--prefix", pair.prefix(), "--allow-incomplete"));
     Matcher epoch = EPOCH.matcher(roleRecords(1 - primary));
     assertThat(epoch.find()).isTrue();
     require(with(pair.start(primary), "--replace", "--discard-epoch=" + epoch.group(1)));

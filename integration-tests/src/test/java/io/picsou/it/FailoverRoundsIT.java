@@ -4,9 +4,9 @@ import io.picsou.local.LocalPorts;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@link FailoverRound}s on two clusters of three members. {@code -Dpicsou.failover.rounds} says how
- * many, and {@code -Dpicsou.seed} where to begin. Each round continues with the clusters, roles and
- * epochs that the round before has left.
+ * {@link FailoverRound}s on two clusters of three members. {@code -Dpicsou.failover.rounds} says
+ * how many, and {@code -Dpicsou.seed} where to begin. Each round continues with the clusters, roles
+ * and epochs that the round before has left.
  */
 @Tag("slow")
 class FailoverRoundsIT {
@@ -59,7 +59,8 @@ class FailoverRoundsIT {
         ConnectProcess workerA = ConnectProcess.start(directory, "a", kafka.bootstrap(), plugins);
         ConnectProcess workerB = ConnectProcess.start(directory, "b", kafka.bootstrap(), plugins)) {
       Connectors pair =
-          new Connectors(List.of(a, b), List.of(workerA, workerB), directory.resolve("pair.properties"));
+          new Connectors(
+              List.of(a, b), List.of(workerA, workerB), directory.resolve("pair.properties"));
       int primary = 0;
       for (long seed = SEED; seed < SEED + ROUNDS; seed++) {
         primary = new FailoverRound(pair, directory.resolve("round" + seed), seed, primary).run();
@@ -109,7 +110,8 @@ class FailoverRoundsIT {
     /** As a service does, it starts again whenever it has failed. */
     @Override
     public void leaveRunning(int from, boolean replace) {
-      MirrorSettings settings = new MirrorSettings(end(from), end(1 - from), prefix, prefix, replace);
+      MirrorSettings settings =
+          new MirrorSettings(end(from), end(1 - from), prefix, prefix, replace);
       service = new Thread(() -> serve(settings), "forgotten-mirror");
       service.start();
     }
@@ -185,7 +187,8 @@ class FailoverRoundsIT {
     @Override
     public List<String> promote(int side, boolean lost) {
       List<String> command =
-          new ArrayList<>(List.of("connect", "failover", file.toString(), NAMES.get(side), "--give-up=20"));
+          new ArrayList<>(
+              List.of("connect", "failover", file.toString(), NAMES.get(side), "--give-up=20"));
       if (lost) {
         command.add("--lost");
       }

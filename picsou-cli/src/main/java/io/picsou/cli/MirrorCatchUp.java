@@ -2,12 +2,12 @@ package io.picsou.cli;
 
 import io.picsou.rsm.etcd.EtcdLease;
 import io.picsou.rsm.etcd.internal.failover.Mark;
-import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.MirrorProgress;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;
 import java.nio.file.Path;

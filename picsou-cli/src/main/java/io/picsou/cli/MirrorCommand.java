@@ -2,9 +2,9 @@ package io.picsou.cli;
 
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorCheck;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;
 import io.picsou.runner.InvalidConfigurationException;
 import java.io.PrintWriter;

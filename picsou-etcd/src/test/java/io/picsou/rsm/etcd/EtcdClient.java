@@ -1,5 +1,4 @@
 package io.picsou.rsm.etcd;
-import io.picsou.rsm.etcd.keys.KeyInterval;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
@@ -15,6 +14,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

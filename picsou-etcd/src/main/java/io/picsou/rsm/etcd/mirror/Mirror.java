@@ -3,7 +3,6 @@ package io.picsou.rsm.etcd.mirror;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
 import io.picsou.rsm.etcd.internal.failover.Mark;
-import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;

@@ -8,7 +8,6 @@ import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Mark;
-import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Requests;

@@ -1,7 +1,6 @@
 package io.picsou.rsm.etcd.mirror;
 
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.picsou.rsm.etcd.rounds;
 
-import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;
 import io.picsou.rsm.etcd.rounds.History.Revision;
 import java.nio.file.Path;

@@ -193,7 +193,9 @@ final class OneWayRound extends Round {
     link.stopAll();
     look();
     String checkpoint = target.history.content().get(Range.MARKS + "mirror/" + range.prefix());
-    if (checkpoint != null && checkpoint.contains(" copied=all ") && !checkpoint.endsWith(" partial")) {
+    if (checkpoint != null
+        && checkpoint.contains(" copied=all ")
+        && !checkpoint.endsWith(" partial")) {
       return true;
     }
     tell("the copy is incomplete");

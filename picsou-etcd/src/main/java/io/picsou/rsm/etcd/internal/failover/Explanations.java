@@ -63,7 +63,11 @@ record Explanations(Site source, Site target, Operator operator) {
               .formatted(from(), operator.switchCommand(target, source));
       case SOURCE_INCOMPLETE ->
           "%s is an incomplete copy of %s, so it may not overwrite it. To complete the copy, run: %s%nTo use it as it is, run: %s --allow-incomplete"
-              .formatted(from(), to(), operator.replicateCommand(target, source), operator.promoteLostCommand(source));
+              .formatted(
+                  from(),
+                  to(),
+                  operator.replicateCommand(target, source),
+                  operator.promoteLostCommand(source));
       case SOURCE_OUTDATED ->
           ("%s has lost data that %s has: it was restored or wiped. To keep that data, run: %s%nTo"
                   + " give it up, run: %s --replace")

@@ -32,7 +32,8 @@ class RescueFileTest {
     rescue.add(new Entry(Kind.DIVERGED, ENTRY.key(), null));
     assertThat(rescue.commit()).isEqualTo(file);
     assertThat(Files.readAllLines(file))
-        .containsExactly("picsou rescue file v1", "diverged put /a%20b 1%0A", "diverged delete /a%20b");
+        .containsExactly(
+            "picsou rescue file v1", "diverged put /a%20b 1%0A", "diverged delete /a%20b");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
   }
@@ -63,7 +64,14 @@ class RescueFileTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "diverged", "diverged put", "diverged put k a b", "lost put k v", "diverged put k %4"})
+      strings = {
+        "",
+        "diverged",
+        "diverged put",
+        "diverged put k a b",
+        "lost put k v",
+        "diverged put k %4"
+      })
   void refusesOtherLines(String line) {
     assertThatThrownBy(() -> Entry.parse(line)).isInstanceOf(IllegalArgumentException.class);
   }
