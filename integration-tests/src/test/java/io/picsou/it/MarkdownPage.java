@@ -28,11 +28,13 @@ final class MarkdownPage {
   private MarkdownPage(Path file, String text) {
     this.file = file;
     boolean fenced = false;
+    boolean transcript = false;
     for (String line : text.lines().toList()) {
       if (line.strip().startsWith("```")) {
         fenced = !fenced;
+        transcript = line.strip().equals("```console");
         prose.add("");
-      } else {
+      } else if (!transcript || line.startsWith("$ ")) {
         (fenced ? code : prose).add(line);
       }
     }
@@ -50,7 +52,7 @@ final class MarkdownPage {
     return file;
   }
 
-  /** The lines of code blocks, and every piece of code in the text. */
+  /** The lines of code blocks, except the output in console transcripts, and all inline code. */
   List<String> code() {
     Stream<String> inline =
         INLINE_CODE.matcher(String.join("\n", prose)).results().map(match -> match.group(1));

@@ -26,6 +26,14 @@ class MarkdownPageTest {
           """);
 
   @Test
+  void outputInATranscriptIsNotCode() {
+    MarkdownPage page =
+        MarkdownPage.of(Path.of("page.md"), "```console\n$ make test\nmake a copy\n```\n`after`");
+
+    assertThat(page.code()).containsExactly("$ make test", "after");
+  }
+
+  @Test
   void findsCodeLinksAndAnchors() {
     assertThat(PAGE.code()).containsExactly("make that. Not prose", "some code.", "make it");
     assertThat(PAGE.links()).containsExactly("other.md#part", "x");
