@@ -5,6 +5,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.internal.lease.ReadAhead;
 import io.picsou.rsm.etcd.snapshot.Marker;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
@@ -216,6 +217,7 @@ public final class EtcdLogReader implements CommittedLogReader {
           return false;
         }
         unread.addAll(revisions);
+        readAhead(revisions);
         if (startsAnew) {
           snapshots.name().write();
         }
@@ -230,6 +232,22 @@ public final class EtcdLogReader implements CommittedLogReader {
     } catch (RsmException e) {
       trouble = e;
       return false;
+    }
+  }
+
+  /** Has one note of TTLs cover all revisions that are arriving. */
+  private void readAhead(List<RevisionEvents> first) throws InterruptedException {
+    if (!startsAnew || !leases.isOn() || first.stream().noneMatch(SourceLeases::hasLease)) {
+      return;
+    }
+    ReadAhead limit = new ReadAhead();
+    while (limit.hasRoom()) {
+      List<RevisionEvents> more = watch.next(LastRevision.of(unread.getLast()), ReadAhead.LINGER);
+      if (more == null) {
+        return;
+      }
+      unread.addAll(more);
+      more.forEach(each -> limit.add(each.events()));
     }
   }
 

@@ -64,6 +64,10 @@ final class SourceLeases implements AutoCloseable {
     this.warns = resumes && config.leases().equals(EtcdConfig.LEASES_AUTO);
   }
 
+  static boolean hasLease(RevisionEvents revision) {
+    return revision.events().stream().anyMatch(event -> event.getKv().getLease() != 0);
+  }
+
   /** Whether the entry of the current revision carries leases. */
   boolean isOn() {
     return state.isOn();

@@ -7,7 +7,9 @@ import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
+import io.picsou.rsm.etcd.internal.lease.ReadAhead;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,6 +65,9 @@ final class Feed implements AutoCloseable {
       while (!closed) {
         List<RevisionEvents> revisions = watch.next(last, POLL);
         if (revisions != null && !revisions.isEmpty()) {
+          if (!leasesIn(revisions).isEmpty()) {
+            revisions = withArrived(revisions);
+          }
           Map<Long, Long> granted = ttls.of(leasesIn(revisions));
           for (RevisionEvents each : revisions) {
             room.acquire(bytes(each));
@@ -80,6 +85,22 @@ final class Feed implements AutoCloseable {
     } catch (CancellationException e) {
       closed = true;
     }
+  }
+
+  /** Adds the revisions that are arriving, so that they share a request for TTLs. */
+  private List<RevisionEvents> withArrived(List<RevisionEvents> first) throws InterruptedException {
+    List<RevisionEvents> all = new ArrayList<>(first);
+    ReadAhead limit = new ReadAhead();
+    while (limit.hasRoom()) {
+      List<RevisionEvents> more =
+          watch.next(LastRevision.of(all.get(all.size() - 1)), ReadAhead.LINGER);
+      if (more == null) {
+        break;
+      }
+      all.addAll(more);
+      more.forEach(each -> limit.add(each.events()));
+    }
+    return all;
   }
 
   private Set<Long> leasesIn(List<RevisionEvents> revisions) {
