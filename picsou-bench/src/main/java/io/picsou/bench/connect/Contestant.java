@@ -22,7 +22,7 @@ public enum Contestant {
   static final Map<String, String> PRODUCER =
       Map.of(
           "max.request.size", "16777216",
-          "batch.size", "1040000",
+          "batch.size", "990000",
           "linger.ms", "5",
           "send.buffer.bytes", "-1");
 
