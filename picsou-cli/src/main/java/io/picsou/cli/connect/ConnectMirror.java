@@ -83,11 +83,6 @@ record ConnectMirror(Pair pair, Side from, Side to, String id, long baseRevision
     return new ConnectMirror(pair, from, to, id, revision, replace);
   }
 
-  /** The same once the copy is whole. */
-  ConnectMirror withoutReplacing() {
-    return new ConnectMirror(pair, from, to, id, baseRevision, false);
-  }
-
   /** The name of a connector, which stays the same for ever. */
   String name(Role role) {
     return title(from, to) + "-" + role;

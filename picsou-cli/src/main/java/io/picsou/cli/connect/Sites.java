@@ -166,17 +166,6 @@ final class Sites {
     say("restarted", mirror, role);
   }
 
-  /** Whether what was found is a whole mirror, all of whose parts were started together. */
-  static boolean isWhole(Map<Role, JsonNode> found) {
-    return found.size() == Role.values().length
-        && id(found, Role.PICSOU_SOURCE).equals(id(found, Role.PICSOU_SINK));
-  }
-
-  /** The id that a mirror was started with. */
-  static String id(Map<Role, JsonNode> found, Role end) {
-    return Workers.settings(found.get(end)).getOrDefault(ConnectMirror.LINK, "");
-  }
-
   /**
    * Creates a connector of a new link in the state STOPPED. A source's offsets are reset. A sink
    * keeps those of a named topic, and skips the records of earlier links.

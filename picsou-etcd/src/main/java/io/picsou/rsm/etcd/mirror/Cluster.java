@@ -12,7 +12,7 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdLease;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.LostPlaceException;
-import io.picsou.rsm.etcd.internal.failover.Requests;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;

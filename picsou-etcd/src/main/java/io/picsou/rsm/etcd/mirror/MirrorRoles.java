@@ -10,7 +10,6 @@ import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Mark;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
 import io.picsou.rsm.etcd.internal.failover.Replication;
-import io.picsou.rsm.etcd.internal.failover.Requests;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
@@ -18,6 +17,7 @@ import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Request.Consent;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import java.util.List;
 

@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.snapshot.Marker;

@@ -23,6 +23,7 @@ import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.Page;
 import java.nio.file.Path;
 import java.security.SecureRandom;

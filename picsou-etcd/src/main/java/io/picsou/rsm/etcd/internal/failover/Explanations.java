@@ -132,7 +132,7 @@ record Explanations(Site source, Site target, Operator operator) {
             ? "the checkpoint " + KeyText.of(checkpoint.key()) + " of other connectors"
             : "a mirror of %s of etcd %s"
                 .formatted(origin.scope(), String.join(",", origin.addresses()));
-    return ("%s holds %s. Check that %s is the right source. To replace that copy, add --replace.")
+    return "%s holds %s. Check that %s is the right source. To replace that copy, add --replace."
         .formatted(to(), upstream, from());
   }
 

@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.failover.RescueFile.Entry;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

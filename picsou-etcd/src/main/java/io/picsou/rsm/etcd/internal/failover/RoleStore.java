@@ -17,6 +17,7 @@ import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What was observed about one key range of a cluster, at one revision. Immutable.
+ * The observed state of one key range of a cluster, at one revision. Immutable.
  *
  * @param clusterId etcd's cluster ID, in hexadecimal
  * @param scope the keys that the command is about

@@ -1,12 +1,12 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
-import static io.picsou.rsm.etcd.internal.promotion.Requests.delete;
-import static io.picsou.rsm.etcd.internal.promotion.Requests.deletePrefix;
-import static io.picsou.rsm.etcd.internal.promotion.Requests.exists;
-import static io.picsou.rsm.etcd.internal.promotion.Requests.nested;
-import static io.picsou.rsm.etcd.internal.promotion.Requests.put;
-import static io.picsou.rsm.etcd.internal.promotion.Requests.txn;
-import static io.picsou.rsm.etcd.internal.promotion.Requests.writtenAt;
+import static io.picsou.rsm.etcd.internal.request.Requests.delete;
+import static io.picsou.rsm.etcd.internal.request.Requests.deletePrefix;
+import static io.picsou.rsm.etcd.internal.request.Requests.exists;
+import static io.picsou.rsm.etcd.internal.request.Requests.nested;
+import static io.picsou.rsm.etcd.internal.request.Requests.put;
+import static io.picsou.rsm.etcd.internal.request.Requests.txn;
+import static io.picsou.rsm.etcd.internal.request.Requests.writtenAt;
 
 import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;

@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.internal.promotion;
+package io.picsou.rsm.etcd.internal.request;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
@@ -6,26 +6,28 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.grpc.Status;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.util.List;
 
 /** Builds the parts of etcd transactions. Stateless. */
-final class Requests {
+public final class Requests {
   private Requests() {}
 
-  static RequestOp put(PutRequest.Builder put) {
+  public static RequestOp put(PutRequest.Builder put) {
     return RequestOp.newBuilder().setRequestPut(put).build();
   }
 
-  static RequestOp put(ByteString key, ByteString value) {
+  public static RequestOp put(ByteString key, ByteString value) {
     return put(PutRequest.newBuilder().setKey(key).setValue(value));
   }
 
-  static RequestOp delete(ByteString key) {
+  public static RequestOp delete(ByteString key) {
     return delete(DeleteRangeRequest.newBuilder().setKey(key));
   }
 
-  static RequestOp deletePrefix(ByteString prefix) {
+  public static RequestOp deletePrefix(ByteString prefix) {
     KeyInterval keys = KeyInterval.ofPrefix(prefix);
     return delete(
         DeleteRangeRequest.newBuilder().setKey(keys.requestKey()).setRangeEnd(keys.requestEnd()));
@@ -36,24 +38,46 @@ final class Requests {
   }
 
   /** Holds if a key has this mod revision; 0 if it must be absent. */
-  static Compare writtenAt(ByteString key, long revision) {
-    return Compare.newBuilder()
-        .setKey(key)
-        .setTarget(Compare.CompareTarget.MOD)
-        .setResult(Compare.CompareResult.EQUAL)
-        .setModRevision(revision)
-        .build();
+  public static Compare writtenAt(ByteString key, long revision) {
+    return modRevision(Compare.CompareResult.EQUAL, revision).setKey(key).build();
   }
 
-  static Compare exists(ByteString key) {
+  public static Compare exists(ByteString key) {
     return writtenAt(key, 0).toBuilder().setResult(Compare.CompareResult.GREATER).build();
   }
 
-  static RequestOp nested(TxnRequest.Builder txn) {
+  public static RequestOp nested(TxnRequest.Builder txn) {
     return RequestOp.newBuilder().setRequestTxn(txn).build();
   }
 
-  static TxnRequest txn(List<RequestOp> operations) {
+  public static TxnRequest txn(List<RequestOp> operations) {
     return TxnRequest.newBuilder().addAllSuccess(operations).build();
+  }
+
+  /** Holds if the key was not written after the revision. */
+  public static Compare notWrittenAfter(ByteString key, long revision) {
+    return modRevision(Compare.CompareResult.LESS, revision + 1).setKey(key).build();
+  }
+
+  /** Holds if no key with the prefix was written after the revision. */
+  public static Compare unchangedSince(ByteString prefix, long revision) {
+    KeyInterval keys = KeyInterval.ofPrefix(prefix);
+    return modRevision(Compare.CompareResult.LESS, revision + 1)
+        .setKey(keys.requestKey())
+        .setRangeEnd(keys.requestEnd())
+        .build();
+  }
+
+  private static Compare.Builder modRevision(Compare.CompareResult result, long revision) {
+    return Compare.newBuilder()
+        .setTarget(Compare.CompareTarget.MOD)
+        .setResult(result)
+        .setModRevision(revision);
+  }
+
+  /** Whether a request failed because the etcd user lacks a permission. */
+  public static boolean isDenied(RsmException failure) {
+    return failure.getCause() != null
+        && Status.fromThrowable(failure.getCause()).getCode() == Status.Code.PERMISSION_DENIED;
   }
 }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +55,7 @@ class RescueFileTest {
       random.nextBytes(value);
       Entry entry =
           new Entry(
-              Kind.values()[random.nextInt(Kind.values().length)],
+              List.of(Kind.values()).get(random.nextInt(Kind.values().length)),
               ByteString.copyFrom(key),
               random.nextInt(5) == 0 ? null : ByteString.copyFrom(value));
       assertThat(Entry.parse(entry.toString())).isEqualTo(entry);

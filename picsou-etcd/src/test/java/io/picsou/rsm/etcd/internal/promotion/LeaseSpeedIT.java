@@ -8,7 +8,9 @@ import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdLease;
 import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.internal.promotion.Pair.By;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -85,7 +87,12 @@ class LeaseSpeedIT {
                 .mapToObj(i -> EtcdClient.putOp("plain/" + i, VALUE))
                 .toList());
       }
-      pair.source.compact(pair.source.revision());
+      // Compacting a million keys takes longer than the test client waits.
+      try (EtcdRequests etcd = connect(pair)) {
+        etcd.compact(pair.source.revision());
+      } catch (LostPlaceException e) {
+        // The first of two attempts has compacted it.
+      }
       pair.start();
       pair.awaitKeys("plain/", KEYS - LEASES);
       pair.sync();

@@ -1,0 +1,2 @@
+/** Builds etcd requests for failover and promotion. */
+package io.picsou.rsm.etcd.internal.request;
