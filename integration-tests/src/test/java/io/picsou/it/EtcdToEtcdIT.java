@@ -125,7 +125,7 @@ class EtcdToEtcdIT {
     List<Long> marks = new ArrayList<>();
     for (Entry entry : log(cluster, EtcdConfig.DEFAULT_APPLIED_PREFIX)) {
       for (EtcdRevision.Operation operation : EtcdRevision.decode(entry.payload()).operations()) {
-        if (!operation.key().toStringUtf8().contains("/begun/")) {
+        if (operation.key().toStringUtf8().equals(EtcdConfig.DEFAULT_APPLIED_PREFIX + "a")) {
           marks.add(Long.parseLong(operation.value().toStringUtf8()));
         }
       }
