@@ -18,23 +18,23 @@
   </licenses>
 
   <modules>
-    <module>picsou-core</module>
-    <module>picsou-strategies</module>
-    <module>picsou-transport</module>
-    <module>picsou-sim</module>
-    <module>picsou-rsm</module>
-    <module>picsou-etcd</module>
-    <module>picsou-connect-config</module>
+    <module>lib/picsou-core</module>
+    <module>lib/picsou-strategies</module>
+    <module>lib/picsou-transport</module>
+    <module>tools/picsou-sim</module>
+    <module>lib/picsou-rsm</module>
+    <module>lib/picsou-etcd</module>
+    <module>lib/picsou-connect-config</module>
     <module>picsou-connect-source</module>
     <module>picsou-connect-sink</module>
-    <module>picsou-runner</module>
-    <module>picsou-cli</module>
-    <module>picsou-testcontainers</module>
+    <module>lib/picsou-runner</module>
+    <module>tools/picsou-cli</module>
+    <module>tools/picsou-testcontainers</module>
     <module>kafka-baseline-shim</module>
     <!-- Before the measurements, whose tests start brokers. -->
     <module>integration-tests/kafka-dist</module>
     <module>integration-tests/kafka-newest</module>
-    <module>picsou-bench</module>
+    <module>tools/picsou-bench</module>
     <module>integration-tests</module>
   </modules>
 
@@ -396,7 +396,7 @@
               </goals>
               <configuration>
                 <descriptors>
-                  <descriptor>${maven.multiModuleProjectDirectory}/config/plugin/assembly.xml</descriptor>
+                  <descriptor>${maven.multiModuleProjectDirectory}/packaging/plugin/assembly.xml</descriptor>
                 </descriptors>
                 <attach>false</attach>
               </configuration>

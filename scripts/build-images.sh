@@ -57,21 +57,21 @@ build_image() {
 base_inputs="$(echo "$packages" | digest)"
 up_to_date picsou-local/base "$base_inputs" || build_base "$base_inputs"
 
-etcd_inputs="$({ echo "$base_inputs"; cat images/etcd/Dockerfile; } | digest)"
-up_to_date picsou-local/etcd "$etcd_inputs" || build_image etcd "$etcd_inputs" images/etcd
+etcd_inputs="$({ echo "$base_inputs"; cat packaging/images/etcd/Dockerfile; } | digest)"
+up_to_date picsou-local/etcd "$etcd_inputs" || build_image etcd "$etcd_inputs" packaging/images/etcd
 
 [ -d "$libs" ] || mvn -B -q -pl integration-tests/kafka-dist package </dev/null
-kafka_inputs="$({ echo "$base_inputs"; cat images/kafka/Dockerfile images/kafka/bin/*; ls "$libs"; } | digest)"
+kafka_inputs="$({ echo "$base_inputs"; cat packaging/images/kafka/Dockerfile packaging/images/kafka/bin/*; ls "$libs"; } | digest)"
 if ! up_to_date picsou-local/kafka "$kafka_inputs"; then
   mkdir "$work/kafka"
-  cp -r images/kafka/. "$libs" "$work/kafka"
+  cp -r packaging/images/kafka/. "$libs" "$work/kafka"
   build_image kafka "$kafka_inputs" "$work/kafka"
 fi
 
-prometheus_inputs="$({ echo "$base_inputs"; cat images/prometheus/Dockerfile; } | digest)"
+prometheus_inputs="$({ echo "$base_inputs"; cat packaging/images/prometheus/Dockerfile; } | digest)"
 if ! up_to_date picsou-local/prometheus "$prometheus_inputs"; then
   mkdir "$work/prometheus"
-  cp images/prometheus/Dockerfile "$(scripts/install-prometheus.sh)/prometheus" "$work/prometheus"
+  cp packaging/images/prometheus/Dockerfile "$(scripts/install-prometheus.sh)/prometheus" "$work/prometheus"
   build_image prometheus "$prometheus_inputs" "$work/prometheus"
 fi
 

@@ -6,7 +6,7 @@ unset CDPATH
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
-class_path=picsou-cli/target/class-path
+class_path=tools/picsou-cli/target/class-path
 [ -f "$class_path" ] || die "there is no build; run make dist"
 version=$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' pom.xml)
 name=picsou-$version
@@ -14,7 +14,7 @@ name=picsou-$version
 rm -rf build/dist
 mkdir -p "build/dist/$name/lib" "build/dist/$name/examples"
 IFS=: read -ra jars <<<"$(<"$class_path")"
-cp "picsou-cli/target/picsou-cli-$version.jar" "${jars[@]}" "build/dist/$name/lib/"
+cp "tools/picsou-cli/target/picsou-cli-$version.jar" "${jars[@]}" "build/dist/$name/lib/"
 cp picsou LICENSE ./*.md "build/dist/$name/"
 cp -r docs "build/dist/$name/"
 cp -r examples/. "build/dist/$name/examples/"

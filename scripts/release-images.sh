@@ -26,7 +26,7 @@ done
 
 # build NAME DIRECTORY BASE
 build() {
-  timeout 900 docker build --quiet --build-arg BASE="$3" --tag "$1:$version" --file "images/$2/Dockerfile" "$work/$2" >/dev/null ||
+  timeout 900 docker build --quiet --build-arg BASE="$3" --tag "$1:$version" --file "packaging/images/$2/Dockerfile" "$work/$2" >/dev/null ||
     die "$1 cannot be built on $3; JAVA_BASE and CONNECT_BASE name other images"
   say "built $1:$version"
 }

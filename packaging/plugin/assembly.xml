@@ -1,0 +1,64 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- A plugin archive in the layout of Confluent's components: its one top directory also works unpacked in a worker's
+     plugin.path. -->
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
+          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+          xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
+  <id>plugin</id>
+  <formats>
+    <format>zip</format>
+  </formats>
+  <baseDirectory>${project.artifactId}-${project.version}</baseDirectory>
+  <files>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/packaging/plugin/manifest.json</source>
+      <filtered>true</filtered>
+    </file>
+    <file>
+      <source>${project.basedir}/README.md</source>
+      <outputDirectory>doc</outputDirectory>
+    </file>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
+      <outputDirectory>doc</outputDirectory>
+    </file>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/packaging/plugin/NOTICE</source>
+      <outputDirectory>doc</outputDirectory>
+    </file>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/packaging/plugin/assets/picsou.svg</source>
+      <outputDirectory>assets</outputDirectory>
+    </file>
+  </files>
+  <fileSets>
+    <!-- The pages refer to the examples by ../examples. -->
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/docs</directory>
+      <outputDirectory>doc/docs</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/examples</directory>
+      <outputDirectory>doc/examples</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/examples/connect</directory>
+      <outputDirectory>etc</outputDirectory>
+      <includes>
+        <include>*/*-${plugin.type}*.json</include>
+      </includes>
+    </fileSet>
+  </fileSets>
+  <dependencySets>
+    <dependencySet>
+      <scope>runtime</scope>
+      <outputDirectory>lib</outputDirectory>
+      <useProjectArtifact>true</useProjectArtifact>
+      <!-- What the worker brings itself; libraries draw it in again although ours is provided. -->
+      <excludes>
+        <exclude>org.apache.kafka:*</exclude>
+        <exclude>org.slf4j:*</exclude>
+      </excludes>
+    </dependencySet>
+  </dependencySets>
+</assembly>

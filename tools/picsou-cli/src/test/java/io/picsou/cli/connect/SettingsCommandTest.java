@@ -1,0 +1,186 @@
+package io.picsou.cli.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.cli.Picsou;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The connectors that come from a file with two sides, and what is said about a wrong one. */
+class SettingsCommandTest {
+  private static final Path EXAMPLES = Path.of("..", "..", "examples");
+  private static final List<String> SIDES =
+      List.of(
+          "a.etcd.endpoints=a0:2379,a1:2379,a2:2379",
+          "a.workers=https://wa0:8443/,wa1",
+          "b.etcd.endpoints=b0:2379",
+          "b.workers=wb");
+
+  @TempDir Path directory;
+
+  private String run(int code, String... arguments) {
+    StringWriter out = new StringWriter();
+    PrintWriter writer = new PrintWriter(out);
+    int actual = Picsou.commandLine().setOut(writer).setErr(writer).execute(arguments);
+    assertThat(actual).as("%s", out).isEqualTo(code);
+    return out.toString();
+  }
+
+  private Map<String, String> settings(String from, String to, String file, String... more)
+      throws IOException {
+    Path pair = directory.resolve("pair.properties");
+    Files.write(pair, SIDES);
+    Files.writeString(pair, Files.readString(pair) + String.join("\n", more));
+    run(0, "connect", "settings", "" + pair, from, to, "--directory", "" + directory);
+    return read(directory.resolve(file));
+  }
+
+  private static Map<String, String> read(Path file) throws IOException {
+    return new ObjectMapper()
+        .readValue(Files.readString(file), new TypeReference<TreeMap<String, String>>() {});
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a,etcd-source", "a,picsou-sink", "b,picsou-source", "b,etcd-sink"})
+  void areThoseOfTheExamplesButForNamesAndAge(String side, String connector) throws IOException {
+    String pair = EXAMPLES.resolve("pair.properties").toString();
+    run(0, "connect", "settings", pair, "a", "b", "--directory", "" + directory);
+
+    Map<String, String> made =
+        read(directory.resolve(side).resolve("a-to-b-" + connector + ".json"));
+    Map<String, String> example =
+        read(EXAMPLES.resolve("connect").resolve(side).resolve(connector + ".json"));
+    List<String> others =
+        List.of(
+            "topic",
+            "topics",
+            "picsou.link.id",
+            "topic.creation.default.retention.ms",
+            "etcd.snapshot.interval.ms",
+            "etcd.forward.applied",
+            "etcd.foreign.keys");
+    made.keySet().removeAll(others);
+    example.keySet().removeAll(others);
+    assertThat(made).isEqualTo(example);
+  }
+
+  @Test
+  void goInEitherDirection() throws IOException {
+    assertThat(settings("b", "a", "a/b-to-a-picsou-source.json"))
+        .containsEntry("picsou.sending.replicas", "0")
+        .containsEntry("picsou.receiving.replicas", "0,1,2")
+        .containsEntry("picsou.receiving.places", "wa0:7100-7109,wa1:7100-7109")
+        .containsEntry("tasks.max", "3")
+        .containsEntry("topic.creation.default.partitions", "3");
+  }
+
+  @Test
+  void getEachSettingOfTheFileWhereItBelongs() throws IOException {
+    String[] more = {"b.etcd.user=me", "records.packed=true", "b.picsou.listen=0.0.0.0:1-2"};
+    assertThat(settings("a", "b", "b/a-to-b-etcd-sink.json", more))
+        .containsEntry("etcd.user", "me")
+        .doesNotContainKeys("records.packed", "picsou.listen", "workers");
+    assertThat(settings("a", "b", "a/a-to-b-etcd-source.json", more))
+        .containsEntry("records.packed", "true")
+        .doesNotContainKey("etcd.user");
+    assertThat(settings("a", "b", "b/a-to-b-picsou-source.json", more))
+        .containsEntry("picsou.listen", "0.0.0.0:1-2");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a.etcd.usr=me | a.etcd.usr: none of the mirror's connectors has such a setting",
+        "c.etcd.user=me | c.etcd.user: none",
+        "c.workers=wc | names the workers of a, b, c; it needs two sides",
+        "a.topic=x | a.topic: the command sets that itself",
+        "etcd.endpoints=x:1 | put the name of a side before it",
+        "a.topic.sent=a b | is not a topic name",
+        "topic.sent=x | put the name of a side before it",
+        "a.command.etcd.usr=me | none of",
+        "a.etcd.endpoints=root:sesame@a0:1 | give the login in etcd.user",
+        "a.workers=me:sesame,x@a0 | Percent-encode the password",
+        "b.workers=http://gateway/connect | Set b.picsou.receiving.places",
+        "a.workers=: | a.workers: ",
+        "a.workers= | a.workers is empty",
+        "a.etcd.endpoints= | a.etcd.endpoints is missing",
+      })
+  void sayWhatIsWrong(String line, String problem) throws IOException {
+    Path pair = Files.write(directory.resolve("pair.properties"), SIDES);
+    Files.writeString(pair, Files.readString(pair) + line);
+    assertThat(run(2, "connect", "settings", "" + pair, "a", "b", "--directory", "" + directory))
+        .contains(problem)
+        .doesNotContain("sesame");
+  }
+
+  @Test
+  void keepPasswordsToTheOwner() throws IOException {
+    String file = "b/a-to-b-picsou-source.json";
+    assertThat(settings("a", "b", file, "b.workers=http://me:sesame@wb:1").toString())
+        .contains("wb:7100-7109")
+        .doesNotContain("sesame");
+    assertThat(Files.getPosixFilePermissions(directory.resolve(file)))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+  }
+
+  @Test
+  void loseWhatTheFileLeavesEmpty() throws IOException {
+    String[] more = {"exactly.once.support=", "a.producer.override.linger.ms="};
+    assertThat(settings("a", "b", "a/a-to-b-etcd-source.json", more))
+        .doesNotContainKeys("exactly.once.support", "producer.override.linger.ms");
+  }
+
+  @Test
+  void shareANamedTopicButNotItsLinkId() throws IOException {
+    Map<String, String> first = settings("a", "b", "b/a-to-b-etcd-sink.json", "b.topic.received=t");
+    Map<String, String> source = read(directory.resolve("b/a-to-b-picsou-source.json"));
+    Map<String, String> second =
+        settings("a", "b", "b/a-to-b-etcd-sink.json", "b.topic.received=t");
+
+    assertThat(List.of(first.get("topics"), source.get("topic"), second.get("topics")))
+        .containsOnly("t");
+    assertThat(first.get("topic.link.id"))
+        .isEqualTo(source.get("topic.link.id"))
+        .isNotEqualTo(second.get("topic.link.id"));
+  }
+
+  @Test
+  void theCommandUsesALoginOfBothSidesAndNamesAnUnknownProvider() throws IOException {
+    settings(
+        "a",
+        "b",
+        "b/a-to-b-etcd-sink.json",
+        "etcd.user=me",
+        "etcd.password=${env:PATH}",
+        "b.etcd.password=${vault:x:y}");
+    Pair pair = Pair.read(directory.resolve("pair.properties"));
+
+    assertThat(pair.side("a").etcd().settings())
+        .containsEntry("etcd.user", "me")
+        .containsEntry("etcd.password", System.getenv("PATH"));
+    assertThatThrownBy(() -> pair.side("b").etcd())
+        .hasMessageContainingAll("'vault'", "b.command.etcd.password");
+  }
+
+  @Test
+  void needTwoKnownSides() throws IOException {
+    Path pair = Files.write(directory.resolve("pair.properties"), SIDES);
+    assertThat(run(2, "connect", "settings", "" + pair, "a", "c")).contains("it has a and b");
+    assertThat(run(2, "connect", "settings", "" + pair, "a", "a")).contains("both a");
+  }
+}
