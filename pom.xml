@@ -18,6 +18,7 @@
   </licenses>
 
   <modules>
+    <module>lib/picsou-common</module>
     <module>lib/picsou-core</module>
     <module>lib/picsou-strategies</module>
     <module>lib/picsou-transport</module>
@@ -128,6 +129,11 @@
         <scope>import</scope>
       </dependency>
 
+      <dependency>
+        <groupId>io.picsou</groupId>
+        <artifactId>picsou-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.picsou</groupId>
         <artifactId>picsou-core</artifactId>

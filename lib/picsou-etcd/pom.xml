@@ -28,10 +28,9 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Addresses, PEM files and channels, in the same forms as for links. -->
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-transport</artifactId>
+      <artifactId>picsou-common</artifactId>
     </dependency>
     <dependency>
       <groupId>io.etcd</groupId>

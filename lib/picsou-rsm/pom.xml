@@ -17,10 +17,9 @@
       <groupId>io.picsou</groupId>
       <artifactId>picsou-core</artifactId>
     </dependency>
-    <!-- Addresses, PEM files and channels, in the same forms as for links. -->
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-transport</artifactId>
+      <artifactId>picsou-common</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>
+      <artifactId>picsou-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
       <artifactId>picsou-strategies</artifactId>
     </dependency>
     <dependency>
