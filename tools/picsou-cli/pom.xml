@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>picsou-cli</artifactId>
-  <description>The picsou command: mirror, connect, run, status, log, demo and sim.</description>
+  <description>The picsou command: mirror, connect, run, status, log, demo, sim and shim.</description>
 
   <dependencies>
     <dependency>
@@ -36,6 +36,10 @@
     <dependency>
       <groupId>io.picsou</groupId>
       <artifactId>picsou-sim</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>kafka-baseline-shim</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -1,17 +1,20 @@
 package io.picsou.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,15 +24,20 @@ class DistIT {
   private static final Path WORK = TestFiles.workDirectory(DistIT.class);
   private static final Path ROOT = TestFiles.examples().getParent();
 
-  @Test
-  void theArchiveCopiesAnEtcdClusterIntoAnother() throws Exception {
+  private static String picsou;
+
+  @BeforeAll
+  static void buildAndUnpackTheArchive() throws Exception {
     run("bash", ROOT.resolve("scripts/dist.sh").toString());
     Path dist = ROOT.resolve("build/dist");
     assertThat(dist).isDirectoryContaining("glob:**-sink-*-plugin.zip");
     assertThat(dist).isDirectoryContaining("glob:**-source-*-plugin.zip");
     run("tar", "-xzf", only(dist, "picsou-*.tar.gz").toString());
-    String picsou = only(WORK, "picsou-*").resolve("picsou").toString();
+    picsou = only(WORK, "picsou-*").resolve("picsou").toString();
+  }
 
+  @Test
+  void theArchiveCopiesAnEtcdClusterIntoAnother() throws Exception {
     try (EtcdCluster a = EtcdCluster.start(WORK.resolve("a"), 1);
         EtcdCluster b = EtcdCluster.start(WORK.resolve("b"), 1);
         EtcdClient from = new EtcdClient(a.endpoint(0));
@@ -44,6 +52,56 @@ class DistIT {
 
       assertThat(to.content()).containsEntry("kept", "value").doesNotContainKey("deleted");
     }
+  }
+
+  @Test
+  void theArchiveReplicatesALogThroughKafkaWithTheShims() throws Exception {
+    Path output = WORK.resolve("brokers.txt");
+    Path errors = WORK.resolve("brokers-errors.txt");
+    String libs = "--kafka-libs=" + System.getProperty("picsou.it.kafka-libs");
+    Process brokers =
+        new ProcessBuilder(picsou, "shim", "brokers", "--brokers=1", libs, "--until-eof")
+            .directory(WORK.toFile())
+            .redirectOutput(output.toFile())
+            .redirectError(errors.toFile())
+            .start();
+    try {
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .until(() -> !brokers.isAlive() || Files.readString(output).endsWith("\n"));
+      assertThat(brokers.isAlive()).as(Files.readString(errors)).isTrue();
+      Files.write(
+          WORK.resolve("shim"),
+          List.of(
+              "bootstrap.servers=" + Files.readString(output).strip(),
+              "replicas=1",
+              "topic.replication.factor=1",
+              "topic.min.insync.replicas=1"));
+
+      shim(
+          "produce",
+          "--until-idle=1",
+          "--set=replica=0",
+          "--set=source=generator",
+          "--set=generator.entries=100");
+      String report = shim("consume", "--until-idle=10", "--set=target=count");
+
+      assertThat(report).contains("deliveredEntries=100,");
+    } finally {
+      brokers.destroy();
+      brokers.waitFor(60, TimeUnit.SECONDS);
+      brokers.destroyForcibly();
+    }
+  }
+
+  @Test
+  void theArchiveSaysHowToProvideTheJarsOfABroker() throws Exception {
+    assertThat(runExpecting(2, picsou, "shim", "brokers")).contains("Set --kafka-libs");
+  }
+
+  private static String shim(String subcommand, String... options) throws Exception {
+    Stream<String> command = Stream.of(picsou, "shim", subcommand, "--config=shim");
+    return run(Stream.concat(command, Arrays.stream(options)).toArray(String[]::new));
   }
 
   private static void write(String name, String connector, String... settings) throws IOException {
@@ -61,8 +119,13 @@ class DistIT {
     }
   }
 
-  /** Runs a command in the working directory, with no input, and expects that it succeeds. */
-  private static void run(String... command) throws IOException, InterruptedException {
+  private static String run(String... command) throws IOException, InterruptedException {
+    return runExpecting(0, command);
+  }
+
+  /** Runs a command in the working directory, checks its exit code, and returns its output. */
+  private static String runExpecting(int exitCode, String... command)
+      throws IOException, InterruptedException {
     Path output = WORK.resolve("output.txt");
     Process process =
         new ProcessBuilder(command)
@@ -73,6 +136,7 @@ class DistIT {
     boolean ended = process.waitFor(120, TimeUnit.SECONDS);
     process.destroyForcibly();
     assertThat(ended).as(Files.readString(output)).isTrue();
-    assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+    assertThat(process.exitValue()).as(Files.readString(output)).isEqualTo(exitCode);
+    return Files.readString(output);
   }
 }

@@ -1,8 +1,12 @@
 package io.picsou.it;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -18,6 +22,15 @@ class RoomsTest {
 
   @Test
   void arrowsPointOneWay() {
+    // The classes of picsou-common kept their released package names, so only their location
+    // distinguishes them from the transport.
+    DescribedPredicate<JavaClass> common =
+        DescribedPredicate.describe(
+            "in picsou-common",
+            type ->
+                type.getSource()
+                    .filter(source -> source.getUri().toString().contains("/picsou-common/"))
+                    .isPresent());
     layeredArchitecture()
         .consideringOnlyDependenciesInLayers()
         .layer("core")
@@ -25,7 +38,9 @@ class RoomsTest {
         .layer("local")
         .definedBy("io.picsou.local..")
         .layer("transport")
-        .definedBy("io.picsou.transport..")
+        .definedBy(resideInAPackage("io.picsou.transport..").and(not(common)))
+        .layer("common")
+        .definedBy(resideInAPackage("io.picsou.transport..").and(common))
         .layer("rsm")
         .definedBy("io.picsou.rsm..")
         .layer("config")
@@ -51,7 +66,7 @@ class RoomsTest {
         .whereLayer("runner")
         .mayOnlyBeAccessedByLayers("command", "measurements")
         .whereLayer("kafka baseline")
-        .mayOnlyBeAccessedByLayers("measurements")
+        .mayOnlyBeAccessedByLayers("command", "measurements")
         .whereLayer("source")
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("sink")
@@ -61,7 +76,10 @@ class RoomsTest {
         .whereLayer("rsm")
         .mayOnlyBeAccessedByLayers("source", "sink", "kafka baseline", "command", "measurements")
         .whereLayer("transport")
-        .mayOnlyBeAccessedByLayers("rsm", "source", "sink", "command", "measurements")
+        .mayOnlyBeAccessedByLayers("source", "sink", "command", "measurements")
+        .whereLayer("common")
+        .mayOnlyBeAccessedByLayers(
+            "transport", "rsm", "kafka baseline", "source", "sink", "command", "measurements")
         .check(CLASSES);
   }
 

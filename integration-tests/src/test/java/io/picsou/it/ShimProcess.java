@@ -43,7 +43,7 @@ final class ShimProcess implements AutoCloseable {
             .start());
   }
 
-  /** As kill -9 does. */
+  /** Kills the process with SIGKILL. */
   void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }

@@ -29,7 +29,8 @@ import picocli.CommandLine.ScopeType;
       StatusCommand.class,
       LogCommand.class,
       DemoCommand.class,
-      SimCommand.class
+      SimCommand.class,
+      ShimCommand.class
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {

@@ -69,6 +69,11 @@ public record LocalKafkaOptions(
         Duration.ofMinutes(3));
   }
 
+  /** Returns a copy that takes the broker's jars from another directory. */
+  public LocalKafkaOptions withLibs(Path otherLibs) {
+    return new LocalKafkaOptions(otherLibs, directory, places, jvm, broker, startTimeout);
+  }
+
   /** The same with brokers in other places. */
   public LocalKafkaOptions at(List<Place> others) {
     return new LocalKafkaOptions(libs, directory, others, jvm, broker, startTimeout);

@@ -1,10 +1,8 @@
-package io.picsou.bench;
+package io.picsou.cli;
 
 import io.picsou.baseline.kafka.local.LocalKafka;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions.Place;
-import io.picsou.cli.Interruption;
-import io.picsou.cli.StopConditions;
 import io.picsou.cli.process.TemporaryFiles;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -16,6 +14,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code picsou shim brokers}: a Kafka cluster to try the shims on. */
@@ -49,18 +48,34 @@ final class ShimBrokersCommand implements Callable<Integer> {
           "Directory for the brokers' data, which is kept. Default: a temporary directory")
   private Path directory;
 
+  @Option(
+      names = "--kafka-libs",
+      paramLabel = "DIR",
+      defaultValue = "${sys:" + LocalKafkaOptions.LIBS + "}",
+      description =
+          "Directory with a broker's jars, such as the libs directory of a Kafka installation."
+              + " Required, except in a checkout of the sources, which downloads them.")
+  private Path libs;
+
   @Mixin private StopConditions stop;
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws Exception {
+    if (libs == null || !Files.isDirectory(libs)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "A Kafka broker's jars are needed. Set --kafka-libs to the libs directory of a Kafka"
+              + " installation."
+              + (libs == null ? "" : " " + libs + " is not a directory."));
+    }
     return Interruption.guard(this::run);
   }
 
   private int run(Interruption interruption) throws Exception {
-    Path place = directory == null ? Files.createTempDirectory("picsou-kafka-") : directory;
-    try (LocalKafka kafka = LocalKafka.start(options(place))) {
+    Path data = directory == null ? Files.createTempDirectory("picsou-kafka-") : directory;
+    try (LocalKafka kafka = LocalKafka.start(options(data))) {
       PrintWriter out = spec.commandLine().getOut();
       out.println(kafka.bootstrap());
       out.flush();
@@ -70,14 +85,15 @@ final class ShimBrokersCommand implements Callable<Integer> {
       }
     } finally {
       if (directory == null) {
-        TemporaryFiles.delete(place);
+        TemporaryFiles.delete(data);
       }
     }
     return ExitCode.OK;
   }
 
-  private LocalKafkaOptions options(Path place) {
-    return LocalKafkaOptions.in(place)
+  private LocalKafkaOptions options(Path data) {
+    return LocalKafkaOptions.in(data)
+        .withLibs(libs)
         .at(Collections.nCopies(brokers, Place.loopback()))
         .withHeap(heap);
   }

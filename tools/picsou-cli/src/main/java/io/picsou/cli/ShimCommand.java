@@ -1,4 +1,4 @@
-package io.picsou.bench;
+package io.picsou.cli;
 
 import picocli.CommandLine.Command;
 

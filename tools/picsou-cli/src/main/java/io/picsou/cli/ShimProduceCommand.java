@@ -1,9 +1,8 @@
-package io.picsou.bench;
+package io.picsou.cli;
 
 import io.picsou.baseline.kafka.LogSource;
 import io.picsou.baseline.kafka.ProducerSettings;
 import io.picsou.baseline.kafka.ProducerShim;
-import io.picsou.cli.Interruption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

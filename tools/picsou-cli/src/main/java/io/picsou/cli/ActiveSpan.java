@@ -1,4 +1,4 @@
-package io.picsou.bench;
+package io.picsou.cli;
 
 /**
  * How fast something went between the first and the last time that it was seen to move: waiting

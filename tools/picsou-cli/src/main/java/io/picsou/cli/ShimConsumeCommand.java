@@ -1,8 +1,7 @@
-package io.picsou.bench;
+package io.picsou.cli;
 
 import io.picsou.baseline.kafka.ConsumerSettings;
 import io.picsou.baseline.kafka.ConsumerShim;
-import io.picsou.cli.Interruption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

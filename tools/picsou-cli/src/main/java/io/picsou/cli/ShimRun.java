@@ -1,10 +1,6 @@
-package io.picsou.bench;
+package io.picsou.cli;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.picsou.cli.ErrorReport;
-import io.picsou.cli.Interruption;
-import io.picsou.cli.Progress;
-import io.picsou.cli.StopConditions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
