@@ -85,6 +85,15 @@ class RoomsTest {
 
   @Test
   void packagesDoNotGoInCircles() {
-    slices().matching("io.picsou.(**)").should().beFreeOfCycles().check(CLASSES);
+    // The public API fixes io.picsou.rsm.etcd, which holds both the entry points and the value
+    // types that their implementation uses. Only its calls into that implementation are exempt.
+    slices()
+        .matching("io.picsou.(**)")
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(
+            JavaClass.Predicates.resideInAPackage("io.picsou.rsm.etcd"),
+            JavaClass.Predicates.resideInAPackage("io.picsou.rsm.etcd.internal.."))
+        .check(CLASSES);
   }
 }

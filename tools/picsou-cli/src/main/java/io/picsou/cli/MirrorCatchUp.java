@@ -1,10 +1,10 @@
 package io.picsou.cli;
 
 import io.picsou.rsm.etcd.EtcdLease;
-import io.picsou.rsm.etcd.internal.failover.Mark;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.rsm.etcd.mirror.MirrorOptions;
@@ -93,7 +93,7 @@ final class MirrorCatchUp implements Replication {
   }
 
   private boolean isActive() throws InterruptedException {
-    Mark mark = Standbys.mark(standby);
+    MirrorCheckpoint mark = Standbys.mark(standby);
     try (EtcdLease leases = new EtcdLease(target.config(), LEASE_TIMEOUT)) {
       return mark != null && leases.lives(mark.lease());
     }

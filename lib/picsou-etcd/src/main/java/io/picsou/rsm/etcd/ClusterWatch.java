@@ -1,6 +1,8 @@
 package io.picsou.rsm.etcd;
 
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.watch.MemberWatch;
 import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.List;

@@ -5,10 +5,22 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
-import io.picsou.rsm.etcd.TargetWriter.Outcome;
+import io.picsou.rsm.etcd.internal.apply.BackupAdoption;
+import io.picsou.rsm.etcd.internal.apply.EntryDecoder;
+import io.picsou.rsm.etcd.internal.apply.PendingEntries;
+import io.picsou.rsm.etcd.internal.apply.SinkReadiness;
+import io.picsou.rsm.etcd.internal.apply.SnapshotChunkApplier;
+import io.picsou.rsm.etcd.internal.apply.SnapshotGuard;
+import io.picsou.rsm.etcd.internal.conflict.Echo;
+import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
+import io.picsou.rsm.etcd.internal.conflict.TwoWayConflictResolver;
 import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
+import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.write.ChangeSet;
+import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
+import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
@@ -41,19 +53,19 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private static final long UNKNOWN = -1;
 
   private final EtcdRequests target;
-  private final AppliedMark mark;
+  private final SinkCheckpoint mark;
 
   /** Whether it tells about whichever log has got furthest. */
   private final boolean isOfAny;
 
-  private final EntryRevisions revisions;
+  private final EntryDecoder revisions;
   private final int txnOps;
-  private final WaitingEntries waiting;
-  private final TargetWriter writer;
-  private final ForeignKeys foreign;
+  private final PendingEntries waiting;
+  private final CheckpointedWriter writer;
+  private final ForeignKeyGuard foreign;
   private final BackupAdoption backup;
-  private final PartApplier parts;
-  private final EchoChecks echoes;
+  private final SnapshotChunkApplier parts;
+  private final TwoWayConflictResolver echoes;
   private final SinkReadiness readiness;
   private final IdlePace idle = new IdlePace(Duration.ofSeconds(1), Duration.ofHours(1));
   private long applied = UNKNOWN;
@@ -66,21 +78,22 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   private EtcdApplier(EtcdConfig config, String rsmId, Duration patience) {
     this.target = new EtcdRequests(config, patience);
-    this.mark = AppliedMark.of(config.appliedPrefix(), rsmId);
+    this.mark = SinkCheckpoint.of(config.appliedPrefix(), rsmId);
     this.isOfAny = rsmId.isEmpty();
     ReservedKeys reserved = ReservedKeys.of(config.appliedPrefix());
-    this.revisions = new EntryRevisions(target, reserved);
+    this.revisions = new EntryDecoder(target, reserved);
     this.txnOps = config.number(EtcdConfig.TXN_OPS);
     int txnBytes = config.number(EtcdConfig.TXN_BYTES);
-    this.waiting = new WaitingEntries(txnBytes);
+    this.waiting = new PendingEntries(txnBytes);
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
     SinkKeys sinkKeys = new SinkKeys(config.appliedPrefix(), rsmId);
-    this.writer = new TargetWriter(target, config, mark.key(), sinkKeys.scanned(), scope, patience);
+    this.writer =
+        new CheckpointedWriter(target, config, mark.key(), sinkKeys.scanned(), scope, patience);
     this.backup = new BackupAdoption(writer, sinkKeys, scope);
-    this.foreign = new ForeignKeys(config, target, writer, mark, rsmId, scope);
+    this.foreign = new ForeignKeyGuard(config, target, writer, mark, rsmId, scope);
     SnapshotGuard guard = new SnapshotGuard(config, target, writer, mark, foreign);
-    this.parts = new PartApplier(config, writer, foreign, guard, reserved, sinkKeys);
-    this.echoes = new EchoChecks(target, mark, rsmId, txnOps, txnBytes);
+    this.parts = new SnapshotChunkApplier(config, writer, foreign, guard, reserved, sinkKeys);
+    this.echoes = new TwoWayConflictResolver(target, mark, rsmId, txnOps, txnBytes);
     this.readiness = new SinkReadiness(config, rsmId);
   }
 
@@ -156,7 +169,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     if (entry.sequence() == 1 && backup.adoptKeys(entry)) {
       ask();
     }
-    Changes changes = changes(entry);
+    ChangeSet changes = changes(entry);
     if (!fits(changes)) {
       flush();
     }
@@ -168,13 +181,13 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   }
 
   /** Whether an entry can share a transaction with those that wait. */
-  private boolean fits(Changes changes) {
+  private boolean fits(ChangeSet changes) {
     return last <= applied
         || (last - applied < MOST_ENTRIES && waiting.fits(changes, writer.batchSize()));
   }
 
   /** What an entry changes here. */
-  private Changes changes(Entry entry) throws InterruptedException {
+  private ChangeSet changes(Entry entry) throws InterruptedException {
     EtcdRevision revision = decode(entry);
     String author = Echo.author(entry);
     if (author != null) {
@@ -201,8 +214,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       LeaseChanges notes = new LeaseChanges();
       LeaseHeaders.addNotes(entry, notes);
       long now =
-          parts.apply(
-              entry.sequence(), entry.isStart(), EntryRevisions.chunk(entry), notes, applied);
+          parts.apply(entry.sequence(), entry.isStart(), EntryDecoder.chunk(entry), notes, applied);
       settle(now, parts.completed() ? entry.sequence() : applied);
       idle.wroteChange();
     } catch (IllegalArgumentException e) {
@@ -224,7 +236,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   public void flush() throws InterruptedException {
     while (last > applied) {
       String what = "the transaction of entries " + (applied() + 1) + "-" + last;
-      Changes changes = waiting.changes();
+      ChangeSet changes = waiting.changes();
       Outcome outcome = foreign.check(changes) ? write(what, changes) : Outcome.MOVED;
       if (!changes.isEmpty()) {
         idle.wroteChange();
@@ -234,16 +246,16 @@ public final class EtcdApplier implements StandbyApplier.Shared {
           foreign.saved();
           settle(last, last);
         }
-        case MOVED -> settle(AppliedMark.sequence(writer.mark()), applied);
+        case MOVED -> settle(SinkCheckpoint.sequence(writer.mark()), applied);
         case REFUSED -> {} // the next check finds what others have written
       }
     }
   }
 
-  private Outcome write(String what, Changes changes) throws InterruptedException {
+  private Outcome write(String what, ChangeSet changes) throws InterruptedException {
     try {
       return writer.write(
-          what, AppliedMark.text(last), changes, foreign.unchanged(changes), foreign.save());
+          what, SinkCheckpoint.text(last), changes, foreign.unchanged(changes), foreign.save());
     } catch (IllegalArgumentException e) {
       throw new RsmException(
           "%s has more operations than %s=%d allows; raise it and the target's --max-txn-ops"
@@ -279,7 +291,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** Deletes the lease records that earlier transactions had no room for. */
   private void deleteStaleLeases() throws InterruptedException {
     long end = System.nanoTime() + CLEANUP_NANOS;
-    Changes none = new Changes();
+    ChangeSet none = new ChangeSet();
     while (writer.hasStaleLeases() && applied > 0 && System.nanoTime() - end < 0) {
       foreign.look();
       String what = "deleting stale lease records";
@@ -287,7 +299,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
           == Outcome.WRITTEN) {
         foreign.saved();
       } else {
-        settle(AppliedMark.sequence(writer.mark()), applied);
+        settle(SinkCheckpoint.sequence(writer.mark()), applied);
       }
     }
   }
@@ -324,7 +336,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   }
 
   private void ask() throws InterruptedException {
-    settle(isOfAny ? mark.furthest(target) : AppliedMark.sequence(writer.read()), position());
+    settle(isOfAny ? mark.furthest(target) : SinkCheckpoint.sequence(writer.read()), position());
   }
 
   /**

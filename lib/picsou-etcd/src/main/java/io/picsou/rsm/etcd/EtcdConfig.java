@@ -1,9 +1,12 @@
 package io.picsou.rsm.etcd;
 
 import com.google.protobuf.ByteString;
+import io.netty.handler.ssl.SslContext;
+import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.config.EtcdEndpoint;
+import io.picsou.rsm.etcd.internal.config.EtcdTls;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.internal.Backoff;
-import io.picsou.rsm.internal.ServerSettings;
 import io.picsou.transport.settings.SettingList;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,19 +47,6 @@ public final class EtcdConfig {
 
   public static final String LEASES = "etcd.leases";
 
-  /**
-   * The value of {@link #LEASES} with which new logs replicate leases, and others stay as they are.
-   */
-  static final String LEASES_AUTO = "auto";
-
-  static final ServerSettings SERVER = new ServerSettings("etcd.");
-
-  /** The value of {@link #ON_COMPACTION} with which a reader goes on by itself. */
-  static final String SNAPSHOT = "snapshot";
-
-  /** The value of {@link #FOREIGN_KEYS} with which an applier replaces them. */
-  static final String REPLACE = "replace";
-
   public static final String FOREIGN_KEYS = "etcd.foreign.keys";
   public static final String TXN_OPS = "etcd.txn.max.ops";
   public static final String TXN_BYTES = "etcd.txn.batch.bytes";
@@ -81,7 +71,7 @@ public final class EtcdConfig {
     this.config = config;
     this.endpoints =
         items(ENDPOINTS).stream().map(text -> EtcdEndpoint.parse(ENDPOINTS, text)).toList();
-    EtcdDefinition.check(config, endpoints);
+    EtcdConfigDefinition.check(config, endpoints);
     this.tls = new EtcdTls(config);
   }
 
@@ -100,7 +90,7 @@ public final class EtcdConfig {
    * The same settings for a {@link ClusterWatch}: one failure is enough to try the next member, and
    * silence is looked into soon.
    */
-  EtcdConfig failingOver() {
+  public EtcdConfig failingOver() {
     Map<String, String> all = new HashMap<>(config.originalsStrings());
     all.putAll(QUICK);
     return of(all);
@@ -114,46 +104,47 @@ public final class EtcdConfig {
 
   /** Adds the settings that readers and appliers share. */
   public static ConfigDef defineConnection(ConfigDef def) {
-    return EtcdDefinition.addConnection(def);
+    return EtcdConfigDefinition.addConnection(def);
   }
 
   /** Adds the settings of a reader. */
   public static ConfigDef defineReader(ConfigDef def) {
-    return EtcdDefinition.addReader(def);
+    return EtcdConfigDefinition.addReader(def);
   }
 
   /** Adds the settings of an applier. */
   public static ConfigDef defineApplier(ConfigDef def) {
-    return EtcdDefinition.addApplier(def);
+    return EtcdConfigDefinition.addApplier(def);
   }
 
-  List<EtcdEndpoint> endpoints() {
-    return endpoints;
+  /** Returns the client URLs of the members, each with its scheme. */
+  public List<String> endpoints() {
+    return endpoints.stream().map(EtcdEndpoint::toString).toList();
   }
 
-  String user() {
+  public String user() {
     return config.getString(USER);
   }
 
-  Password password() {
+  public Password password() {
     return config.getPassword(PASSWORD);
   }
 
-  /** For https endpoints. */
-  EtcdTls tls() {
-    return tls;
+  /** Returns the TLS context for https connections to a host. It picks up renewed files. */
+  public SslContext sslContext(String host) {
+    return tls.context(host);
   }
 
-  Duration duration(String key) {
+  public Duration duration(String key) {
     return Duration.ofMillis(config.getLong(key));
   }
 
   /** When to ask etcd again. */
-  Backoff backoff() {
-    return SERVER.backoff(config);
+  public Backoff backoff() {
+    return EtcdConfigDefinition.SERVER.backoff(config);
   }
 
-  int number(String key) {
+  public int number(String key) {
     return config.getInt(key);
   }
 
@@ -162,7 +153,7 @@ public final class EtcdConfig {
     return number(TXN_OPS);
   }
 
-  long baseRevision() {
+  public long baseRevision() {
     return config.getLong(BASE_REVISION);
   }
 
@@ -170,13 +161,13 @@ public final class EtcdConfig {
    * The keys that go into entries. Readers filter, never their watches: a filtered watch would skip
    * revisions, and a gap could not be told from a filtered revision.
    */
-  KeyIntervals carried() {
+  public KeyIntervals carried() {
     KeyIntervals keys =
         includesAll() ? KeyIntervals.ALL : KeyIntervals.ofPrefixes(prefixes(INCLUDE));
     return keys.without(prefixes(EXCLUDE));
   }
 
-  boolean includesAll() {
+  public boolean includesAll() {
     return items(INCLUDE).isEmpty();
   }
 
@@ -193,22 +184,22 @@ public final class EtcdConfig {
     return config.getString(APPLIED_PREFIX);
   }
 
-  boolean forwardApplied() {
+  public boolean forwardApplied() {
     return config.getBoolean(FORWARD_APPLIED);
   }
 
   /** Whether a reader that has missed revisions goes on with a snapshot. */
-  boolean startsAnew() {
-    return config.getString(ON_COMPACTION).equals(SNAPSHOT);
+  public boolean startsAnew() {
+    return config.getString(ON_COMPACTION).equals(EtcdConfigDefinition.SNAPSHOT);
   }
 
   /** The value of {@link #LEASES}. */
-  String leases() {
+  public String leases() {
     return config.getString(LEASES);
   }
 
   /** Whether an applier may change keys that were there before it. */
-  boolean replacesForeignKeys() {
-    return config.getString(FOREIGN_KEYS).equals(REPLACE);
+  public boolean replacesForeignKeys() {
+    return config.getString(FOREIGN_KEYS).equals(EtcdConfigDefinition.REPLACE);
   }
 }

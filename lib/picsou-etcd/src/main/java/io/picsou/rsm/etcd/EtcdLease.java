@@ -10,6 +10,8 @@ import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.grpc.StatusRuntimeException;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
+import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

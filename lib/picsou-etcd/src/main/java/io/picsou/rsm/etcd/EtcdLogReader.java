@@ -5,7 +5,14 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.conflict.ReverseLinkProbe;
 import io.picsou.rsm.etcd.internal.lease.ReadAhead;
+import io.picsou.rsm.etcd.internal.read.EntryBuffer;
+import io.picsou.rsm.etcd.internal.read.LeaseReplicator;
+import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
+import io.picsou.rsm.etcd.internal.snapshot.SnapshotCoordinator;
+import io.picsou.rsm.etcd.internal.watch.MemberWatch;
 import io.picsou.rsm.etcd.snapshot.Marker;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
@@ -45,22 +52,22 @@ public final class EtcdLogReader implements CommittedLogReader {
 
   private final long openedNanos = System.nanoTime();
   private final MemberWatch watch;
-  private final RevisionLog log;
+  private final RevisionSequencer log;
 
   /** Null for a log without a name. */
-  private final Neighbours.Answers answers;
+  private final ReverseLinkProbe.Answers answers;
 
   /** Null for a log without a name, which has no snapshots. */
-  private final SourceSnapshots snapshots;
+  private final SnapshotCoordinator snapshots;
 
   /** Null for a log without a name, which has no leases. */
-  private final SourceLeases leases;
+  private final LeaseReplicator leases;
 
   private final boolean startsAnew;
   private final boolean copiesAllKeys;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Deque<RevisionEvents> unread = new ArrayDeque<>();
-  private final ReadEntries ready = new ReadEntries();
+  private final EntryBuffer ready = new EntryBuffer();
   private List<EtcdPlace> returned = List.of();
   private RsmException trouble;
 
@@ -76,13 +83,13 @@ public final class EtcdLogReader implements CommittedLogReader {
   private EtcdLogReader(EtcdConfig config, String rsmId, EtcdPlace after) {
     EtcdMember member = new EtcdMember(config, config.endpoints().get(0));
     this.answers =
-        rsmId == null ? null : new Neighbours.Answers(member, config.appliedPrefix(), rsmId);
+        rsmId == null ? null : new ReverseLinkProbe.Answers(member, config.appliedPrefix(), rsmId);
     this.watch = new MemberWatch(config, member, after.clusterId());
-    this.log = new RevisionLog(config, rsmId, after);
+    this.log = new RevisionSequencer(config, rsmId, after);
     this.lastRevision = log.last().revision();
     boolean resumes = after.sequence() > 0;
-    this.snapshots = rsmId == null ? null : new SourceSnapshots(config, rsmId, resumes);
-    this.leases = rsmId == null ? null : new SourceLeases(config, rsmId, resumes);
+    this.snapshots = rsmId == null ? null : new SnapshotCoordinator(config, rsmId, resumes);
+    this.leases = rsmId == null ? null : new LeaseReplicator(config, rsmId, resumes);
     // A log that begins after a base revision is meant to leave out the keys before it.
     this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
     this.startsAnew = snapshots != null && config.startsAnew();
@@ -178,7 +185,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     while (ready.bytes() < maxBytes && trouble == null && fetch(Duration.ZERO)) {
       // As many as are there.
     }
-    List<ReadEntries.Item> run = ready.take(maxBytes);
+    List<EntryBuffer.Item> run = ready.take(maxBytes);
     if (run.isEmpty() && trouble != null) {
       RsmException reported = trouble;
       trouble = reported.retriable() ? null : reported;
@@ -187,8 +194,8 @@ public final class EtcdLogReader implements CommittedLogReader {
     if (!run.isEmpty()) {
       lastRevision = run.get(run.size() - 1).revision();
     }
-    returned = run.stream().map(ReadEntries.Item::place).toList();
-    return run.isEmpty() ? null : Frame.of(run.stream().map(ReadEntries.Item::entry).toList());
+    returned = run.stream().map(EntryBuffer.Item::place).toList();
+    return run.isEmpty() ? null : Frame.of(run.stream().map(EntryBuffer.Item::entry).toList());
   }
 
   @Override
@@ -237,7 +244,7 @@ public final class EtcdLogReader implements CommittedLogReader {
 
   /** Has one note of TTLs cover all revisions that are arriving. */
   private void readAhead(List<RevisionEvents> first) throws InterruptedException {
-    if (!startsAnew || !leases.isOn() || first.stream().noneMatch(SourceLeases::hasLease)) {
+    if (!startsAnew || !leases.isOn() || first.stream().noneMatch(LeaseReplicator::hasLease)) {
       return;
     }
     ReadAhead limit = new ReadAhead();
@@ -304,7 +311,7 @@ public final class EtcdLogReader implements CommittedLogReader {
       }
       throw e;
     }
-    ready.add(new ReadEntries.Item(entry, log.place(watch.clusterId()), revision.revision()));
+    ready.add(new EntryBuffer.Item(entry, log.place(watch.clusterId()), revision.revision()));
     return true;
   }
 

@@ -14,6 +14,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
+import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;

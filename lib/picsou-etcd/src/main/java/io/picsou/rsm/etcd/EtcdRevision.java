@@ -60,7 +60,7 @@ public record EtcdRevision(List<Operation> operations) {
       return value == null;
     }
 
-    int bytes() {
+    public int bytes() {
       return key.size() + (deletes() ? 0 : value.size());
     }
   }

@@ -47,7 +47,7 @@ public record LastRevision(long revision, long digest) {
    *
    * @param seen the first revisions of the watch, which begins here or earlier
    */
-  boolean continuedBy(List<RevisionEvents> seen) {
+  public boolean continuedBy(List<RevisionEvents> seen) {
     for (RevisionEvents each : seen) {
       if (each.revision() >= revision) {
         return isDigestOf(each.revision() == revision ? each.events() : List.of());

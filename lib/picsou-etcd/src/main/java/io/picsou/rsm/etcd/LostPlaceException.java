@@ -10,16 +10,16 @@ public final class LostPlaceException extends RsmException {
   private static final long serialVersionUID = 1L;
 
   /** How the reason ends if the history was rewritten. */
-  static final String REWRITTEN = "restored or wiped";
+  public static final String REWRITTEN = "restored or wiped";
 
   private final String reason;
   private final boolean sameCluster;
 
-  LostPlaceException(String reason, String message) {
+  public LostPlaceException(String reason, String message) {
     this(reason, message, true);
   }
 
-  LostPlaceException(String reason, String message, boolean sameCluster) {
+  public LostPlaceException(String reason, String message, boolean sameCluster) {
     super(message, false, null);
     this.reason = reason;
     this.sameCluster = sameCluster;
@@ -31,7 +31,7 @@ public final class LostPlaceException extends RsmException {
   }
 
   /** Whether the revision that was asked for is still to come, as far as the member knows. */
-  boolean isAhead() {
+  public boolean isAhead() {
     return reason.contains("future revision");
   }
 

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
+import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.conflict.ForeignKeySet;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
@@ -101,7 +103,7 @@ class ApplierTurnsIT {
       assertThat(applier.applied()).isEqualTo(1);
     }
     assertThat(client.content()).containsAllEntriesOf(source);
-    if (foreignKeys.equals(EtcdConfig.REPLACE)) {
+    if (foreignKeys.equals(EtcdConfigDefinition.REPLACE)) {
       assertThat(client.content()).doesNotContainKey("theirs/1");
     } else {
       assertThat(client.content().keySet()).containsAll(busy.keys());
@@ -152,7 +154,7 @@ class ApplierTurnsIT {
       next.apply(Frame.of(List.of(Entry.of(2, Turns.change("ours/0", "w")))));
       next.flush();
     }
-    OthersKeys known = OthersKeys.parse(client.content().get("picsou/applied/others/log"));
+    ForeignKeySet known = ForeignKeySet.parse(client.content().get("picsou/applied/others/log"));
     assertThat(theirs).allMatch(key -> known.contains(bytes(key)));
   }
 

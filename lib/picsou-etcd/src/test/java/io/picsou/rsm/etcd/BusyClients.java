@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /** Clients of a cluster that write one new key after the other, and never pause. */
-final class BusyClients implements AutoCloseable {
+public final class BusyClients implements AutoCloseable {
   static final String VALUE = "kept";
 
   private static final int CLIENTS = 4;
@@ -25,7 +25,7 @@ final class BusyClients implements AutoCloseable {
   private volatile boolean closed;
 
   /** Returns when they are at work. */
-  BusyClients(EtcdClient client, String prefix) {
+  public BusyClients(EtcdClient client, String prefix) {
     this.prefix = prefix;
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(CompletableFuture.runAsync(() -> write(client), threads));
@@ -40,7 +40,7 @@ final class BusyClients implements AutoCloseable {
   }
 
   /** All that they have written. */
-  List<String> keys() {
+  public List<String> keys() {
     assertThat(closed).as("the clients have ended").isTrue();
     return IntStream.rangeClosed(1, written.get()).mapToObj(i -> prefix + i).toList();
   }

@@ -11,6 +11,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -205,7 +206,7 @@ class EtcdApplierIT {
       applier.apply(frame(3, List.of(one("polite/k", "2"))));
       applier.flush();
     }
-    String[] replace = {EtcdConfig.FOREIGN_KEYS, EtcdConfig.REPLACE};
+    String[] replace = {EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE};
     EtcdConfig rude = ReaderRun.config(cluster.endpoint(0), replace);
     try (EtcdApplier applier = EtcdApplier.open(rude, "polite")) {
       applier.apply(frame(4, List.of(one("theirs/later", "ours"))));

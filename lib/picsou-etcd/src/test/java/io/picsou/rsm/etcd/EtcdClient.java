@@ -14,6 +14,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.util.List;
 import java.util.Map;
@@ -36,11 +37,11 @@ public final class EtcdClient implements AutoCloseable {
     member = EtcdCluster.connect(endpoint, settings);
   }
 
-  EtcdMember member() {
+  public EtcdMember member() {
     return member;
   }
 
-  static ByteString bytes(String text) {
+  public static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
   }
 

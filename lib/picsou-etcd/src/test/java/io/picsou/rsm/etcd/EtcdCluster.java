@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.picsou.local.BoundProcess;
 import io.picsou.local.LocalPorts;
 import io.picsou.rsm.InstalledProgram;
+import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.rsm.etcd.keys.KeyIntervals;
-import io.picsou.transport.settings.HostPort;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,19 +14,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EtcdConfigTest {
-  private static EtcdEndpoint endpoint(String host, int port, boolean tls) {
-    return new EtcdEndpoint(new HostPort(host, port), tls);
-  }
 
   @Test
   void takesEndpointsInEveryForm() {
     EtcdConfig config =
         EtcdConfig.of(Map.of("etcd.endpoints", "prod_etcd:1,http://[::1]:2 ,, HTTP://C:3/,"));
     assertThat(config.endpoints())
-        .containsExactly(
-            endpoint("prod_etcd", 1, false), endpoint("::1", 2, false), endpoint("c", 3, false));
+        .containsExactly("http://prod_etcd:1", "http://[::1]:2", "http://c:3");
     assertThat(EtcdConfig.of(Map.of("etcd.endpoints", "https://a:1")).endpoints())
-        .containsExactly(endpoint("a", 1, true));
+        .containsExactly("https://a:1");
   }
 
   @Test

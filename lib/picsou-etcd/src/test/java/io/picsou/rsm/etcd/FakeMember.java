@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A member that answers transactions and reads as the test says, on a port of its own. */
-final class FakeMember extends KVGrpc.KVImplBase implements AutoCloseable {
+public final class FakeMember extends KVGrpc.KVImplBase implements AutoCloseable {
   final AtomicInteger asked = new AtomicInteger();
   final AtomicInteger logins = new AtomicInteger();
   private final Consumer<StreamObserver<TxnResponse>> answer;
@@ -31,7 +31,7 @@ final class FakeMember extends KVGrpc.KVImplBase implements AutoCloseable {
     this(observer -> {}, (request, observer) -> reads.accept(observer));
   }
 
-  FakeMember(
+  public FakeMember(
       Consumer<StreamObserver<TxnResponse>> answer,
       BiConsumer<RangeRequest, StreamObserver<RangeResponse>> reads)
       throws IOException {
@@ -45,7 +45,7 @@ final class FakeMember extends KVGrpc.KVImplBase implements AutoCloseable {
             .start();
   }
 
-  String endpoint() {
+  public String endpoint() {
     return "http://127.0.0.1:" + server.getPort();
   }
 

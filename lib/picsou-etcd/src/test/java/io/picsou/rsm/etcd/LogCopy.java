@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -46,7 +47,7 @@ public final class LogCopy implements AutoCloseable {
     Map<String, String> settings = new HashMap<>();
     settings.put(EtcdConfig.ENDPOINTS, endpoints);
     settings.put(EtcdConfig.STALL_TIMEOUT, "1000");
-    settings.put(EtcdConfig.ON_COMPACTION, EtcdConfig.SNAPSHOT);
+    settings.put(EtcdConfig.ON_COMPACTION, EtcdConfigDefinition.SNAPSHOT);
     for (int i = 0; i < more.length; i += 2) {
       settings.put(more[i], more[i + 1]);
     }

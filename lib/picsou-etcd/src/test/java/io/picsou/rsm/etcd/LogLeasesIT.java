@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.entry.Entry;
+import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
 import io.picsou.rsm.etcd.snapshot.Marker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

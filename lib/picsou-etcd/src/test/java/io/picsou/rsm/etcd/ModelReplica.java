@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.core.entry.Entry;
+import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.snapshot.Marker;
 import io.picsou.rsm.etcd.snapshot.PartCutter;
@@ -24,7 +25,7 @@ final class ModelReplica {
   private final KeyIntervals carried;
   private final ModelSource source;
   private final Random random;
-  private RevisionLog revisions;
+  private RevisionSequencer revisions;
   private Rounds rounds;
   private EtcdPlace place = EtcdPlace.START;
   private boolean lost;
@@ -42,7 +43,7 @@ final class ModelReplica {
 
   /** Goes on from what it has kept. */
   void restart() {
-    revisions = new RevisionLog(config, "a", place);
+    revisions = new RevisionSequencer(config, "a", place);
     rounds = new Rounds(carried.digest(), PART_BYTES);
     lost = false;
     next = null;

@@ -7,6 +7,8 @@ import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.watch.RevisionAssembler;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads a log up to a sequence, with a deadline. */
-final class ReaderRun {
+public final class ReaderRun {
   private static final Duration DEADLINE = Duration.ofSeconds(60);
 
   private ReaderRun() {}
 
-  static EtcdConfig config(String endpoint, String... more) {
+  public static EtcdConfig config(String endpoint, String... more) {
     Map<String, String> settings = new HashMap<>();
     settings.put(EtcdConfig.ENDPOINTS, endpoint);
     settings.put(EtcdConfig.STALL_TIMEOUT, "1000");

@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Entry;
+import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -341,7 +342,7 @@ class SnapshotIT {
     assertThat(data(target)).isEqualTo(Map.of("theirs", "1"));
 
     copy.close();
-    copy = new LogCopy(from, 0, to, EtcdConfig.FOREIGN_KEYS, EtcdConfig.REPLACE).start();
+    copy = new LogCopy(from, 0, to, EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE).start();
     awaitEqual();
   }
 

@@ -2,6 +2,7 @@ package io.picsou.rsm.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -101,8 +102,8 @@ class TwoWayIT {
   void aCompactedHistoryDoesNotKeepThemApart() {
     atB.put("both", "b");
     // Only one log runs at a time, so its sink finds no neighbour.
-    fromA = fromA.with(a, 0, b, EtcdConfig.FOREIGN_KEYS, EtcdConfig.REPLACE).start();
-    fromB = fromB.with(b, 0, a, EtcdConfig.FOREIGN_KEYS, EtcdConfig.REPLACE);
+    fromA = fromA.with(a, 0, b, EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE).start();
+    fromB = fromB.with(b, 0, a, EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE);
     for (String key : new String[] {"both", "other"}) {
       atA.put(key, "a");
       Awaitility.await().until(() -> "a".equals(atB.content().get(key)));

@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
+import io.picsou.rsm.etcd.internal.conflict.Echo;
+import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.util.HashSet;
 import java.util.Map;
@@ -32,7 +34,7 @@ class TwoWayModelTest {
     private final ModelSource from;
     private final ModelSource to;
     private final ByteString mark;
-    private final RevisionLog log;
+    private final RevisionSequencer log;
     private final Set<Long> ours = new HashSet<>();
     private long last;
     private Map<ByteString, ByteString> batch =
@@ -43,7 +45,7 @@ class TwoWayModelTest {
       this.from = from;
       this.to = to;
       this.mark = MARKS.concat(bytes(id));
-      this.log = new RevisionLog(CONFIG, id, EtcdPlace.START);
+      this.log = new RevisionSequencer(CONFIG, id, EtcdPlace.START);
     }
 
     boolean isDone() {
@@ -77,7 +79,7 @@ class TwoWayModelTest {
       }
     }
 
-    /** As {@link EchoChecks} decides it. */
+    /** As {@link TwoWayConflictResolver} decides it. */
     private boolean isToRepeat(String author, Operation change) {
       KeyValue found = to.get(change.key());
       if (found == null) {

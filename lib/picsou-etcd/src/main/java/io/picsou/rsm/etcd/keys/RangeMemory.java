@@ -48,7 +48,7 @@ public final class RangeMemory {
   /** The innermost first, the whole range last. */
   private final Deque<Stretch> stretches = new ArrayDeque<>();
 
-  private final KeyChanges changes = new KeyChanges();
+  private final KeyDensityEstimator changes = new KeyDensityEstimator();
 
   /** How many new ends in a row had hardly any keys before them. */
   private int poor;

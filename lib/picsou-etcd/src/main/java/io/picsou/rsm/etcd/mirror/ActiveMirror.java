@@ -3,7 +3,6 @@ package io.picsou.rsm.etcd.mirror;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.Changes;
 import io.picsou.rsm.etcd.ClusterWatch;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.IdlePace;
@@ -12,10 +11,11 @@ import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RangeWatch;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
-import io.picsou.rsm.etcd.internal.failover.Mark;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import java.time.Duration;
@@ -54,16 +54,16 @@ final class ActiveMirror implements AutoCloseable {
 
   private final MirrorSettings settings;
   private final KeyRange range;
-  private final Control control;
-  private final Cluster source;
-  private final Target target;
-  private final Turn turn;
-  private final Copy copy;
-  private final Readiness readiness;
+  private final MirrorContext control;
+  private final ClusterClient source;
+  private final MirrorWriter target;
+  private final LeaderLease turn;
+  private final RangeSynchronizer copy;
+  private final MirrorReadiness readiness;
   private final IdlePace pace = new IdlePace(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /** What the target shows. The mark there may be older if no mirrored key has changed since. */
-  private Mark now;
+  private MirrorCheckpoint now;
 
   /** Whether the mark there is older, and whether only marks of mirrors and logs have changed. */
   private boolean behind;
@@ -81,15 +81,20 @@ final class ActiveMirror implements AutoCloseable {
   /**
    * @param target has read a checkpoint that the planner has accepted
    */
-  ActiveMirror(MirrorSettings settings, Control control, Cluster source, Target target, Turn turn) {
+  ActiveMirror(
+      MirrorSettings settings,
+      MirrorContext control,
+      ClusterClient source,
+      MirrorWriter target,
+      LeaderLease turn) {
     this.settings = settings;
     this.range = settings.range();
     this.control = control;
     this.source = source;
     this.target = target;
     this.turn = turn;
-    this.copy = new Copy(settings, control, target);
-    this.readiness = new Readiness(settings, control);
+    this.copy = new RangeSynchronizer(settings, control, target);
+    this.readiness = new MirrorReadiness(settings, control);
   }
 
   /** Works until it is told to stop, or the target shows this revision of the source. */
@@ -98,7 +103,7 @@ final class ActiveMirror implements AutoCloseable {
     while (true) {
       try {
         if (!beginLeaseRecords()) {
-          write(new Changes());
+          write(new ChangeSet());
         }
         follow(goal);
         return;
@@ -106,7 +111,7 @@ final class ActiveMirror implements AutoCloseable {
         if (!sourceIsKnown) {
           throw otherSource(e.reason());
         }
-        Topology.checkOneCluster(settings.source());
+        TopologyChecks.checkOneCluster(settings.source());
         if (e.isHistoryRewritten() || source.state().getRevision() < now.revision().revision()) {
           throw new SourceRestoredException(e.reason());
         }
@@ -138,7 +143,7 @@ final class ActiveMirror implements AutoCloseable {
       control.say("the target has no lease records yet; comparing all keys");
       now = now.copiedBelow(ByteString.EMPTY);
     }
-    Changes changes = new Changes();
+    ChangeSet changes = new ChangeSet();
     changes.setSourceRevision(now.revision().revision());
     write(changes);
     recordsLeases = true;
@@ -147,7 +152,7 @@ final class ActiveMirror implements AutoCloseable {
 
   /** Decides whether to read the source's history from the checkpoint, or to compare all keys. */
   private void begin() throws InterruptedException {
-    Mark mark = target.mark();
+    MirrorCheckpoint mark = target.mark();
     now = fresh();
     if (source.isLimited()) {
       control.say(LIMITED);
@@ -174,13 +179,14 @@ final class ActiveMirror implements AutoCloseable {
   }
 
   /** Nothing is copied yet, and the source is where it is now. */
-  private Mark fresh() throws InterruptedException {
+  private MirrorCheckpoint fresh() throws InterruptedException {
     return MirrorRoles.emptyMark(settings, source, turn);
   }
 
   private void follow(long goal) throws InterruptedException {
     control.shows(now.revision().revision());
-    try (Feed feed = new Feed(settings, control, watch(), now.revision())) {
+    try (RevisionPrefetcher feed =
+        new RevisionPrefetcher(settings, control, watch(), now.revision())) {
       while (true) {
         control.checkStopped();
         beginLeaseRecords();
@@ -190,7 +196,7 @@ final class ActiveMirror implements AutoCloseable {
         if (!now.complete()) {
           copySlice(feed);
         } else if (now.revision().revision() >= goal) {
-          write(new Changes());
+          write(new ChangeSet());
           return;
         } else if (!feed.await(POLL)) {
           recognizeHistory(feed);
@@ -212,13 +218,13 @@ final class ActiveMirror implements AutoCloseable {
   }
 
   /** Applies what the source has changed, as far as it is here. */
-  private void applyWaiting(Feed feed) throws InterruptedException {
+  private void applyWaiting(RevisionPrefetcher feed) throws InterruptedException {
     long end = System.nanoTime() + SLICE_NANOS;
     while (feed.await(Duration.ZERO) && System.nanoTime() - end < 0) {
-      Changes changes = new Changes();
+      ChangeSet changes = new ChangeSet();
       RevisionEvents last = null;
       for (RevisionEvents next = feed.peek(); next != null; next = feed.peek()) {
-        Changes more = changes(next, feed);
+        ChangeSet more = changes(next, feed);
         if (!changes.isEmpty() && !fit(changes, more)) {
           break;
         }
@@ -236,14 +242,14 @@ final class ActiveMirror implements AutoCloseable {
   }
 
   /** Whether both can be one transaction. A large one arrives whole only if nothing goes before. */
-  private boolean fit(Changes changes, Changes more) {
+  private boolean fit(ChangeSet changes, ChangeSet more) {
     return changes.size() + more.size() <= target.batchSize()
         && changes.bytes() + more.bytes() <= MOST_BYTES;
   }
 
   /** What a revision changes in the keys that are copied already. */
-  private Changes changes(RevisionEvents revision, Feed feed) {
-    Changes changes = new Changes();
+  private ChangeSet changes(RevisionEvents revision, RevisionPrefetcher feed) {
+    ChangeSet changes = new ChangeSet();
     for (Event event : revision.events()) {
       ByteString key = event.getKv().getKey();
       if (range.hasSource(key) && KeyRange.isBelow(range.rest(key), now.copied())) {
@@ -267,20 +273,20 @@ final class ActiveMirror implements AutoCloseable {
   }
 
   /** Copies the next keys. */
-  private void copySlice(Feed feed) throws InterruptedException {
+  private void copySlice(RevisionPrefetcher feed) throws InterruptedException {
     long end = System.nanoTime() + SLICE_NANOS;
     if (now.copied().isEmpty()) {
       control.comparedNone();
       comparedAllKeys = true;
     }
     long revision = target.revision();
-    try (Copy.Pass pass = copy.new Pass(now)) {
+    try (RangeSynchronizer.Pass pass = copy.new Pass(now)) {
       while (!now.complete() && (System.nanoTime() - end < 0 || !feed.await(Duration.ZERO))) {
         control.checkStopped();
-        Changes changes = new Changes();
+        ChangeSet changes = new ChangeSet();
         ByteString next = pass.next(changes);
         target.sweepLeases(changes, now.copied(), next);
-        Mark then = now.copiedBelow(next).heldBy(turn.id());
+        MirrorCheckpoint then = now.copiedBelow(next).heldBy(turn.id());
         behind = true;
         onlyMarks = false;
         if (!changes.isEmpty() || next == null || pace.due(System.nanoTime())) {
@@ -305,7 +311,7 @@ final class ActiveMirror implements AutoCloseable {
     }
   }
 
-  private void write(Changes changes) throws InterruptedException {
+  private void write(ChangeSet changes) throws InterruptedException {
     now = now.heldBy(turn.id());
     long recorded = target.sourceRevision();
     if (recorded > 0
@@ -316,7 +322,7 @@ final class ActiveMirror implements AutoCloseable {
     written(changes);
   }
 
-  private void written(Changes changes) {
+  private void written(ChangeSet changes) {
     if (changes.isEmpty() && onlyMarks) {
       pace.wroteAlone();
     } else {
@@ -332,7 +338,7 @@ final class ActiveMirror implements AutoCloseable {
     if (turn.id() != now.lease()
         || target.hasStaleLeases()
         || (behind && pace.due(System.nanoTime()))) {
-      write(new Changes());
+      write(new ChangeSet());
     } else if (System.nanoTime() - lookedNanos >= LOOK_NANOS) {
       target.check();
       lookedNanos = System.nanoTime();
@@ -340,13 +346,13 @@ final class ActiveMirror implements AutoCloseable {
   }
 
   /** Takes the digest of the last revision from a silent source, to know it again by. */
-  private void recognizeHistory(Feed feed) throws InterruptedException {
+  private void recognizeHistory(RevisionPrefetcher feed) throws InterruptedException {
     LastRevision joined = feed.joinedAt();
     if (joined != null && joined.revision() == now.revision().revision()) {
       recognizeSource();
       if (!joined.equals(now.revision())) {
         now = now.at(joined);
-        write(new Changes());
+        write(new ChangeSet());
       }
     }
   }

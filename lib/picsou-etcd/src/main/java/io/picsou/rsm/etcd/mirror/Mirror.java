@@ -2,8 +2,8 @@ package io.picsou.rsm.etcd.mirror;
 
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
-import io.picsou.rsm.etcd.internal.failover.Mark;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -26,12 +26,12 @@ public final class Mirror implements AutoCloseable {
           + " the target equal to the source, add --replace";
 
   private final MirrorSettings settings;
-  private final Control control;
-  private final Cluster source;
-  private final Cluster target;
-  private final Cluster clock;
+  private final MirrorContext control;
+  private final ClusterClient source;
+  private final ClusterClient target;
+  private final ClusterClient clock;
   private final ScheduledExecutorService timer;
-  private final Turn turn;
+  private final LeaderLease turn;
   private final MirrorRoles roles;
 
   /** Why the planner is asked the next time. */
@@ -53,13 +53,13 @@ public final class Mirror implements AutoCloseable {
       MirrorSettings settings, MirrorOptions options, BooleanSupplier stop, Consumer<String> log) {
     settings.check();
     this.settings = settings;
-    this.control = new Control(stop, log);
-    this.source = new Cluster(settings.source(), control, settings.range().prefix());
-    this.target = new Cluster(settings.target(), control, settings.range().toPrefix());
-    this.clock = new Cluster(settings.source(), control, settings.range().prefix());
-    this.timer = Executors.newSingleThreadScheduledExecutor(Control.daemon("mirror-clock"));
+    this.control = new MirrorContext(stop, log);
+    this.source = new ClusterClient(settings.source(), control, settings.range().prefix());
+    this.target = new ClusterClient(settings.target(), control, settings.range().toPrefix());
+    this.clock = new ClusterClient(settings.source(), control, settings.range().prefix());
+    this.timer = Executors.newSingleThreadScheduledExecutor(MirrorContext.daemon("mirror-clock"));
     var unused = timer.scheduleWithFixedDelay(this::noteRevision, 0, 1, TimeUnit.SECONDS);
-    this.turn = new Turn(settings.target().config());
+    this.turn = new LeaderLease(settings.target().config());
     this.roles = new MirrorRoles(settings, options, control, source, target, turn);
   }
 
@@ -82,8 +82,8 @@ public final class Mirror implements AutoCloseable {
    */
   public void run(boolean untilSynced) throws InterruptedException {
     try {
-      Topology.checkOneCluster(settings.source());
-      Topology.checkOneCluster(settings.target());
+      TopologyChecks.checkOneCluster(settings.source());
+      TopologyChecks.checkOneCluster(settings.target());
       source.warnIfEmpty();
       long goal = untilSynced ? source.state().getRevision() : Long.MAX_VALUE;
       while (!runOnce(goal)) {
@@ -108,8 +108,8 @@ public final class Mirror implements AutoCloseable {
    * @throws RsmException if it would be refused
    */
   public void dryRun() throws InterruptedException {
-    Topology.checkOneCluster(settings.source());
-    Topology.checkOneCluster(settings.target());
+    TopologyChecks.checkOneCluster(settings.source());
+    TopologyChecks.checkOneCluster(settings.target());
     while (turn.id() == 0) {
       control.checkStopped();
       if (turn.trouble() != null) {
@@ -117,7 +117,7 @@ public final class Mirror implements AutoCloseable {
       }
       Thread.sleep(STANDBY_MILLIS / 10);
     }
-    Topology.refuseCircles(settings, source, target, turn);
+    TopologyChecks.refuseCircles(settings, source, target, turn);
     if (!roles.dryRun()) {
       control.say("Would resume from the checkpoint.");
     }
@@ -125,26 +125,27 @@ public final class Mirror implements AutoCloseable {
 
   /** Returns true if the goal is reached, and false if the mirror must begin again. */
   private boolean runOnce(long goal) throws InterruptedException {
-    try (Target writer = new Target(target, settings.target(), settings.range(), control)) {
+    try (MirrorWriter writer =
+        new MirrorWriter(target, settings.target(), settings.range(), control)) {
       if (!awaitTurn(writer, goal)) {
         return isSynced(goal, false);
       }
-      Topology.refuseCircles(settings, source, target, turn);
+      TopologyChecks.refuseCircles(settings, source, target, turn);
       roles.prepare(trigger);
       trigger = Trigger.START;
-      Mark mark = writer.read();
+      MirrorCheckpoint mark = writer.read();
       if (mark == null || isHeld(mark)) {
         return false;
       }
       return replicate(writer, goal);
-    } catch (Target.TakenOverException e) {
+    } catch (MirrorWriter.TakenOverException e) {
       control.say(
           "the checkpoint has changed: another instance is active, or the target was promoted or restored");
       return false;
     }
   }
 
-  private boolean replicate(Target writer, long goal) throws InterruptedException {
+  private boolean replicate(MirrorWriter writer, long goal) throws InterruptedException {
     try (ActiveMirror active = new ActiveMirror(settings, control, source, writer, turn)) {
       active.run(goal);
       if (active.hasComparedAllKeys()) {
@@ -186,11 +187,11 @@ public final class Mirror implements AutoCloseable {
   }
 
   /** Waits until no other instance is active. Returns false if one has reached the goal first. */
-  private boolean awaitTurn(Target writer, long goal) throws InterruptedException {
+  private boolean awaitTurn(MirrorWriter writer, long goal) throws InterruptedException {
     String reported = null;
     while (isHeld(writer.read()) || turn.id() == 0) {
       control.checkStopped();
-      Mark mark = writer.mark();
+      MirrorCheckpoint mark = writer.mark();
       if (isHeld(mark) && mark.complete() && mark.revision().revision() >= goal) {
         return false;
       }
@@ -211,7 +212,7 @@ public final class Mirror implements AutoCloseable {
     return true;
   }
 
-  private boolean isHeld(Mark mark) throws InterruptedException {
+  private boolean isHeld(MirrorCheckpoint mark) throws InterruptedException {
     return mark != null && mark.lease() != turn.id() && target.lives(mark::lease);
   }
 

@@ -7,8 +7,8 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LostPlaceException;
-import io.picsou.rsm.etcd.internal.failover.Mark;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -41,9 +41,9 @@ public final class MirrorCheck implements AutoCloseable {
   private static final long NOTE_KEYS = 1_000;
 
   private final KeyRange range;
-  private final Control control;
-  private final Cluster source;
-  private final Cluster target;
+  private final MirrorContext control;
+  private final ClusterClient source;
+  private final ClusterClient target;
 
   /** Of the source, as the target shows it. */
   private volatile long revision;
@@ -60,9 +60,9 @@ public final class MirrorCheck implements AutoCloseable {
   public MirrorCheck(MirrorSettings settings, BooleanSupplier stop) {
     settings.check();
     this.range = settings.range();
-    this.control = new Control(stop, line -> {});
-    this.source = new Cluster(settings.source(), control, range.prefix());
-    this.target = new Cluster(settings.target(), control, range.toPrefix());
+    this.control = new MirrorContext(stop, line -> {});
+    this.source = new ClusterClient(settings.source(), control, range.prefix());
+    this.target = new ClusterClient(settings.target(), control, range.toPrefix());
   }
 
   /**
@@ -119,7 +119,7 @@ public final class MirrorCheck implements AutoCloseable {
     RangeResponse answer = target.range("reading the checkpoint", key);
     targetRevision = answer.getHeader().getRevision();
     KeyValue stored = answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
-    Mark mark = Target.parse(stored, range);
+    MirrorCheckpoint mark = MirrorWriter.parse(stored, range);
     List<KeyValue> sinks =
         Standbys.sinkCheckpoints(target, EtcdConfig.DEFAULT_APPLIED_PREFIX, targetRevision);
     if (mark == null || hasTakenOver(sinks, stored)) {

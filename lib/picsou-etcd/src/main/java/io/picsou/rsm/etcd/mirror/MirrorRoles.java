@@ -7,7 +7,6 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
 import io.picsou.rsm.etcd.internal.failover.Executor;
-import io.picsou.rsm.etcd.internal.failover.Mark;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
@@ -16,6 +15,7 @@ import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Request.Consent;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
@@ -28,20 +28,20 @@ import java.util.List;
 final class MirrorRoles implements Replication {
   private final MirrorSettings settings;
   private final MirrorOptions options;
-  private final Cluster source;
-  private final Cluster target;
-  private final Control control;
-  private final Turn turn;
+  private final ClusterClient source;
+  private final ClusterClient target;
+  private final MirrorContext control;
+  private final LeaderLease turn;
   private final Executor executor;
   private final CopyVerifier verifier;
 
   MirrorRoles(
       MirrorSettings settings,
       MirrorOptions options,
-      Control control,
-      Cluster source,
-      Cluster target,
-      Turn turn) {
+      MirrorContext control,
+      ClusterClient source,
+      ClusterClient target,
+      LeaderLease turn) {
     this.settings = settings;
     this.options = options;
     this.source = source;
@@ -56,7 +56,7 @@ final class MirrorRoles implements Replication {
     this.verifier = new CopyVerifier(from, to);
   }
 
-  private static Site site(MirrorEnd end, Cluster cluster, ByteString prefix) {
+  private static Site site(MirrorEnd end, ClusterClient cluster, ByteString prefix) {
     String name = end.settings().get(EtcdConfig.ENDPOINTS);
     return Site.ofMirror(name, cluster, end.config(), end.addresses(), prefix);
   }
@@ -104,7 +104,8 @@ final class MirrorRoles implements Replication {
 
   /** Following a restored source is no permission to overwrite what clients wrote to the target. */
   private void refuseForeignWrites() throws InterruptedException {
-    try (Target writer = new Target(target, settings.target(), settings.range(), control)) {
+    try (MirrorWriter writer =
+        new MirrorWriter(target, settings.target(), settings.range(), control)) {
       if (writer.read() != null) {
         writer.check();
       }
@@ -114,10 +115,10 @@ final class MirrorRoles implements Replication {
   }
 
   /** The checkpoint of a copy that begins at the source's current revision. */
-  static Mark emptyMark(MirrorSettings settings, Cluster source, Turn turn)
+  static MirrorCheckpoint emptyMark(MirrorSettings settings, ClusterClient source, LeaderLease turn)
       throws InterruptedException {
     ResponseHeader state = source.state();
-    return new Mark(
+    return new MirrorCheckpoint(
         LastRevision.stored(state.getRevision(), null),
         ByteString.EMPTY,
         Long.toHexString(state.getClusterId()),

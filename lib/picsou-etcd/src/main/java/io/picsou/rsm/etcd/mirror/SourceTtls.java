@@ -19,11 +19,11 @@ final class SourceTtls implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(500);
 
   private final EtcdLease leases;
-  private final Control control;
+  private final MirrorContext control;
   private boolean refused;
   private volatile boolean closed;
 
-  SourceTtls(MirrorEnd source, Control control) {
+  SourceTtls(MirrorEnd source, MirrorContext control) {
     this.leases = new EtcdLease(source.config(), POLL);
     this.control = control;
   }

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.Changes;
-import io.picsou.rsm.etcd.internal.failover.Mark;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -231,26 +231,28 @@ class MirrorIT {
   @Test
   void anInstanceThatLostItsTurnCannotWrite() throws Exception {
     MirrorSettings settings = both.below("fence/");
-    Mark mark =
-        Mark.parse(
+    MirrorCheckpoint mark =
+        MirrorCheckpoint.parse(
             "v1 revision=7:0000000000000000 copied=all cluster=1 prefix=fence/ lease=1 from=a0:1");
-    Control control = new Control(() -> false, line -> {});
-    try (Cluster one = new Cluster(settings.target(), control, settings.range().toPrefix());
-        Cluster other = new Cluster(settings.target(), control, settings.range().toPrefix())) {
-      Target frozen = new Target(one, settings.target(), settings.range(), control);
+    MirrorContext control = new MirrorContext(() -> false, line -> {});
+    try (ClusterClient one =
+            new ClusterClient(settings.target(), control, settings.range().toPrefix());
+        ClusterClient other =
+            new ClusterClient(settings.target(), control, settings.range().toPrefix())) {
+      MirrorWriter frozen = new MirrorWriter(one, settings.target(), settings.range(), control);
       frozen.read();
       frozen.write(mark, change("1"));
-      Target active = new Target(other, settings.target(), settings.range(), control);
+      MirrorWriter active = new MirrorWriter(other, settings.target(), settings.range(), control);
       active.read();
-      active.write(mark.heldBy(2), new Changes());
+      active.write(mark.heldBy(2), new ChangeSet());
       assertThatThrownBy(() -> frozen.write(mark, change("2")))
-          .isInstanceOf(Target.TakenOverException.class);
+          .isInstanceOf(MirrorWriter.TakenOverException.class);
       assertThat(data(both.target, "fence/")).containsEntry("fence/a", "1");
     }
   }
 
-  private static Changes change(String value) {
-    Changes changes = new Changes();
+  private static ChangeSet change(String value) {
+    ChangeSet changes = new ChangeSet();
     changes.set(ByteString.copyFromUtf8("fence/a"), ByteString.copyFromUtf8(value));
     return changes;
   }

@@ -17,7 +17,7 @@ final class TargetCheck {
 
   private final History history;
   private final SourceStates source;
-  private final OthersWrites others = new OthersWrites();
+  private final ForeignWrites others = new ForeignWrites();
   private final Range range;
   private final Predicate<Revision> isWhole;
   private final Map<String, String> state;
@@ -43,7 +43,7 @@ final class TargetCheck {
     this.next = history.size();
   }
 
-  OthersWrites others() {
+  ForeignWrites others() {
     return others;
   }
 

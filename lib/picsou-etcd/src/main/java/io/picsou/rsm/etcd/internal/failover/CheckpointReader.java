@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
@@ -35,7 +36,7 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
   }
 
   private static Checkpoint ofMirror(KeyValue stored) {
-    Mark mark = Mark.parse(stored.getValue().toStringUtf8());
+    MirrorCheckpoint mark = MirrorCheckpoint.parse(stored.getValue().toStringUtf8());
     return new Checkpoint(
         stored.getKey(),
         mark.complete() && !mark.partial() ? Completeness.COMPLETE : Completeness.INCOMPLETE,

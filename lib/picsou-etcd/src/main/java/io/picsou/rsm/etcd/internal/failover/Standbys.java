@@ -7,6 +7,7 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.records.Fence;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.Scope;
@@ -74,7 +75,7 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
 
   /** The prefix that the mirror of a range reads in its source, or read before a promotion. */
   public static ByteString sourcePrefix(Site site) throws InterruptedException {
-    Mark mark = mark(site);
+    MirrorCheckpoint mark = mark(site);
     if (mark != null) {
       return mark.prefix();
     }
@@ -84,13 +85,13 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
   }
 
   /** The checkpoint of a range that a mirror writes; null if there is none. */
-  public static Mark mark(Site site) throws InterruptedException {
+  public static MirrorCheckpoint mark(Site site) throws InterruptedException {
     KeyValue stored = site.etcd().get("reading the checkpoint", site.checkpointKey(), 0);
     if (!site.isMirror() || stored.getVersion() == 0 || Fence.isFence(stored.getValue())) {
       return null;
     }
     try {
-      return Mark.parse(stored.getValue().toStringUtf8());
+      return MirrorCheckpoint.parse(stored.getValue().toStringUtf8());
     } catch (IllegalArgumentException e) {
       throw new RsmException("Cannot read the checkpoint in " + site.name(), false, e);
     }

@@ -27,6 +27,11 @@ public final class Requests {
     return delete(DeleteRangeRequest.newBuilder().setKey(key));
   }
 
+  /** Puts the key without a lease, or deletes it if the value is null. */
+  public static RequestOp putOrDelete(ByteString key, ByteString value) {
+    return value == null ? delete(key) : put(key, value);
+  }
+
   public static RequestOp deletePrefix(ByteString prefix) {
     KeyInterval keys = KeyInterval.ofPrefix(prefix);
     return delete(

@@ -1,0 +1,65 @@
+package io.picsou.rsm.etcd.internal.apply;
+
+import io.etcd.jetcd.api.StatusResponse;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
+import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
+import io.picsou.rsm.etcd.internal.readiness.StandbyMonitor;
+import io.picsou.rsm.etcd.internal.readiness.StatusPoller;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Feeds a sink's readiness metrics and warnings. It never waits for etcd. One thread updates it;
+ * any thread may read {@link #health}.
+ */
+public final class SinkReadiness implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SinkReadiness.class);
+
+  private final EtcdRequests target;
+  private final StatusPoller status;
+  private final StandbyMonitor monitor;
+
+  public SinkReadiness(EtcdConfig config, String log) {
+    this.target = new EtcdRequests(config, Duration.ZERO);
+    this.status = new StatusPoller(target::status);
+    this.monitor = new StandbyMonitor(text -> LOG.warn("etcd {}, log {}: {}", target, log, text));
+  }
+
+  /**
+   * Takes new measurements.
+   *
+   * @param leases null while another replica applies the log, which then has the metrics
+   * @param applied the last sequence number that was applied
+   * @param revision of the target
+   */
+  public void update(LeaseLedger leases, long applied, long revision) throws InterruptedException {
+    if (leases == null) {
+      monitor.update(new RevisionGap(0, 0), 0, 0, System.nanoTime());
+      return;
+    }
+    Long shift = leases.fact(SourceFact.SHIFT);
+    Long size = leases.fact(SourceFact.SIZE);
+    // A log that has sent its shift also reports its size, unless the database is small.
+    long unreported = shift == null ? 0 : StandbyHealth.MIN_SOURCE_BYTES;
+    StatusResponse now = status.poll();
+    monitor.update(
+        new RevisionGap(SourceFact.revisionOf(applied, shift), revision),
+        size == null ? unreported : size,
+        now.getDbSizeInUse(),
+        System.nanoTime());
+  }
+
+  public StandbyHealth health() {
+    return monitor.health();
+  }
+
+  @Override
+  public void close() {
+    target.close();
+  }
+}

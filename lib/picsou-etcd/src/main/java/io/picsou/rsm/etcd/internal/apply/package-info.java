@@ -1,0 +1,12 @@
+/**
+ * The parts behind {@link io.picsou.rsm.etcd.EtcdApplier}, which applies log entries to a target
+ * cluster.
+ *
+ * <p>{@link EntryDecoder} turns an entry into changes, and {@link PendingEntries} batches the
+ * changes of consecutive entries into one transaction. Snapshot chunks take another path: {@link
+ * SnapshotGuard} checks that the snapshot may overwrite the target, and {@link
+ * SnapshotChunkApplier} writes the keys that differ. {@link BackupAdoption} handles a target that
+ * was restored from a backup of the source, and {@link SinkReadiness} reports how ready the target
+ * is for a promotion.
+ */
+package io.picsou.rsm.etcd.internal.apply;

@@ -1,0 +1,262 @@
+package io.picsou.rsm.etcd.internal.config;
+
+import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
+import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
+import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
+import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
+import static org.apache.kafka.common.config.ConfigDef.Range.between;
+
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.internal.ServerSettings;
+import io.picsou.transport.settings.SettingList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
+import org.apache.kafka.common.config.ConfigDef.NonEmptyString;
+import org.apache.kafka.common.config.ConfigDef.Type;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
+import org.apache.kafka.common.config.ConfigDef.Validator;
+import org.apache.kafka.common.config.ConfigException;
+
+/** What each setting of {@link EtcdConfig} means, with its default and its rules. */
+public final class EtcdConfigDefinition {
+  /** The value of {@code etcd.leases} with which only new logs replicate leases. */
+  public static final String LEASES_AUTO = "auto";
+
+  /** The value of {@code etcd.on.compaction} with which a reader resumes with a snapshot. */
+  public static final String SNAPSHOT = "snapshot";
+
+  /** The value of {@code etcd.foreign.keys} with which a sink overwrites foreign keys. */
+  public static final String REPLACE = "replace";
+
+  /** The timeout and backoff settings, which all clients of remote servers have in common. */
+  public static final ServerSettings SERVER = new ServerSettings("etcd.");
+
+  private static final Validator ENDPOINTS =
+      LambdaValidator.with(
+          EtcdConfigDefinition::checkEndpoints, () -> "one or more etcd client URLs");
+  private static final Validator PREFIXES =
+      LambdaValidator.with(EtcdConfigDefinition::items, () -> "key prefixes, separated by commas");
+
+  private final ConfigDef def;
+
+  private EtcdConfigDefinition(ConfigDef def) {
+    this.def = def;
+  }
+
+  /** A setting that is defined as soon as its text is there. */
+  private interface Setting {
+    void means(String text);
+  }
+
+  private Setting add(Importance importance, String key, Type type, Object preset) {
+    return add(importance, key, type, preset, null);
+  }
+
+  private Setting add(Importance importance, String key, Type type, Object preset, Validator rule) {
+    return text -> def.define(key, type, preset, rule, importance, text);
+  }
+
+  public static ConfigDef addConnection(ConfigDef def) {
+    EtcdConfigDefinition settings = new EtcdConfigDefinition(def);
+    settings.addMembers();
+    settings.addTls();
+    settings.addRetries();
+    return def;
+  }
+
+  private void addMembers() {
+    add(HIGH, EtcdConfig.ENDPOINTS, Type.LIST, ConfigDef.NO_DEFAULT_VALUE, ENDPOINTS)
+        .means(
+            "Client endpoints of the cluster's members, each as host:port, http://host:port"
+                + " or https://host:port. A source runs one task per endpoint. A sink uses"
+                + " one endpoint, and switches to the next when it fails. The JVM's"
+                + " https.proxyHost is ignored.");
+    add(MEDIUM, EtcdConfig.USER, Type.STRING, "")
+        .means("Name of the etcd user. Leave it empty if authentication is disabled.");
+    add(MEDIUM, EtcdConfig.PASSWORD, Type.PASSWORD, "")
+        .means("Password of " + EtcdConfig.USER + ".");
+  }
+
+  private void addTls() {
+    add(MEDIUM, EtcdConfig.SSL_CA, Type.STRING, "")
+        .means(
+            "PEM file with the CA certificates to trust for https. If empty, the JVM's trust"
+                + " store is used.");
+    add(MEDIUM, EtcdConfig.SSL_CERTIFICATE, Type.STRING, "")
+        .means(
+            "PEM file with the client certificate, followed by any intermediate certificates."
+                + " Set it if etcd requires client certificates.");
+    add(MEDIUM, EtcdConfig.SSL_KEY, Type.STRING, "")
+        .means(
+            "PEM file with the private key of "
+                + EtcdConfig.SSL_CERTIFICATE
+                + ": RSA, EC or Ed25519, in PKCS#8, PKCS#1 or SEC1 form, without a password. It may"
+                + " be the same file.");
+  }
+
+  private void addRetries() {
+    SERVER.define(def, "etcd");
+    add(LOW, EtcdConfig.MAX_MESSAGE, Type.INT, 64 << 20, atLeast(1 << 20))
+        .means("Largest message that the connector accepts from etcd.");
+  }
+
+  public static ConfigDef addReader(ConfigDef def) {
+    EtcdConfigDefinition settings = new EtcdConfigDefinition(def);
+    settings.addFilter();
+    settings.addReading();
+    settings.addLeases();
+    return def;
+  }
+
+  private void addFilter() {
+    add(HIGH, EtcdConfig.INCLUDE, Type.LIST, "", PREFIXES)
+        .means(
+            "Comma-separated prefixes of the keys to replicate. If empty, all keys are"
+                + " replicated.");
+    add(MEDIUM, EtcdConfig.EXCLUDE, Type.LIST, "", PREFIXES)
+        .means(
+            "Prefixes of the keys to leave out. They take precedence over "
+                + EtcdConfig.INCLUDE
+                + ".");
+    addAppliedPrefix(
+        "Prefix of the keys in which sinks store their checkpoints. Sources never replicate"
+            + " them. Give all connectors of a cluster the same value.");
+    add(LOW, EtcdConfig.FORWARD_APPLIED, Type.BOOLEAN, false)
+        .means(
+            "Whether to replicate the changes that a sink has applied to this cluster. In a"
+                + " chain from A to B to C, set it to true at B. For two-way replication,"
+                + " leave it false.");
+  }
+
+  private void addAppliedPrefix(String text) {
+    String preset = EtcdConfig.DEFAULT_APPLIED_PREFIX;
+    add(LOW, EtcdConfig.APPLIED_PREFIX, Type.STRING, preset, new NonEmptyString()).means(text);
+  }
+
+  private void addReading() {
+    add(MEDIUM, EtcdConfig.BASE_REVISION, Type.LONG, 1L, atLeast(1))
+        .means(
+            "The etcd revision before entry 1. The default replicates the whole history. Use"
+                + " the same value for every replica, and never change it.");
+    add(LOW, EtcdConfig.STALL_TIMEOUT, Type.LONG, 5_000L, atLeast(1))
+        .means(
+            "Time without a watch response after which the connector checks whether it has"
+                + " missed any revision.");
+    add(LOW, EtcdConfig.CATCH_UP_STREAMS, Type.INT, 8, between(1, 64))
+        .means(
+            "Number of parallel watches that read old revisions while the connector catches"
+                + " up. More watches are faster, but put more load on the member.");
+    ValidString choice = ValidString.in(SNAPSHOT, "fail");
+    add(MEDIUM, EtcdConfig.ON_COMPACTION, Type.STRING, SNAPSHOT, choice)
+        .means(
+            "What to do when etcd was restored, or has compacted revisions that the connector"
+                + " needs. snapshot: resume with a snapshot of all keys. fail: stop with an"
+                + " error. Use fail until all connectors of the log can read snapshots.");
+    add(LOW, EtcdConfig.SNAPSHOT_INTERVAL, Type.LONG, 0L, atLeast(0))
+        .means(
+            "Time between snapshots of all keys, so that topics may delete older entries."
+                + " With 0, a snapshot is taken only when history is missing. Needs "
+                + EtcdConfig.ON_COMPACTION
+                + "=snapshot.");
+  }
+
+  private void addLeases() {
+    ValidString choice = ValidString.in(LEASES_AUTO, "true", "false");
+    add(MEDIUM, EtcdConfig.LEASES, Type.STRING, LEASES_AUTO, choice)
+        .means(
+            "Whether the log replicates leases, so that picsou promote can restore them. auto: a"
+                + " new log does, an existing log stays as it is. true: switch them on, with a"
+                + " snapshot; upgrade all sources and sinks of the log first. false: switch them"
+                + " off. The choice is stored in the source cluster and applies to all replicas."
+                + " Needs "
+                + EtcdConfig.ON_COMPACTION
+                + "=snapshot, and write access to "
+                + EtcdConfig.APPLIED_PREFIX
+                + ".");
+  }
+
+  public static ConfigDef addApplier(ConfigDef def) {
+    EtcdConfigDefinition settings = new EtcdConfigDefinition(def);
+    if (!def.names().contains(EtcdConfig.APPLIED_PREFIX)) {
+      settings.addAppliedPrefix(
+          "Prefix of the key in which the sink stores its checkpoint. The log's name is"
+              + " appended to it.");
+    }
+    settings.addWriting();
+    return def;
+  }
+
+  private void addWriting() {
+    add(LOW, EtcdConfig.TXN_OPS, Type.INT, 128, atLeast(16))
+        .means("The target's --max-txn-ops. The sink nests larger transactions.");
+    add(LOW, EtcdConfig.TXN_BYTES, Type.INT, 512 << 10, atLeast(1))
+        .means(
+            "Maximum size of a transaction that batches several entries. Keep it below the"
+                + " target's --max-request-bytes.");
+    ValidString choice = ValidString.in("fail", REPLACE);
+    add(MEDIUM, EtcdConfig.FOREIGN_KEYS, Type.STRING, "fail", choice)
+        .means(
+            "What to do before the log changes foreign keys, which other clients have written"
+                + " to the target. fail: stop with an error that lists some of them. replace:"
+                + " overwrite them.");
+  }
+
+  private static void checkEndpoints(String key, Object value) {
+    List<String> endpoints = items(key, value);
+    if (endpoints.isEmpty()) {
+      throw new ConfigException(key, value, "name at least one etcd member");
+    }
+    endpoints.forEach(endpoint -> EtcdEndpoint.parse(key, endpoint));
+  }
+
+  private static List<String> items(String key, Object value) {
+    List<?> elements = value == null ? List.of() : (List<?>) value;
+    return SettingList.items(key, elements.stream().map(String::valueOf).toList());
+  }
+
+  /** Checks the rules that are about several settings. */
+  public static void check(AbstractConfig config, List<EtcdEndpoint> endpoints) {
+    if (endpoints.stream().map(EtcdEndpoint::tls).distinct().count() > 1) {
+      throw new ConfigException(
+          EtcdConfig.ENDPOINTS, endpoints, "either all endpoints are https or none is");
+    }
+    checkFiles(config, endpoints.get(0).tls());
+    if (config.getString(EtcdConfig.USER).isEmpty()
+        && !config.getPassword(EtcdConfig.PASSWORD).value().isEmpty()) {
+      throw new ConfigException(
+          EtcdConfig.PASSWORD + " is set, but " + EtcdConfig.USER + " is not");
+    }
+    Map<String, ?> values = config.values();
+    if ("true".equals(values.get(EtcdConfig.LEASES))
+        && !SNAPSHOT.equals(values.get(EtcdConfig.ON_COMPACTION))) {
+      throw new ConfigException(
+          EtcdConfig.LEASES, "true", "needs " + EtcdConfig.ON_COMPACTION + "=snapshot");
+    }
+    SERVER.check(config);
+  }
+
+  private static void checkFiles(AbstractConfig config, boolean tls) {
+    for (String key : List.of(EtcdConfig.SSL_CA, EtcdConfig.SSL_CERTIFICATE, EtcdConfig.SSL_KEY)) {
+      String path = config.getString(key);
+      if (!tls && !path.isEmpty()) {
+        throw new ConfigException(
+            key,
+            path,
+            "needs https:// in " + EtcdConfig.ENDPOINTS + "; write that, or empty " + key);
+      }
+    }
+    requireWith(config, EtcdConfig.SSL_CERTIFICATE, EtcdConfig.SSL_KEY);
+    requireWith(config, EtcdConfig.SSL_KEY, EtcdConfig.SSL_CERTIFICATE);
+  }
+
+  private static void requireWith(AbstractConfig config, String given, String missing) {
+    if (!config.getString(given).isEmpty() && config.getString(missing).isEmpty()) {
+      throw new ConfigException(
+          missing, "", "is empty, but " + given + " is set; set both, even to the same file");
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.picsou.rsm.etcd.internal.config;
+
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.util.AdvancedTlsX509TrustManager;
+import io.grpc.util.AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier;
+import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.transport.settings.OwnCertificate;
+import io.picsou.transport.settings.PemFile;
+import io.picsou.transport.settings.Renewed;
+import io.picsou.transport.settings.RenewedTls;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeSet;
+import javax.net.ssl.SSLEngine;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
+
+/** TLS to etcd members, with what the files that {@code etcd.ssl.*} name have at the time. */
+public final class EtcdTls {
+  private final Renewed<Content> files;
+
+  /**
+   * What the files say.
+   *
+   * @param authorities null to trust the authorities that Java trusts
+   * @param own null without a client certificate
+   */
+  private record Content(List<X509Certificate> authorities, OwnCertificate own) {
+    static Content read(PemFile authorities, PemFile certificate, PemFile key) {
+      return new Content(
+          authorities == null ? null : List.of(authorities.certificates()),
+          certificate == null ? null : OwnCertificate.read(certificate, key));
+    }
+  }
+
+  /**
+   * Reads the files.
+   *
+   * @throws ConfigException that names the setting whose file cannot be used
+   */
+  public EtcdTls(AbstractConfig config) {
+    PemFile authorities = file(config, EtcdConfig.SSL_CA);
+    PemFile certificate = file(config, EtcdConfig.SSL_CERTIFICATE);
+    PemFile key = file(config, EtcdConfig.SSL_KEY);
+    files =
+        new Renewed<>(
+            Arrays.asList(authorities, certificate, key),
+            () -> Content.read(authorities, certificate, key));
+  }
+
+  private static PemFile file(AbstractConfig config, String key) {
+    String path = config.getString(key);
+    return path.isEmpty() ? null : new PemFile(key, Path.of(path));
+  }
+
+  /** For connections to a member of this name, which its certificate has to have. */
+  public SslContext context(String host) {
+    return new RenewedTls<>(files, content -> context(host, content));
+  }
+
+  private static SslContext context(String host, Content content) {
+    try {
+      SslContextBuilder client =
+          SslContextBuilder.forClient().trustManager(trustManager(host, content.authorities));
+      if (content.own != null) {
+        client.keyManager(content.own.key(), content.own.chain());
+      }
+      return GrpcSslContexts.configure(client).build();
+    } catch (IOException | GeneralSecurityException e) {
+      throw new ConfigException("the files of etcd.ssl.* cannot be used: " + e.getMessage());
+    }
+  }
+
+  private static AdvancedTlsX509TrustManager trustManager(
+      String host, List<X509Certificate> authorities) throws IOException, GeneralSecurityException {
+    AdvancedTlsX509TrustManager.Builder trust = AdvancedTlsX509TrustManager.newBuilder();
+    if (UnderscoreNames.isNeededFor(host)) {
+      trust
+          .setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION)
+          .setSslSocketAndEnginePeerVerifier(new UnderscoreNames(host));
+    }
+    AdvancedTlsX509TrustManager manager = trust.build();
+    if (authorities == null) {
+      manager.useSystemDefaultTrustCerts();
+    } else {
+      manager.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));
+    }
+    return manager;
+  }
+
+  /**
+   * Checks that a server's certificate is for a host whose name has an underscore. Java's own check
+   * refuses every such name; etcdctl takes them, and so do the certificates of container platforms.
+   */
+  private record UnderscoreNames(String host) implements SslSocketAndEnginePeerVerifier {
+    private static final int DNS_NAME = 2;
+
+    static boolean isNeededFor(String host) {
+      return host.indexOf('_') >= 0;
+    }
+
+    @Override
+    public void verifyPeerCertificate(X509Certificate[] chain, String type, Socket socket)
+        throws CertificateException {
+      verify(chain[0]);
+    }
+
+    @Override
+    public void verifyPeerCertificate(X509Certificate[] chain, String type, SSLEngine engine)
+        throws CertificateException {
+      verify(chain[0]);
+    }
+
+    private void verify(X509Certificate certificate) throws CertificateException {
+      Collection<String> names = new TreeSet<>();
+      Collection<List<?>> all = certificate.getSubjectAlternativeNames();
+      for (List<?> name : all == null ? List.<List<?>>of() : all) {
+        if (name.get(0).equals(DNS_NAME)) {
+          names.add(((String) name.get(1)).toLowerCase(Locale.ROOT));
+        }
+      }
+      if (names.stream().noneMatch(this::matches)) {
+        throw new CertificateException("the certificate is for " + names + ", not for " + host);
+      }
+    }
+
+    /** A star stands for the whole first label. */
+    private boolean matches(String name) {
+      String wanted = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+      int dot = wanted.indexOf('.');
+      return name.equals(wanted) || (dot > 0 && name.equals("*" + wanted.substring(dot)));
+    }
+  }
+}

@@ -1,0 +1,11 @@
+/**
+ * The source side of snapshots. See {@link io.picsou.rsm.etcd.snapshot} for the formats.
+ *
+ * <p>All replicas of a log must produce identical entries, so they coordinate through a snapshot
+ * marker key in the source cluster. The revision that writes a marker becomes the entry with the
+ * next chunk. {@link SnapshotCoordinator} decides when to write a marker, {@link
+ * SnapshotMarkerStore} reads and writes it with compare-and-swap, and {@link SnapshotChunkReader}
+ * reads the keys of the chunk at that revision. {@link LogRegistration} writes the key by which a
+ * log recognizes its cluster after a restore.
+ */
+package io.picsou.rsm.etcd.internal.snapshot;

@@ -1,0 +1,124 @@
+package io.picsou.rsm.etcd.internal.watch;
+
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.Status;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
+import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Says why a member's log cannot be read on, and what to do about it. Immutable. */
+public record WatchErrors(EtcdConfig config, EtcdMember member) {
+  /** Go's gRPC writes a status into etcd's cancel reasons like this. */
+  private static final Pattern GO_STATUS = Pattern.compile("code = (\\w+) desc = (.*)");
+
+  /** What a user may do about a lost place. */
+  public static final String GO_ON =
+      " No wrong entry was delivered. To resume with a snapshot, upgrade all connectors of"
+          + " this log and set "
+          + EtcdConfig.ON_COMPACTION
+          + "="
+          + EtcdConfigDefinition.SNAPSHOT;
+
+  /** The status behind a watch that etcd cancelled; its reason is mere text. */
+  public static Status cancelled(WatchResponse response) {
+    String reason = response.getCancelReason();
+    Matcher status = GO_STATUS.matcher(reason);
+    if (!status.find()) {
+      return Status.ABORTED.withDescription("etcd cancelled the watch: " + reason);
+    }
+    String name = status.group(1).replace("_", "");
+    return Arrays.stream(Status.Code.values())
+        .filter(code -> code.name().replace("_", "").equalsIgnoreCase(name))
+        .findFirst()
+        .orElse(Status.Code.UNKNOWN)
+        .toStatus()
+        .withDescription(status.group(2));
+  }
+
+  /** Whether a response was larger than this client accepts. */
+  static boolean tooLarge(Status status) {
+    return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        && EtcdErrors.says(status, "exceeds maximum size");
+  }
+
+  RsmException tooLarge(long revision, Status status) {
+    return RsmException.fatal(
+        "etcd member %s answers the watch from revision %d with a message larger than %s=%d (%s);"
+                .formatted(
+                    member,
+                    revision,
+                    EtcdConfig.MAX_MESSAGE,
+                    config.number(EtcdConfig.MAX_MESSAGE),
+                    EtcdErrors.text(status))
+            + " raise it to 1 MB more than --max-request-bytes of that cluster, at least");
+  }
+
+  public RsmException otherCluster(String actual, String read) {
+    return new LostPlaceException(
+        "the cluster was replaced",
+        "etcd member %s belongs to cluster %s, but the log read so far is that of cluster %s:"
+                .formatted(member, actual, read)
+            + " correct "
+            + EtcdConfig.ENDPOINTS
+            + ", unless the cluster was replaced; then run etcdctl put picsou/applied/snapshot/NAME"
+            + " begin there, where NAME is the log's rsm.id, and start the task again."
+            + GO_ON,
+        false);
+  }
+
+  public RsmException compacted(long cursor, long compactRevision) {
+    return new LostPlaceException(
+        "revision " + cursor + " was compacted",
+        "etcd member %s has compacted its history up to revision %d, but revision %d was not read"
+                .formatted(member, compactRevision, cursor)
+            + " yet."
+            + GO_ON);
+  }
+
+  /** A watch leaves revisions out, again and again. */
+  RsmException skipped(long revision) {
+    return new LostPlaceException(
+        "revisions after " + revision + " are missing",
+        ("etcd member %s leaves out revisions after %d; compare it with its cluster (etcdctl"
+                    + " endpoint")
+                .formatted(member, revision)
+            + " hashkv)."
+            + GO_ON);
+  }
+
+  /** The last revision that was read has other events now. */
+  RsmException rewritten(long revision) {
+    return new LostPlaceException(
+        "revision " + revision + " has changed: the cluster was " + LostPlaceException.REWRITTEN,
+        "etcd member %s shows other changes at revision %d than were read there before:"
+                .formatted(member, revision)
+            + " its cluster was restored from a backup or wiped, and has used revisions again."
+            + GO_ON);
+  }
+
+  /** The whole cluster, not just the member, is not as far as the log was read. */
+  RsmException wentBack(long revision, long clusterRevision) {
+    if (revision == config.baseRevision()) {
+      return RsmException.fatal(
+          "%s=%d, but the cluster of etcd member %s is at revision %d only: set the revision of the"
+                  .formatted(EtcdConfig.BASE_REVISION, revision, member, clusterRevision)
+              + " snapshot that the target was started from, or 1 to replicate the whole"
+              + " history");
+    }
+    return new LostPlaceException(
+        "the cluster went back to revision "
+            + clusterRevision
+            + ": it was "
+            + LostPlaceException.REWRITTEN,
+        "The cluster of etcd member %s is at revision %d, but was read up to revision %d before: it"
+                .formatted(member, clusterRevision, revision)
+            + " was restored from a backup or wiped, and will use revisions again."
+            + GO_ON);
+  }
+}

@@ -1,0 +1,35 @@
+package io.picsou.rsm.etcd.mirror;
+
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
+import io.picsou.rsm.etcd.internal.readiness.StatusPoller;
+import java.time.Duration;
+
+/** Feeds a mirror's readiness metrics and warnings. It never waits for etcd. Not thread-safe. */
+final class MirrorReadiness implements AutoCloseable {
+  private final MirrorContext control;
+  private final EtcdRequests source;
+  private final EtcdRequests target;
+  private final StatusPoller sourceStatus;
+  private final StatusPoller targetStatus;
+
+  MirrorReadiness(MirrorSettings settings, MirrorContext control) {
+    this.control = control;
+    this.source = new EtcdRequests(settings.source().config(), Duration.ZERO);
+    this.target = new EtcdRequests(settings.target().config(), Duration.ZERO);
+    this.sourceStatus = new StatusPoller(source::status);
+    this.targetStatus = new StatusPoller(target::status);
+  }
+
+  void update(RevisionGap gap) throws InterruptedException {
+    long sourceBytes = sourceStatus.poll().getDbSize();
+    long targetBytes = targetStatus.poll().getDbSizeInUse();
+    control.monitor().update(gap, sourceBytes, targetBytes, System.nanoTime());
+  }
+
+  @Override
+  public void close() {
+    source.close();
+    target.close();
+  }
+}

@@ -1,0 +1,94 @@
+package io.picsou.rsm.etcd.internal.conflict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeResponse;
+import io.grpc.stub.StreamObserver;
+import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.EtcdRevision;
+import io.picsou.rsm.etcd.EtcdRevision.Operation;
+import io.picsou.rsm.etcd.FakeMember;
+import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Log a gives way to log b, whose changes come back to the cluster where they were made. */
+class TwoWayConflictResolverIT {
+  private static final int MANY = 300;
+
+  private static TwoWayConflictResolver checks(EtcdRequests target) {
+    SinkCheckpoint mark = SinkCheckpoint.of(EtcdConfig.DEFAULT_APPLIED_PREFIX, "a");
+    return new TwoWayConflictResolver(target, mark, "a", 128, 1 << 19);
+  }
+
+  private static EtcdRequests requests(String endpoint, Duration patience) {
+    return new EtcdRequests(ReaderRun.config(endpoint), patience);
+  }
+
+  private static EtcdRevision puts(int count, String value) {
+    return new EtcdRevision(
+        IntStream.range(0, count)
+            .mapToObj(i -> Operation.put(EtcdClient.bytes("k" + i), EtcdClient.bytes(value)))
+            .toList());
+  }
+
+  /** Nobody can tell who has written the keys, so all are put once more. */
+  @Test
+  void anyNumberOfKeysMayNeedToBePutAgain(@TempDir Path directory) throws InterruptedException {
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
+        EtcdClient client = new EtcdClient(cluster.endpoint(0));
+        EtcdRequests target = requests(cluster.endpoint(0), Duration.ofMinutes(1))) {
+      for (int i = 0; i < MANY; i++) {
+        client.put("k" + i, "here");
+      }
+      client.compact(client.put("picsou/applied/a", "1"));
+      long before = client.revision();
+      assertThat(checks(target).toRepeat(2, "b", puts(MANY, "there")).operations()).isEmpty();
+      assertThat(client.revision()).isGreaterThan(before);
+      assertThat(client.content()).containsEntry("k0", "here").hasSize(MANY + 1);
+    }
+  }
+
+  /** The first entry was left to another applier while etcd was slow. */
+  @Test
+  void answersForOneEntryDoNotCountForTheNext() throws Exception {
+    AtomicBoolean slow = new AtomicBoolean(true);
+    try (FakeMember member =
+            new FakeMember(
+                observer -> {},
+                (read, observer) -> {
+                  boolean ofMark = read.getKey().equals(EtcdClient.bytes("picsou/applied/a"));
+                  if (read.getRevision() == 0) {
+                    written(observer, ofMark ? 12 : slow.get() ? 7 : 12, "theirs");
+                  } else if (!slow.get()) {
+                    written(observer, ofMark ? 8 : 9, "new");
+                  }
+                });
+        EtcdRequests target = requests(member.endpoint(), Duration.ofSeconds(1))) {
+      TwoWayConflictResolver checks = checks(target);
+      assertThatThrownBy(() -> checks.toRepeat(5, "b", puts(1, "old")))
+          .isInstanceOf(UnansweredException.class);
+      slow.set(false);
+      EtcdRevision next = puts(1, "new");
+      assertThat(checks.toRepeat(6, "b", next)).isEqualTo(next);
+    }
+  }
+
+  private static void written(StreamObserver<RangeResponse> observer, long revision, String value) {
+    KeyValue found =
+        KeyValue.newBuilder().setModRevision(revision).setValue(EtcdClient.bytes(value)).build();
+    observer.onNext(RangeResponse.newBuilder().addKvs(found).build());
+    observer.onCompleted();
+  }
+}

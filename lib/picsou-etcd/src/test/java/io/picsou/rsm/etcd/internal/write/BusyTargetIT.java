@@ -1,0 +1,155 @@
+package io.picsou.rsm.etcd.internal.write;
+
+import static io.picsou.rsm.etcd.EtcdClient.bytes;
+import static io.picsou.rsm.etcd.EtcdClient.putOp;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.BusyClients;
+import io.picsou.rsm.etcd.CuttingProxy;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
+import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A writer learns of every key that the target's clients write, and at little cost. */
+class BusyTargetIT {
+  private static final ByteString MARK = bytes("picsou/mark");
+  private static final ByteString BEGUN = bytes("picsou/begun");
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private EtcdCluster cluster;
+  private EtcdClient client;
+  private CuttingProxy proxy;
+  private EtcdRequests target;
+  private CheckpointedWriter writer;
+  private int written;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException, InterruptedException {
+    cluster = EtcdCluster.start(directory, 1);
+    client = new EtcdClient(cluster.endpoint(0));
+    proxy = new CuttingProxy(cluster.port(0), 1);
+    EtcdConfig config = ReaderRun.config(proxy.endpoint(), EtcdConfig.STALL_TIMEOUT, "60000");
+    target = new EtcdRequests(config, PATIENCE);
+    writer =
+        new CheckpointedWriter(
+            target, config, MARK, BEGUN, KeyIntervals.ALL.without(List.of(MARK, BEGUN)), PATIENCE);
+    assertThat(look()).isEmpty();
+    write(1);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    writer.close();
+    target.close();
+    proxy.close();
+    client.close();
+    cluster.close();
+  }
+
+  private Map<ByteString, Boolean> look() throws InterruptedException {
+    writer.read();
+    return writer.others();
+  }
+
+  private void write(int keys) throws InterruptedException {
+    ChangeSet changes = new ChangeSet();
+    for (int i = 0; i < keys; i++) {
+      changes.set(bytes("ours/" + ++written), ByteString.EMPTY);
+    }
+    ByteString mark = SinkCheckpoint.text(written);
+    assertThat(writer.write("a test", mark, changes, writer.unchanged(changes), List.of()))
+        .isEqualTo(Outcome.WRITTEN);
+  }
+
+  /** Each new watch would hold the next transaction up for a tenth of a second. */
+  @Test
+  void oneWatchServesAllTransactions() throws InterruptedException {
+    Set<ByteString> found = new HashSet<>();
+    BusyClients busy = new BusyClients(client, "theirs/");
+    try (busy) {
+      for (int i = 0; i < 50; i++) {
+        found.addAll(writer.others().keySet());
+        write(1);
+      }
+    }
+    found.addAll(look().keySet());
+
+    assertThat(found.stream().map(ByteString::toStringUtf8)).hasSameElementsAs(busy.keys());
+    assertThat(proxy.connections()).as("one for requests, one for the watch").isEqualTo(2);
+  }
+
+  @Test
+  void aKeyFromJustBeforeTheLastTransactionIsFoundWithoutHistory() throws InterruptedException {
+    assertThat(look()).isEmpty();
+    client.put("theirs/before", "kept");
+    write(1);
+    client.compact(client.put("theirs/behind", "kept"));
+
+    assertThat(look()).containsOnlyKeys(bytes("theirs/before"), bytes("theirs/behind"));
+  }
+
+  @Test
+  void aKeyThatKeepsChangingIsFoundAlsoIfACompactionPassesTheWriter() throws InterruptedException {
+    client.put("theirs/hot", "1");
+    writer.read();
+    client.compact(client.put("theirs/hot", "2"));
+
+    assertThat(writer.others()).containsOnlyKeys(bytes("theirs/hot"));
+  }
+
+  @Test
+  void keysOfAWriterThatHasJustTakenOverAreNotThoseOfClients() throws InterruptedException {
+    client.put("theirs/early", "kept");
+    writer.read();
+    client.txn(List.of(putOp(MARK.toStringUtf8(), "2"), putOp("ours/next", "v")));
+    client.compact(client.revision());
+
+    assertThat(writer.others()).containsOnlyKeys(bytes("theirs/early"));
+  }
+
+  /**
+   * Clients go on while the writer looks through a large target. If it did so again for their
+   * revisions, it would never do anything else. Only the history shows deletions.
+   */
+  @Test
+  @Tag("slow")
+  void aLargeTargetIsNotReadAgainForAShortHistory() throws InterruptedException {
+    while (written < 200_000) {
+      assertThat(writer.others()).isEmpty();
+      write(2_000);
+    }
+    assertThat(afterManyWrites("first/")).doesNotContainKey(bytes("first/gone"));
+    assertThat(afterManyWrites("second/")).containsEntry(bytes("second/gone"), true);
+  }
+
+  private Map<ByteString, Boolean> afterManyWrites(String prefix) throws InterruptedException {
+    client.put(prefix + "gone", "soon");
+    long enough = client.delete(prefix + "gone") + ForeignWriteDetector.LONG_HISTORY;
+    BusyClients busy = new BusyClients(client, prefix);
+    try (busy) {
+      await().atMost(PATIENCE).until(() -> client.revision() > enough);
+    }
+    Map<ByteString, Boolean> found = look();
+    assertThat(busy.keys()).allMatch(key -> found.containsKey(bytes(key)));
+    return found;
+  }
+}

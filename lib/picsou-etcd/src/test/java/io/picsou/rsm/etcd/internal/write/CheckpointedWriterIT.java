@@ -1,0 +1,90 @@
+package io.picsou.rsm.etcd.internal.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CheckpointedWriterIT {
+  private static final ByteString MARK = EtcdClient.bytes("picsou/mark");
+  private static final ByteString BEGUN = EtcdClient.bytes("picsou/begun");
+
+  /** A client is quicker than the writer: it writes after the writer has looked for such writes. */
+  @Test
+  void refusesToReplaceWhatAClientHasJustWritten(@TempDir Path directory) throws Exception {
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
+        EtcdClient client = new EtcdClient(cluster.endpoint(0))) {
+      EtcdConfig config = ReaderRun.config(cluster.endpoint(0));
+      Duration patience = Duration.ofSeconds(20);
+      KeyIntervals scope = KeyIntervals.ALL.without(List.of(MARK, BEGUN));
+      try (EtcdRequests target = new EtcdRequests(config, patience);
+          CheckpointedWriter writer =
+              new CheckpointedWriter(target, config, MARK, BEGUN, scope, patience)) {
+        writer.read();
+        writer.lookFrom(writer.revision());
+        assertThat(write(writer, "k", "ours")).isEqualTo(Outcome.WRITTEN);
+
+        assertThat(writer.others()).isEmpty();
+        client.put("k", "theirs");
+        assertThat(write(writer, "k", "ours again")).isEqualTo(Outcome.REFUSED);
+        assertThat(client.content()).containsEntry("k", "theirs");
+        assertThat(writer.others()).containsOnlyKeys(EtcdClient.bytes("k"));
+
+        client.put("other", "theirs");
+        assertThat(write(writer, "mine", "ours")).isEqualTo(Outcome.WRITTEN);
+      }
+    }
+  }
+
+  /** Its user may read and write its own keys only, so it cannot watch what clients write. */
+  @Test
+  void doesSoEvenIfItsUserMayNotWatchAll(@TempDir Path directory) throws Exception {
+    Map<String, String> operator = Map.of(EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret");
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1, operator)) {
+      Etcdctl.addUser(cluster, "writer", List.of("copy/", "picsou/"), List.of());
+      Etcdctl.enableAuthentication(cluster);
+      EtcdConfig config =
+          ReaderRun.config(
+              cluster.endpoint(0), EtcdConfig.USER, "writer", EtcdConfig.PASSWORD, "secret");
+      Duration patience = Duration.ofSeconds(20);
+      KeyIntervals scope = KeyIntervals.ofPrefixes(List.of(EtcdClient.bytes("copy/")));
+      try (EtcdClient client = cluster.client(0);
+          EtcdRequests target = new EtcdRequests(config, patience);
+          CheckpointedWriter writer =
+              new CheckpointedWriter(target, config, MARK, BEGUN, scope, patience)) {
+        writer.read();
+        writer.lookFrom(writer.revision());
+        assertThat(write(writer, "copy/k", "ours")).isEqualTo(Outcome.WRITTEN);
+        client.put("copy/other", "theirs");
+        writer.read();
+        assertThat(writer.others()).containsOnlyKeys(EtcdClient.bytes("copy/other"));
+        assertThat(write(writer, "copy/k", "ours again")).isEqualTo(Outcome.WRITTEN);
+
+        client.put("copy/k", "theirs");
+        assertThat(write(writer, "copy/k", "ours at last")).isEqualTo(Outcome.REFUSED);
+        assertThat(client.content()).containsEntry("copy/k", "theirs");
+      }
+    }
+  }
+
+  private static Outcome write(CheckpointedWriter writer, String key, String value)
+      throws InterruptedException {
+    ChangeSet changes = new ChangeSet();
+    changes.set(EtcdClient.bytes(key), EtcdClient.bytes(value));
+    ByteString mark = EtcdClient.bytes(value);
+    return writer.write("a test", mark, changes, writer.unchanged(changes), List.of());
+  }
+}

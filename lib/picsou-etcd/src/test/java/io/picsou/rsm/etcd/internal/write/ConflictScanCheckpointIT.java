@@ -1,0 +1,121 @@
+package io.picsou.rsm.etcd.internal.write;
+
+import static io.picsou.rsm.etcd.EtcdClient.bytes;
+import static io.picsou.rsm.etcd.EtcdClient.putOp;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A writer that takes over finds the keys of clients, and none of its predecessors. */
+class ConflictScanCheckpointIT {
+  private static final String MARK = "picsou/mark";
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @TempDir private Path directory;
+  private EtcdCluster cluster;
+  private EtcdClient client;
+  private EtcdRequests target;
+  private CheckpointedWriter writer;
+
+  @BeforeEach
+  void start() throws InterruptedException {
+    cluster = EtcdCluster.start(directory.resolve("etcd"), 1);
+    client = new EtcdClient(cluster.endpoint(0));
+    target = new EtcdRequests(ReaderRun.config(cluster.endpoint(0)), PATIENCE);
+    writer = open();
+    write("ours/1");
+  }
+
+  @AfterEach
+  void stop() {
+    writer.close();
+    target.close();
+    client.close();
+    cluster.close();
+  }
+
+  private CheckpointedWriter open() throws InterruptedException {
+    EtcdConfig config = ReaderRun.config(cluster.endpoint(0));
+    KeyIntervals scope = KeyIntervals.ALL.without(List.of(bytes("picsou/")));
+    CheckpointedWriter next =
+        new CheckpointedWriter(target, config, bytes(MARK), bytes("picsou/begun"), scope, PATIENCE);
+    next.read();
+    return next;
+  }
+
+  private void write(String key) throws InterruptedException {
+    writer.others();
+    ChangeSet changes = new ChangeSet();
+    changes.set(bytes(key), bytes("v"));
+    assertThat(writer.write("a test", bytes(key), changes, writer.unchanged(changes), List.of()))
+        .isEqualTo(Outcome.WRITTEN);
+  }
+
+  private long writeAsAnOlderRelease(String key) {
+    client.txn(List.of(putOp(MARK, key), putOp(key, "v")));
+    return client.revision();
+  }
+
+  private Set<ByteString> foundByTheNext() throws InterruptedException {
+    try (CheckpointedWriter next = open()) {
+      return next.others().keySet();
+    }
+  }
+
+  @Test
+  void afterACompaction() throws InterruptedException {
+    write("ours/2");
+    client.put("theirs", "kept");
+    write("ours/3");
+    client.compact(client.revision());
+
+    assertThat(foundByTheNext()).containsOnly(bytes("theirs"));
+  }
+
+  @Test
+  void afterAnOlderReleaseThatLeftTheNoteAsItWas() throws InterruptedException {
+    writeAsAnOlderRelease("ours/2");
+    client.put("theirs", "kept");
+    writeAsAnOlderRelease("ours/3");
+    assertThat(foundByTheNext()).containsOnly(bytes("theirs"));
+
+    client.compact(writeAsAnOlderRelease("ours/4"));
+    assertThat(foundByTheNext()).doesNotContain(bytes("ours/1"), bytes("ours/2"), bytes("ours/3"));
+  }
+
+  /** The mark is as the writer has left it, but revisions that it has seen are used again. */
+  @Test
+  void afterARestoreThatOnlyTookBackWritesOfClients() throws InterruptedException {
+    Path backup = directory.resolve("backup");
+    Etcdctl.save(cluster, backup);
+    for (int i = 0; i < 5; i++) {
+      client.put("lost/" + i, "with the restore");
+    }
+    writer.read();
+    writer.others();
+    cluster.restore(backup, true);
+    try (EtcdClient restored = new EtcdClient(cluster.endpoint(0))) {
+      restored.put("theirs", "kept");
+    }
+    write("ours/2");
+
+    assertThat(writer.others()).containsOnlyKeys(bytes("theirs"));
+    assertThat(foundByTheNext()).containsOnly(bytes("theirs"));
+  }
+}
