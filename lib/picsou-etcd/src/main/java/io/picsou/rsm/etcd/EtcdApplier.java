@@ -31,87 +31,106 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies entries whose payloads are {@link EtcdRevision}s to an etcd cluster, exactly once: every
- * transaction also moves the applied sequence, under a key of its own, and only if that is where it
- * was thought to be. Each revision is applied whole; consecutive ones share a transaction where
- * they can.
+ * Applies a log of {@link EtcdRevision}s and snapshot chunks to an etcd cluster, exactly once.
+ *
+ * <p>Each transaction also advances the checkpoint, a key that holds the last applied sequence
+ * number, with a compare-and-swap. Retries and concurrent appliers therefore never apply an entry
+ * twice. A revision is never split across transactions, but consecutive revisions share one where
+ * possible. They stay pending until the batch is full, or until {@link #flush} or {@link #keepUp}
+ * is called. Not thread-safe.
  */
 public final class EtcdApplier implements StandbyApplier.Shared {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdApplier.class);
 
-  /** How old the last answer may be before the target is asked whether it still has everything. */
-  private static final long CHECK_NANOS = Duration.ofSeconds(10).toNanos();
+  /**
+   * An idle applier reads the checkpoint at this interval, to detect that the target was restored.
+   */
+  private static final long CHECKPOINT_REFRESH_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** Revisions that change nothing take no room, but so many of them are worth a transaction. */
-  private static final int MOST_ENTRIES = 5_000;
+  /**
+   * The maximum number of entries in one transaction. It also bounds entries without changes, which
+   * take no space.
+   */
+  private static final int MAX_BATCH_ENTRIES = 5_000;
 
-  /** A promotion learns the source's revision from the checkpoint, so it must not be too old. */
+  /**
+   * The checkpoint is written after this many entries without changes, because a promotion derives
+   * the source's revision from it.
+   */
   private static final int MAX_IDLE_ENTRIES = 1_000;
 
+  /** How long one call may spend on deleting stale lease records. */
   private static final long CLEANUP_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final long UNKNOWN = -1;
 
   private final EtcdRequests target;
-  private final SinkCheckpoint mark;
+  private final SinkCheckpoint checkpoint;
 
-  /** Whether it tells about whichever log has got furthest. */
-  private final boolean isOfAny;
+  /**
+   * Whether the applier has no log of its own, and only reports the highest checkpoint of all logs.
+   */
+  private final boolean tracksAnyLog;
 
-  private final EntryDecoder revisions;
-  private final int txnOps;
-  private final PendingEntries waiting;
+  private final EntryDecoder decoder;
+  private final int maxTxnOps;
+  private final PendingEntries pending;
   private final CheckpointedWriter writer;
-  private final ForeignKeyGuard foreign;
+  private final ForeignKeyGuard foreignKeys;
   private final BackupAdoption backup;
-  private final SnapshotChunkApplier parts;
-  private final TwoWayConflictResolver echoes;
+  private final SnapshotChunkApplier chunks;
+  private final TwoWayConflictResolver conflictResolver;
   private final SinkReadiness readiness;
-  private final IdlePace idle = new IdlePace(Duration.ofSeconds(1), Duration.ofHours(1));
+  private final IdlePace idlePace = new IdlePace(Duration.ofSeconds(1), Duration.ofHours(1));
+
+  /** The sequence number in the checkpoint, or {@link #UNKNOWN} until it has been read. */
   private long applied = UNKNOWN;
-  private long answeredNanos;
+
+  private long lastResponseNanos;
   private boolean overtaken;
   private boolean hasReadLeases;
 
-  /** The last entry that was taken. */
-  private long last = UNKNOWN;
+  /** The sequence number of the last entry that was added to the pending batch. */
+  private long lastAccepted = UNKNOWN;
 
-  private EtcdApplier(EtcdConfig config, String rsmId, Duration patience) {
-    this.target = new EtcdRequests(config, patience);
-    this.mark = SinkCheckpoint.of(config.appliedPrefix(), rsmId);
-    this.isOfAny = rsmId.isEmpty();
+  private EtcdApplier(EtcdConfig config, String rsmId, Duration timeout) {
+    this.target = new EtcdRequests(config, timeout);
+    this.checkpoint = SinkCheckpoint.of(config.appliedPrefix(), rsmId);
+    this.tracksAnyLog = rsmId.isEmpty();
     ReservedKeys reserved = ReservedKeys.of(config.appliedPrefix());
-    this.revisions = new EntryDecoder(target, reserved);
-    this.txnOps = config.number(EtcdConfig.TXN_OPS);
-    int txnBytes = config.number(EtcdConfig.TXN_BYTES);
-    this.waiting = new PendingEntries(txnBytes);
+    this.decoder = new EntryDecoder(target, reserved);
+    this.maxTxnOps = config.getInt(EtcdConfig.TXN_OPS);
+    int txnBytes = config.getInt(EtcdConfig.TXN_BYTES);
+    this.pending = new PendingEntries(txnBytes);
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
     SinkKeys sinkKeys = new SinkKeys(config.appliedPrefix(), rsmId);
     this.writer =
-        new CheckpointedWriter(target, config, mark.key(), sinkKeys.scanned(), scope, patience);
+        new CheckpointedWriter(
+            target, config, checkpoint.key(), sinkKeys.scanned(), scope, timeout);
     this.backup = new BackupAdoption(writer, sinkKeys, scope);
-    this.foreign = new ForeignKeyGuard(config, target, writer, mark, rsmId, scope);
-    SnapshotGuard guard = new SnapshotGuard(config, target, writer, mark, foreign);
-    this.parts = new SnapshotChunkApplier(config, writer, foreign, guard, reserved, sinkKeys);
-    this.echoes = new TwoWayConflictResolver(target, mark, rsmId, txnOps, txnBytes);
+    this.foreignKeys = new ForeignKeyGuard(config, target, writer, checkpoint, rsmId, scope);
+    SnapshotGuard guard = new SnapshotGuard(config, target, writer, checkpoint, foreignKeys);
+    this.chunks = new SnapshotChunkApplier(config, writer, foreignKeys, guard, reserved, sinkKeys);
+    this.conflictResolver =
+        new TwoWayConflictResolver(target, checkpoint, rsmId, maxTxnOps, txnBytes);
     this.readiness = new SinkReadiness(config, rsmId);
   }
 
   /**
-   * Opens an applier and reads the applied sequence.
+   * Opens an applier and reads its checkpoint.
    *
-   * @param rsmId the replicated state machine whose log is applied; names the key of the sequence
+   * @param rsmId the name of the log, which is part of the checkpoint's key
    * @throws RsmException if etcd cannot be read within {@code etcd.unreachable.timeout.ms}
    */
   public static EtcdApplier open(EtcdConfig config, String rsmId) throws InterruptedException {
-    // A silent member counts as failed after the request's timeout, and from then on as away.
-    Duration patience =
+    // A silent member fails only after the request timeout. The unreachable timeout starts then.
+    Duration timeout =
         config
-            .duration(EtcdConfig.REQUEST_TIMEOUT)
-            .plus(config.duration(EtcdConfig.UNREACHABLE_TIMEOUT));
-    EtcdApplier applier = new EtcdApplier(config, rsmId, patience);
+            .getDuration(EtcdConfig.REQUEST_TIMEOUT)
+            .plus(config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
+    EtcdApplier applier = new EtcdApplier(config, rsmId, timeout);
     try {
-      applier.ask();
+      applier.readCheckpoint();
       return applier;
     } catch (RsmException | InterruptedException e) {
       applier.close();
@@ -120,16 +139,16 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   }
 
   /**
-   * Makes an applier that has not spoken to etcd yet, for callers that must not wait for long.
-   * Until a call of {@link #keepUp} has succeeded, {@link #applied} is 0.
+   * Creates an applier without contacting etcd, for callers that must not block for long. {@link
+   * #applied} returns 0 until a call of {@link #keepUp} has succeeded.
    *
-   * @param rsmId as for {@link #open}; if empty, {@link #applied} is that of the log that has got
-   *     furthest, and nothing can be applied
-   * @param patience how long one call waits for etcd before it throws a retriable exception; the
-   *     same call again goes on waiting, without a limit
+   * @param rsmId the name of the log. If it is empty, {@link #applied} returns the highest
+   *     checkpoint of all logs, and the applier must not be used to apply entries.
+   * @param timeout how long one call waits for etcd before it throws a retriable exception. The
+   *     caller can repeat the call to keep waiting, any number of times.
    */
-  public static EtcdApplier prepare(EtcdConfig config, String rsmId, Duration patience) {
-    return new EtcdApplier(config, rsmId, patience);
+  public static EtcdApplier prepare(EtcdConfig config, String rsmId, Duration timeout) {
+    return new EtcdApplier(config, rsmId, timeout);
   }
 
   @Override
@@ -138,94 +157,104 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   }
 
   @Override
-  public void apply(Frame run) throws InterruptedException {
+  public void apply(Frame frame) throws InterruptedException {
     if (applied == UNKNOWN) {
-      ask();
+      readCheckpoint();
     }
-    for (Entry entry : run.entries()) {
+    for (Entry entry : frame.entries()) {
       if (entry.sequence() > position()) {
         accept(entry);
       }
     }
   }
 
-  /** The last sequence that is applied or waits. */
+  /** Returns the last sequence number that is applied or pending. */
   private long position() {
-    return Math.max(applied(), last);
+    return Math.max(applied(), lastAccepted);
   }
 
   private void accept(Entry entry) throws InterruptedException {
-    boolean part = SnapshotPart.isPart(entry.payload());
-    if (entry.sequence() != position() + 1 && !(part && entry.isStart())) {
+    boolean isChunk = SnapshotPart.isPart(entry.payload());
+    if (entry.sequence() != position() + 1 && !(isChunk && entry.isStart())) {
       throw RsmException.fatal(
           "entry %d came where entry %d belongs: it cannot be applied to etcd %s"
               .formatted(entry.sequence(), position() + 1, target));
     }
-    if (part) {
+    if (isChunk) {
       flush();
-      acceptPart(entry);
+      applyChunk(entry);
       return;
     }
     if (entry.sequence() == 1 && backup.adoptKeys(entry)) {
-      ask();
+      readCheckpoint();
     }
-    ChangeSet changes = changes(entry);
+    ChangeSet changes = changesOf(entry);
     if (!fits(changes)) {
       flush();
     }
-    // Another applier of this log may have got further.
+    // The flush may have shown that another applier has already applied this entry.
     if (entry.sequence() > applied) {
-      last = entry.sequence();
-      waiting.add(last, changes);
+      lastAccepted = entry.sequence();
+      pending.add(lastAccepted, changes);
     }
   }
 
-  /** Whether an entry can share a transaction with those that wait. */
+  /** Returns whether the changes can join the pending batch. */
   private boolean fits(ChangeSet changes) {
-    return last <= applied
-        || (last - applied < MOST_ENTRIES && waiting.fits(changes, writer.batchSize()));
+    return lastAccepted <= applied
+        || (lastAccepted - applied < MAX_BATCH_ENTRIES
+            && pending.fits(changes, writer.batchSize()));
   }
 
-  /** What an entry changes here. */
-  private ChangeSet changes(Entry entry) throws InterruptedException {
+  /** Returns the changes that the entry causes in the target. */
+  private ChangeSet changesOf(Entry entry) throws InterruptedException {
     EtcdRevision revision = decode(entry);
     String author = Echo.author(entry);
     if (author != null) {
-      Set<ByteString> keys = waiting.changes().keys();
+      // The resolver reads these keys from the target, so pending changes to them must be written
+      // first.
+      Set<ByteString> keys = pending.changes().keys();
       if (revision.operations().stream().anyMatch(each -> keys.contains(each.key()))) {
         flush();
       }
-      revision = echoes.toRepeat(entry.sequence(), author, revision);
+      revision = conflictResolver.toRepeat(entry.sequence(), author, revision);
     }
     try {
-      return revisions.changes(entry, revision);
+      return decoder.changes(entry, revision);
     } catch (RsmException e) {
       flush();
       throw e;
     }
   }
 
-  /** Applies a part of a snapshot at once, for it has to be compared with the target. */
-  private void acceptPart(Entry entry) throws InterruptedException {
+  /**
+   * Applies a snapshot chunk immediately. Chunks are not batched, because they are compared with
+   * the target.
+   */
+  private void applyChunk(Entry entry) throws InterruptedException {
     if (entry.sequence() <= applied) {
       return;
     }
     try {
-      LeaseChanges notes = new LeaseChanges();
-      LeaseHeaders.addNotes(entry, notes);
-      long now =
-          parts.apply(entry.sequence(), entry.isStart(), EntryDecoder.chunk(entry), notes, applied);
-      settle(now, parts.completed() ? entry.sequence() : applied);
-      idle.wroteChange();
+      LeaseChanges metadata = new LeaseChanges();
+      LeaseHeaders.addNotes(entry, metadata);
+      long stored =
+          chunks.apply(
+              entry.sequence(), entry.isStart(), EntryDecoder.chunk(entry), metadata, applied);
+      updateApplied(stored, chunks.completed() ? entry.sequence() : applied);
+      idlePace.wroteChange();
     } catch (IllegalArgumentException e) {
       throw new RsmException("entry %d: %s".formatted(entry.sequence(), e.getMessage()), false, e);
     }
   }
 
-  /** The entries before a bad one are applied. */
+  /**
+   * Decodes an entry. If it is invalid, the entries before it are applied before the exception is
+   * thrown.
+   */
   private EtcdRevision decode(Entry entry) throws InterruptedException {
     try {
-      return revisions.of(entry);
+      return decoder.revision(entry);
     } catch (RsmException e) {
       flush();
       throw e;
@@ -234,20 +263,20 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   @Override
   public void flush() throws InterruptedException {
-    while (last > applied) {
-      String what = "the transaction of entries " + (applied() + 1) + "-" + last;
-      ChangeSet changes = waiting.changes();
-      Outcome outcome = foreign.check(changes) ? write(what, changes) : Outcome.MOVED;
+    while (lastAccepted > applied) {
+      String what = "the transaction of entries " + (applied() + 1) + "-" + lastAccepted;
+      ChangeSet changes = pending.changes();
+      Outcome outcome = foreignKeys.check(changes) ? write(what, changes) : Outcome.MOVED;
       if (!changes.isEmpty()) {
-        idle.wroteChange();
+        idlePace.wroteChange();
       }
       switch (outcome) {
         case WRITTEN -> {
-          foreign.saved();
-          settle(last, last);
+          foreignKeys.onSaved();
+          updateApplied(lastAccepted, lastAccepted);
         }
-        case MOVED -> settle(SinkCheckpoint.sequence(writer.mark()), applied);
-        case REFUSED -> {} // the next check finds what others have written
+        case MOVED -> updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), applied);
+        case REFUSED -> {} // The next check finds the foreign write.
       }
     }
   }
@@ -255,110 +284,123 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private Outcome write(String what, ChangeSet changes) throws InterruptedException {
     try {
       return writer.write(
-          what, SinkCheckpoint.text(last), changes, foreign.unchanged(changes), foreign.save());
+          what,
+          SinkCheckpoint.encode(lastAccepted),
+          changes,
+          foreignKeys.conditions(changes),
+          foreignKeys.saveOperations());
     } catch (IllegalArgumentException e) {
       throw new RsmException(
           "%s has more operations than %s=%d allows; raise it and the target's --max-txn-ops"
-              .formatted(what, EtcdConfig.TXN_OPS, txnOps),
+              .formatted(what, EtcdConfig.TXN_OPS, maxTxnOps),
           false,
           e);
     }
   }
 
   /**
-   * Writes the entries that change something. Those that do not go along with the next one that
-   * does, or are written by themselves after a while.
+   * Flushes the pending entries if they change anything. Entries without changes only advance the
+   * checkpoint, so they wait for the next change, or are flushed after a delay.
    */
   @Override
   public void keepUp() throws InterruptedException {
-    if (!waiting.changes().isEmpty()) {
+    if (!pending.changes().isEmpty()) {
       flush();
-    } else if (last > applied
-        && (last - applied >= MAX_IDLE_ENTRIES || idle.due(System.nanoTime()))) {
+    } else if (lastAccepted > applied
+        && (lastAccepted - applied >= MAX_IDLE_ENTRIES || idlePace.due(System.nanoTime()))) {
       flush();
-      idle.wroteAlone();
-    } else if (applied == UNKNOWN || System.nanoTime() - answeredNanos >= CHECK_NANOS) {
-      ask();
+      idlePace.wroteAlone();
+    } else if (applied == UNKNOWN
+        || System.nanoTime() - lastResponseNanos >= CHECKPOINT_REFRESH_NANOS) {
+      readCheckpoint();
     }
-    if (!hasReadLeases && applied > 0 && !isOfAny) {
-      writer.leases(); // for the metrics of a sink that has nothing to write
+    if (!hasReadLeases && applied > 0 && !tracksAnyLog) {
+      writer.leases(); // An idle sink needs them for its metrics.
       hasReadLeases = true;
     }
     deleteStaleLeases();
-    readiness.update(writer.knownLeases(), applied(), writer.revision());
+    readiness.update(writer.cachedLeases(), applied(), writer.revision());
   }
 
   /** Deletes the lease records that earlier transactions had no room for. */
   private void deleteStaleLeases() throws InterruptedException {
-    long end = System.nanoTime() + CLEANUP_NANOS;
+    long deadline = System.nanoTime() + CLEANUP_NANOS;
     ChangeSet none = new ChangeSet();
-    while (writer.hasStaleLeases() && applied > 0 && System.nanoTime() - end < 0) {
-      foreign.look();
+    while (writer.hasStaleLeases() && applied > 0 && System.nanoTime() - deadline < 0) {
+      foreignKeys.refresh();
       String what = "deleting stale lease records";
-      if (writer.write(what, writer.mark().getValue(), none, List.of(), foreign.save())
+      if (writer.write(
+              what, writer.checkpoint().getValue(), none, List.of(), foreignKeys.saveOperations())
           == Outcome.WRITTEN) {
-        foreign.saved();
+        foreignKeys.onSaved();
       } else {
-        settle(SinkCheckpoint.sequence(writer.mark()), applied);
+        updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), applied);
       }
     }
   }
 
   /**
-   * By how many revisions the source is ahead of the target's own revision. Like the two sizes, it
-   * is 0 while it is unknown or another applier writes, and any thread may read it.
+   * Returns by how many revisions the source is ahead of the target's own revision. Like the two
+   * database sizes, it is 0 while it is unknown or another applier is active, and any thread may
+   * read it.
    */
   public long revisionGap() {
     return readiness.health().revisionGap();
   }
 
-  /** The bytes in use in the target's database. */
+  /** Returns the bytes in use in the target's database. */
   public long targetDatabaseBytes() {
     return readiness.health().targetDatabaseBytes();
   }
 
-  /** The size of the source's database, at least 16 MiB. */
+  /** Returns the size of the source's database, which is reported as at least 16 MiB. */
   public long sourceDatabaseBytes() {
     return readiness.health().sourceDatabaseBytes();
   }
 
   @Override
   public void refresh() throws InterruptedException {
-    ask();
+    readCheckpoint();
     overtaken = false;
   }
 
   @Override
   public boolean wasOvertaken() {
-    boolean was = overtaken;
+    boolean result = overtaken;
     overtaken = false;
-    return was;
+    return result;
   }
 
-  private void ask() throws InterruptedException {
-    settle(isOfAny ? mark.furthest(target) : SinkCheckpoint.sequence(writer.read()), position());
+  private void readCheckpoint() throws InterruptedException {
+    updateApplied(
+        tracksAnyLog
+            ? checkpoint.highestSequence(target)
+            : SinkCheckpoint.sequence(writer.readCheckpoint()),
+        position());
   }
 
   /**
-   * Takes over what the target says is applied.
+   * Adopts the sequence number in the target's checkpoint, and drops the pending entries that it
+   * covers.
    *
-   * @param expected what it says if nobody else is at work
+   * @param expected the highest sequence number that this applier can have written itself
+   * @throws SetBackException if the checkpoint has moved backwards
    */
-  private void settle(long now, long expected) {
-    if (now < applied) {
+  private void updateApplied(long stored, long expected) {
+    if (stored < applied) {
       throw new SetBackException(
           "etcd %s: key %s says that entry %d was applied last, but it was entry %d: the cluster was"
-                  .formatted(target, mark, now, applied)
+                  .formatted(target, checkpoint, stored, applied)
               + " restored or recreated, or another client changed the key; restart the task to"
               + " resume from there");
     }
-    if (applied != UNKNOWN && now > expected) {
-      LOG.debug("etcd {}: another applier has reached entry {} of {}", target, now, mark);
+    if (applied != UNKNOWN && stored > expected) {
+      LOG.debug("etcd {}: another applier has reached entry {} of {}", target, stored, checkpoint);
       overtaken = true;
     }
-    answeredNanos = System.nanoTime();
-    applied = now;
-    waiting.dropUpTo(now);
+    lastResponseNanos = System.nanoTime();
+    applied = stored;
+    pending.dropUpTo(stored);
   }
 
   @Override

@@ -8,26 +8,35 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 
 /**
- * Sends requests to a cluster. After a retriable exception the same call goes on waiting for its
- * answer. In errors {@code what} names the request.
+ * Sends key-value requests to an etcd cluster. After a retriable exception, repeating the call
+ * continues to wait for the same response. The parameter {@code what} describes the request in
+ * error messages.
  */
 public interface EtcdCaller {
-  /** Sends a transaction, which may reach etcd more than once. */
+  /**
+   * Sends a transaction. It may reach etcd more than once, so it must be idempotent or conditional.
+   */
   TxnResponse call(String what, TxnRequest request) throws InterruptedException;
 
   /**
-   * Reads keys. Releases 3.5.0 to 3.5.6 of etcd end when a read within a transaction is cancelled,
-   * so keys are never read that way.
+   * Reads keys. Never read inside a transaction instead: etcd 3.5.0 to 3.5.6 crash when such a read
+   * is cancelled.
    */
   RangeResponse range(String what, RangeRequest request) throws InterruptedException;
 
-  /** Reads one key in the state of a revision, 0 for now. Its version is 0 if it is not there. */
+  /**
+   * Reads one key at a revision, where 0 means the current one. The result has version 0 if the key
+   * does not exist.
+   */
   default KeyValue get(String what, ByteString key, long revision) throws InterruptedException {
     RangeRequest request = RangeRequest.newBuilder().setKey(key).setRevision(revision).build();
-    RangeResponse answer = range(what, request);
-    return answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
+    RangeResponse response = range(what, request);
+    return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
   }
 
-  /** Whether the last answer may be that of a request that etcd had taken before. */
+  /**
+   * Returns whether the last request was sent more than once, so that an earlier attempt may have
+   * taken effect.
+   */
   boolean repeated();
 }

@@ -18,8 +18,8 @@ import org.apache.kafka.common.config.types.Password;
 
 /**
  * The settings of an etcd reader or applier, as a fragment of a connector's configuration. A source
- * connector takes {@link #defineConnection} and {@link #defineReader}, a sink {@link
- * #defineConnection} and {@link #defineApplier}. Immutable and thread-safe.
+ * connector uses {@link #defineConnection} and {@link #defineReader}, and a sink connector uses
+ * {@link #defineConnection} and {@link #defineApplier}. Immutable and thread-safe.
  */
 public final class EtcdConfig {
   public static final String ENDPOINTS = "etcd.endpoints";
@@ -51,10 +51,16 @@ public final class EtcdConfig {
   public static final String TXN_OPS = "etcd.txn.max.ops";
   public static final String TXN_BYTES = "etcd.txn.batch.bytes";
 
-  /** Where appliers keep their progress, and what readers take for the mark of an applier. */
+  /**
+   * The default prefix of checkpoints. Readers treat a revision that writes a key with this prefix
+   * as replicated.
+   */
   public static final String DEFAULT_APPLIED_PREFIX = "picsou/applied/";
 
-  /** For users of several members, which need not wait for one of them. */
+  /**
+   * Short timeouts for clients that can switch to another member instead of waiting for a failed
+   * one.
+   */
   public static final Map<String, String> QUICK =
       Map.of(UNREACHABLE_TIMEOUT, "1", STALL_TIMEOUT, "2000", RETRY_BACKOFF_MAX, "1000");
 
@@ -81,22 +87,19 @@ public final class EtcdConfig {
     this.endpoints = List.of(endpoint);
   }
 
-  /** The same settings for one of the endpoints, by its place in the list. */
+  /** Returns the same settings with only the endpoint at this index. */
   public EtcdConfig member(int index) {
     return new EtcdConfig(config, tls, endpoints.get(index));
   }
 
-  /**
-   * The same settings for a {@link ClusterWatch}: one failure is enough to try the next member, and
-   * silence is looked into soon.
-   */
-  public EtcdConfig failingOver() {
+  /** Returns the same settings with {@link #QUICK} applied, for a {@link ClusterWatch}. */
+  public EtcdConfig withFastFailover() {
     Map<String, String> all = new HashMap<>(config.originalsStrings());
     all.putAll(QUICK);
     return of(all);
   }
 
-  /** Settings from text alone, for use without a connector. Unknown keys are ignored. */
+  /** Parses settings for use without a connector. Unknown keys are ignored. */
   public static EtcdConfig of(Map<String, String> settings) {
     ConfigDef def = defineApplier(defineReader(defineConnection(new ConfigDef())));
     return new EtcdConfig(new AbstractConfig(def, settings, false));
@@ -122,6 +125,7 @@ public final class EtcdConfig {
     return endpoints.stream().map(EtcdEndpoint::toString).toList();
   }
 
+  /** Returns the etcd user, which is empty if the client does not authenticate. */
   public String user() {
     return config.getString(USER);
   }
@@ -135,22 +139,24 @@ public final class EtcdConfig {
     return tls.context(host);
   }
 
-  public Duration duration(String key) {
+  /** Returns the value of a setting in milliseconds. */
+  public Duration getDuration(String key) {
     return Duration.ofMillis(config.getLong(key));
   }
 
-  /** When to ask etcd again. */
+  /** Returns a new backoff for retries. */
   public Backoff backoff() {
     return EtcdConfigDefinition.SERVER.backoff(config);
   }
 
-  public int number(String key) {
+  /** Returns the value of an integer setting. */
+  public int getInt(String key) {
     return config.getInt(key);
   }
 
   /** The value of {@link #TXN_OPS}. */
   public int maxTxnOps() {
-    return number(TXN_OPS);
+    return getInt(TXN_OPS);
   }
 
   public long baseRevision() {
@@ -158,16 +164,16 @@ public final class EtcdConfig {
   }
 
   /**
-   * The keys that go into entries. Readers filter, never their watches: a filtered watch would skip
-   * revisions, and a gap could not be told from a filtered revision.
+   * Returns the keys that the log replicates. Readers apply this filter themselves, and not in the
+   * watch: a filtered watch skips revisions, which would be indistinguishable from lost ones.
    */
-  public KeyIntervals carried() {
+  public KeyIntervals replicatedKeys() {
     KeyIntervals keys =
-        includesAll() ? KeyIntervals.ALL : KeyIntervals.ofPrefixes(prefixes(INCLUDE));
+        includesAllKeys() ? KeyIntervals.ALL : KeyIntervals.ofPrefixes(prefixes(INCLUDE));
     return keys.without(prefixes(EXCLUDE));
   }
 
-  public boolean includesAll() {
+  public boolean includesAllKeys() {
     return items(INCLUDE).isEmpty();
   }
 
@@ -188,8 +194,8 @@ public final class EtcdConfig {
     return config.getBoolean(FORWARD_APPLIED);
   }
 
-  /** Whether a reader that has missed revisions goes on with a snapshot. */
-  public boolean startsAnew() {
+  /** Returns whether a reader that has missed revisions resumes with a snapshot. */
+  public boolean snapshotsEnabled() {
     return config.getString(ON_COMPACTION).equals(EtcdConfigDefinition.SNAPSHOT);
   }
 
@@ -198,7 +204,7 @@ public final class EtcdConfig {
     return config.getString(LEASES);
   }
 
-  /** Whether an applier may change keys that were there before it. */
+  /** Returns whether an applier may overwrite foreign keys. */
   public boolean replacesForeignKeys() {
     return config.getString(FOREIGN_KEYS).equals(EtcdConfigDefinition.REPLACE);
   }

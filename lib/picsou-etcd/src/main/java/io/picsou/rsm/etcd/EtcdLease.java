@@ -42,7 +42,7 @@ public final class EtcdLease implements AutoCloseable {
   public long grant(Duration ttl) throws InterruptedException {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(ttl.toSeconds()).build();
     return requests
-        .call("creating a lease", request, member -> member.leaseLater().leaseGrant(request))
+        .call("creating a lease", request, member -> member.leaseAsync().leaseGrant(request))
         .getID();
   }
 
@@ -63,7 +63,7 @@ public final class EtcdLease implements AutoCloseable {
   private static ListenableFuture<LeaseGrantResponse> grantUnlessPresent(
       EtcdMember member, LeaseGrantRequest request) {
     return Futures.catching(
-        member.leaseLater().leaseGrant(request),
+        member.leaseAsync().leaseGrant(request),
         StatusRuntimeException.class,
         failure -> {
           if (EtcdErrors.says(failure.getStatus(), "lease already exists")) {
@@ -82,7 +82,7 @@ public final class EtcdLease implements AutoCloseable {
         requests.callAll(
             "reading the TTLs of leases",
             questions,
-            (member, each) -> member.leaseLater().leaseTimeToLive(each));
+            (member, each) -> member.leaseAsync().leaseTimeToLive(each));
     Map<Long, Long> ttls = new LinkedHashMap<>();
     for (int i = 0; i < ids.size(); i++) {
       ttls.put(ids.get(i), answers.get(i).getGrantedTTL());
@@ -101,7 +101,7 @@ public final class EtcdLease implements AutoCloseable {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).build();
     return requests
             .call(
-                "reading a lease", request, member -> member.leaseLater().leaseTimeToLive(request))
+                "reading a lease", request, member -> member.leaseAsync().leaseTimeToLive(request))
             .getTTL()
         > 0;
   }
@@ -109,7 +109,7 @@ public final class EtcdLease implements AutoCloseable {
   /** Ends a lease. */
   public void revoke(long id) throws InterruptedException {
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
-    requests.call("ending a lease", request, member -> member.leaseLater().leaseRevoke(request));
+    requests.call("ending a lease", request, member -> member.leaseAsync().leaseRevoke(request));
   }
 
   @Override

@@ -55,7 +55,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private final RevisionSequencer log;
 
   /** Null for a log without a name. */
-  private final ReverseLinkProbe.Answers answers;
+  private final ReverseLinkProbe.Responder answers;
 
   /** Null for a log without a name, which has no snapshots. */
   private final SnapshotCoordinator snapshots;
@@ -83,7 +83,9 @@ public final class EtcdLogReader implements CommittedLogReader {
   private EtcdLogReader(EtcdConfig config, String rsmId, EtcdPlace after) {
     EtcdMember member = new EtcdMember(config, config.endpoints().get(0));
     this.answers =
-        rsmId == null ? null : new ReverseLinkProbe.Answers(member, config.appliedPrefix(), rsmId);
+        rsmId == null
+            ? null
+            : new ReverseLinkProbe.Responder(member, config.appliedPrefix(), rsmId);
     this.watch = new MemberWatch(config, member, after.clusterId());
     this.log = new RevisionSequencer(config, rsmId, after);
     this.lastRevision = log.last().revision();
@@ -92,7 +94,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     this.leases = rsmId == null ? null : new LeaseReplicator(config, rsmId, resumes);
     // A log that begins after a base revision is meant to leave out the keys before it.
     this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
-    this.startsAnew = snapshots != null && config.startsAnew();
+    this.startsAnew = snapshots != null && config.snapshotsEnabled();
   }
 
   /** As the other {@code open}, for a caller that has not kept a digest. */

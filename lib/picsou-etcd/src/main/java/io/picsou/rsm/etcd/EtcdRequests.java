@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to a cluster by any of its members: to the same one while it answers, to the next
- * one after a failure. A request may reach etcd more than once, so it has to be one that may. Not
- * thread-safe, but for {@link #close}.
+ * Sends requests to an etcd cluster, with retries and failover. It uses one member for as long as
+ * that member responds, and switches to the next after a failure. A request may reach etcd more
+ * than once, so it must be safe to repeat. Not thread-safe, except for {@link #close}.
  */
 public final class EtcdRequests implements EtcdCaller, AutoCloseable {
   /** How many requests callers should pass at once to the methods that take several. */
@@ -40,60 +40,70 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(EtcdRequests.class);
 
-  private static final long FIRST_ANSWER_BYTES = 100_000;
-  private static final long MOST_ANSWER_BYTES = 1_600_000;
+  private static final long MIN_RESPONSE_ALLOWANCE = 100_000;
+  private static final long MAX_RESPONSE_ALLOWANCE = 1_600_000;
 
   private final List<EtcdMember> members;
-  private final boolean logsIn;
-  private final Duration patience;
-  private final Backoff retry;
+  private final boolean authenticates;
+  private final Duration timeout;
+  private final Backoff backoff;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private int current;
-
-  /** How large an answer may be for the time that it gets; grows when one has taken too long. */
-  private long answerBytes;
-
-  private Object sent;
-  private boolean repeated;
-  private ListenableFuture<?> answer;
-  private Status trouble;
-  private long retryAtNanos;
-  private long sinceNanos;
+  private int currentMember;
 
   /**
-   * Prepares connections to all members that the settings name.
-   *
-   * @param patience how long one {@link #call} waits for an answer
+   * The response size that the deadline of a read allows for. It doubles after each timeout, so
+   * that large responses get through a slow link.
    */
-  public EtcdRequests(EtcdConfig config, Duration patience) {
+  private long responseAllowanceBytes;
+
+  /** The request that has no final result yet, or null. */
+  private Object pendingRequest;
+
+  private boolean repeated;
+  private ListenableFuture<?> pendingResponse;
+  private Status lastFailure;
+  private long retryAtNanos;
+  private long firstAttemptNanos;
+
+  /**
+   * Creates lazy connections to all members in the settings.
+   *
+   * @param timeout how long one {@link #call} waits for a response
+   */
+  public EtcdRequests(EtcdConfig config, Duration timeout) {
     this.members = config.endpoints().stream().map(e -> new EtcdMember(config, e)).toList();
-    this.logsIn = !config.user().isEmpty();
-    this.patience = patience;
-    this.retry = config.backoff();
+    this.authenticates = !config.user().isEmpty();
+    this.timeout = timeout;
+    this.backoff = config.backoff();
   }
 
   /**
-   * Sends a transaction until it is answered. A call that is repeated after its patience ran out
-   * takes up the request that is still under way, so a slow cluster gets its time.
+   * Sends a transaction, and retries until there is a response or the timeout expires. If the
+   * caller then repeats the call, it waits for the request that is still in flight instead of
+   * sending a new one, so that a slow cluster can finish.
    *
-   * @param what names the transaction in errors
-   * @throws UnansweredException if no member has failed, and none has answered
-   * @throws RsmException if it is refused for good, or (retriable) members fail
+   * @param what describes the transaction in error messages
+   * @throws UnansweredException if the timeout expires although no member has failed
+   * @throws RsmException if etcd rejects the request permanently, or, as a retriable exception, if
+   *     members keep failing
    */
   @Override
   public TxnResponse call(String what, TxnRequest request) throws InterruptedException {
-    return call(what, request, member -> member.kvLater(request.getSerializedSize()).txn(request));
+    return call(what, request, member -> member.kvAsync(request.getSerializedSize()).txn(request));
   }
 
   @Override
   public RangeResponse range(String what, RangeRequest request) throws InterruptedException {
-    return call(what, request, member -> member.kvLater(answerBytes).range(request));
+    return call(what, request, member -> member.kvAsync(responseAllowanceBytes).range(request));
   }
 
-  /** As many {@link #range}, all under way at the same time; null for what was compacted. */
+  /**
+   * Sends several reads concurrently. The response is null for a revision that is compacted or in
+   * the future.
+   */
   public List<RangeResponse> ranges(String what, List<RangeRequest> requests)
       throws InterruptedException {
-    return requests.isEmpty() ? List.of() : callAll(what, requests, this::one);
+    return requests.isEmpty() ? List.of() : callAll(what, requests, this::rangeUnlessCompacted);
   }
 
   /**
@@ -102,13 +112,13 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
   public List<TxnResponse> calls(String what, List<TxnRequest> requests)
       throws InterruptedException {
     return callAll(
-        what, requests, (member, each) -> member.kvLater(each.getSerializedSize()).txn(each));
+        what, requests, (member, each) -> member.kvAsync(each.getSerializedSize()).txn(each));
   }
 
-  /** The status of one member. */
+  /** Returns the status of the current member. */
   public StatusResponse status() throws InterruptedException {
     StatusRequest request = StatusRequest.getDefaultInstance();
-    return call("reading the status", request, member -> member.maintenanceLater().status(request));
+    return call("reading the status", request, member -> member.maintenanceAsync().status(request));
   }
 
   /**
@@ -118,7 +128,7 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
    */
   public void compact(long revision) throws InterruptedException {
     CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
-    call("compacting", request, member -> member.kvLater().compact(request));
+    call("compacting", request, member -> member.kvAsync().compact(request));
   }
 
   <Q, A> List<A> callAll(
@@ -130,9 +140,10 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
         member -> all(requests.stream().map(each -> send.apply(member, each)).toList()));
   }
 
-  private ListenableFuture<RangeResponse> one(EtcdMember member, RangeRequest request) {
+  private ListenableFuture<RangeResponse> rangeUnlessCompacted(
+      EtcdMember member, RangeRequest request) {
     return Futures.catching(
-        member.kvLater(answerBytes).range(request),
+        member.kvAsync(responseAllowanceBytes).range(request),
         StatusRuntimeException.class,
         failure -> {
           if (EtcdErrors.isLost(failure.getStatus())) {
@@ -143,13 +154,13 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
         MoreExecutors.directExecutor());
   }
 
-  /** Other than {@link Futures#allAsList} it does not log it if several fail. */
-  private static <T> ListenableFuture<List<T>> all(List<ListenableFuture<T>> answers) {
-    return Futures.whenAllComplete(answers)
+  /** Like {@link Futures#allAsList}, but does not log when several futures fail. */
+  private static <T> ListenableFuture<List<T>> all(List<ListenableFuture<T>> futures) {
+    return Futures.whenAllComplete(futures)
         .call(
             () -> {
               List<T> done = new ArrayList<>();
-              for (ListenableFuture<T> each : answers) {
+              for (ListenableFuture<T> each : futures) {
                 done.add(Futures.getDone(each));
               }
               return done;
@@ -158,36 +169,37 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
   }
 
   /**
-   * As the other {@code call}, for any other request.
+   * Sends any request, with the retries of {@link #call(String, TxnRequest)}.
    *
-   * @param request equals the one before if this is a repeated call
+   * @param request identifies the request. If it equals the pending one, the call resumes waiting
+   *     for that.
    */
   <T> T call(String what, Object request, Function<EtcdMember, ListenableFuture<T>> send)
       throws InterruptedException {
-    long begin = System.nanoTime();
-    if (sent == null) {
-      sinceNanos = begin;
+    long start = System.nanoTime();
+    if (pendingRequest == null) {
+      firstAttemptNanos = start;
     }
-    long deadline = begin + patience.toNanos();
+    long deadline = start + timeout.toNanos();
     while (true) {
-      pause(what, deadline);
-      if (answer == null || !request.equals(sent)) {
-        dropAnswer();
-        repeated = request.equals(sent);
-        sent = request;
-        answer = send.apply(members.get(current));
+      awaitBackoff(what, deadline);
+      if (pendingResponse == null || !request.equals(pendingRequest)) {
+        cancelPending();
+        repeated = request.equals(pendingRequest);
+        pendingRequest = request;
+        pendingResponse = send.apply(members.get(currentMember));
       }
       try {
-        long left = Math.max(0, deadline - System.nanoTime());
+        long remainingNanos = Math.max(0, deadline - System.nanoTime());
         @SuppressWarnings("unchecked") // Equal requests are sent by the same function.
-        T response = (T) answer.get(left, TimeUnit.NANOSECONDS);
-        settled();
+        T response = (T) pendingResponse.get(remainingNanos, TimeUnit.NANOSECONDS);
+        onCompleted();
         return response;
       } catch (TimeoutException e) {
         throw unanswered(what);
       } catch (ExecutionException e) {
-        answer = null;
-        failed(what, Status.fromThrowable(e.getCause()));
+        pendingResponse = null;
+        onFailure(what, Status.fromThrowable(e.getCause()));
       }
     }
   }
@@ -198,60 +210,62 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
   }
 
   /** Waits until the next attempt is due. */
-  private void pause(String what, long deadline) throws InterruptedException {
+  private void awaitBackoff(String what, long deadline) throws InterruptedException {
     long now = System.nanoTime();
-    if (trouble == null || retryAtNanos - now <= 0) {
+    if (lastFailure == null || retryAtNanos - now <= 0) {
       return;
     }
     if (closed.await(Math.min(retryAtNanos, deadline) - now, TimeUnit.NANOSECONDS)) {
-      throw new RsmException(what + " was abandoned: closed", true, trouble.asException());
+      throw new RsmException(what + " was abandoned: closed", true, lastFailure.asException());
     }
     if (deadline - retryAtNanos < 0) {
       throw unanswered(what);
     }
   }
 
-  private void dropAnswer() {
-    if (answer != null) {
-      answer.cancel(true);
+  private void cancelPending() {
+    if (pendingResponse != null) {
+      pendingResponse.cancel(true);
     }
   }
 
-  private void settled() {
-    sent = null;
-    answer = null;
-    trouble = null;
-    retry.succeeded();
+  private void onCompleted() {
+    pendingRequest = null;
+    pendingResponse = null;
+    lastFailure = null;
+    backoff.succeeded();
   }
 
-  private void failed(String what, Status status) {
-    EtcdMember member = members.get(current);
-    boolean loginHelps = logsIn && EtcdErrors.needsLogin(status);
+  private void onFailure(String what, Status status) {
+    EtcdMember member = members.get(currentMember);
+    boolean loginHelps = authenticates && EtcdErrors.needsLogin(status);
     if (EtcdErrors.hopeless(status) && !loginHelps) {
-      settled();
+      onCompleted();
       throw EtcdErrors.refused(what, "member " + member, status);
     }
-    if (trouble == null) {
+    if (lastFailure == null) {
       LOG.info("etcd member {}: {}; retrying", member, EtcdErrors.text(status));
     }
-    trouble = status;
+    lastFailure = status;
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-      answerBytes = Math.min(MOST_ANSWER_BYTES, Math.max(FIRST_ANSWER_BYTES, 2 * answerBytes));
+      responseAllowanceBytes =
+          Math.min(
+              MAX_RESPONSE_ALLOWANCE, Math.max(MIN_RESPONSE_ALLOWANCE, 2 * responseAllowanceBytes));
     }
     long now = System.nanoTime();
-    retryAtNanos = now + retry.failed(now);
-    member.refresh(status);
+    retryAtNanos = now + backoff.failed(now);
+    member.reconnect(status);
     if (!loginHelps) {
-      current = (current + 1) % members.size();
+      currentMember = (currentMember + 1) % members.size();
     }
   }
 
   private RsmException unanswered(String what) {
-    if (trouble == null) {
+    if (lastFailure == null) {
       return new UnansweredException(what + " has no answer yet from etcd " + members);
     }
-    Duration since = Duration.ofNanos(System.nanoTime() - sinceNanos);
-    return EtcdErrors.unanswered(what, "etcd " + members, since, trouble);
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - firstAttemptNanos);
+    return EtcdErrors.unanswered(what, "etcd " + members, elapsed, lastFailure);
   }
 
   @Override

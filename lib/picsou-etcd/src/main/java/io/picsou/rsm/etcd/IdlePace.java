@@ -3,42 +3,49 @@ package io.picsou.rsm.etcd;
 import java.time.Duration;
 
 /**
- * When a mark that has no changes to go along with is worth a transaction of its own. Such a write
- * makes a revision of the target, and where two clusters feed each other it comes back as one more
- * revision that changes nothing. So the pause before each of these writes is twice the last one,
- * until something is changed. Times are those of {@link System#nanoTime}. Not thread-safe.
+ * Decides when to write a checkpoint that has no changes to accompany it.
+ *
+ * <p>Such a write creates a revision in the target. In two-way replication, that revision comes
+ * back as another entry without changes, which would go on forever. The delay therefore doubles
+ * after each of these writes, and is reset by a real change. Times are values of {@link
+ * System#nanoTime}. Not thread-safe.
+ *
+ * <p>This class is an implementation detail, and is public only for compatibility.
  */
 public final class IdlePace {
-  private final long firstNanos;
-  private final long longestNanos;
-  private long pauseNanos;
-  private long sinceNanos;
+  private final long initialDelayNanos;
+  private final long maxDelayNanos;
+  private long delayNanos;
+  private long waitingSinceNanos;
   private boolean waiting;
 
-  public IdlePace(Duration first, Duration longest) {
-    this.firstNanos = first.toNanos();
-    this.longestNanos = longest.toNanos();
-    this.pauseNanos = firstNanos;
+  public IdlePace(Duration initialDelay, Duration maxDelay) {
+    this.initialDelayNanos = initialDelay.toNanos();
+    this.maxDelayNanos = maxDelay.toNanos();
+    this.delayNanos = initialDelayNanos;
   }
 
-  /** Something waits that changes nothing. Whether it has waited for long enough. */
+  /**
+   * Returns whether the checkpoint should be written now. The first call after a write starts the
+   * delay.
+   */
   public boolean due(long nowNanos) {
     if (!waiting) {
       waiting = true;
-      sinceNanos = nowNanos;
+      waitingSinceNanos = nowNanos;
     }
-    return nowNanos - sinceNanos >= pauseNanos;
+    return nowNanos - waitingSinceNanos >= delayNanos;
   }
 
-  /** The mark was written by itself. */
+  /** Records that the checkpoint was written without changes. */
   public void wroteAlone() {
     waiting = false;
-    pauseNanos = Math.min(2 * pauseNanos, longestNanos);
+    delayNanos = Math.min(2 * delayNanos, maxDelayNanos);
   }
 
-  /** The mark was written with changes. */
+  /** Records that the checkpoint was written together with changes. */
   public void wroteChange() {
     waiting = false;
-    pauseNanos = firstNanos;
+    delayNanos = initialDelayNanos;
   }
 }

@@ -127,7 +127,7 @@ public final class RangeWatch implements RevisionWatch {
     }
     stream.close();
     stream = null;
-    members.get(current).refresh(status);
+    members.get(current).reconnect(status);
     current = (current + 1) % members.size();
     closed.await(retry.failed(System.nanoTime()), TimeUnit.NANOSECONDS);
   }

@@ -9,53 +9,59 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies a log that others apply, too: one leads, the others stand by and follow its mark. The
- * mark alone would keep the target right, but etcd writes every transaction to its own log, also
- * one that finds the work done. Of two that lead, the one whose transaction comes too late steps
- * back. Not thread-safe.
+ * Lets one of several appliers of the same log write, while the others stand by and poll the
+ * checkpoint.
+ *
+ * <p>This is only an optimization. The checkpoint alone keeps the target correct, but etcd appends
+ * every transaction to its Raft log, even one whose comparison fails. Each applier starts as
+ * active, and stands by as soon as another one is faster. It takes over again if the checkpoint
+ * stops advancing. Not thread-safe.
  */
 public final class StandbyApplier implements EntryApplier {
-  /** How long an entry must have waited, and the mark stood still, before another one leads. */
+  /**
+   * A standby takes over when an entry has waited this long without any progress of the checkpoint.
+   */
   public static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** The shortest time between two looks at the mark. */
-  private static final long LOOK_NANOS = Duration.ofMillis(500).toNanos();
+  /** The minimum time between two reads of the checkpoint. */
+  private static final long REFRESH_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final Logger LOG = LoggerFactory.getLogger(StandbyApplier.class);
 
-  /** An applier that notices others. */
+  /** An applier that detects other appliers of the same log. */
   interface Shared extends EntryApplier {
-    /** Reads the mark anew, without writing anything. */
+    /** Reads the checkpoint again, without writing anything. */
     void refresh() throws InterruptedException;
 
-    /** Whether another applier was faster since the last call. */
+    /** Returns whether another applier has advanced the checkpoint since the last call. */
     boolean wasOvertaken();
   }
 
   private final Shared applier;
-  private final long patienceNanos;
+  private final long takeoverTimeoutNanos;
   private final LongSupplier nanoTime;
-  private boolean leads = true;
-  private long seen;
+  private boolean active = true;
+  private long observedSequence;
 
-  /** The last entry of the run that the leader has yet to apply. */
-  private long awaited;
+  /** The last sequence number of the frame that this standby is waiting for. */
+  private long awaitedSequence;
 
-  /** When the mark has moved, or the wait began. */
-  private long movedNanos;
+  /** When the checkpoint last advanced, or when the wait for the current frame started. */
+  private long lastProgressNanos;
 
-  private long lookedNanos;
+  private long lastRefreshNanos;
 
-  StandbyApplier(Shared applier, Duration patience, LongSupplier nanoTime) {
+  StandbyApplier(Shared applier, Duration takeoverTimeout, LongSupplier nanoTime) {
     this.applier = applier;
-    this.patienceNanos = patience.toNanos();
+    this.takeoverTimeoutNanos = takeoverTimeout.toNanos();
     this.nanoTime = nanoTime;
   }
 
   /**
-   * Shares the work with other appliers of the same log.
+   * Wraps an applier so that it cooperates with the other appliers of its log.
    *
-   * @param rank differs among them, so that they do not all take over at once
+   * @param rank adds that many seconds to the takeover timeout. Give each applier a different rank,
+   *     so that they do not all take over at once.
    */
   public static StandbyApplier of(EtcdApplier applier, int rank) {
     return new StandbyApplier(applier, PATIENCE.plusSeconds(rank), System::nanoTime);
@@ -67,62 +73,65 @@ public final class StandbyApplier implements EntryApplier {
   }
 
   /**
-   * Applies a run, or drops it if the leader has done so.
+   * Applies a frame, or drops it if the active applier has already applied it.
    *
-   * @throws UnansweredException while the leader has not got there yet
+   * @throws UnansweredException if this is a standby, and the active applier has not applied the
+   *     frame yet
    */
   @Override
-  public void apply(Frame run) throws InterruptedException {
-    if (!leads && run.last() > applier.applied()) {
-      follow(run);
+  public void apply(Frame frame) throws InterruptedException {
+    if (!active && frame.last() > applier.applied()) {
+      awaitActiveApplier(frame);
     }
-    if (leads) {
-      applier.apply(run);
-      stepBackIfOvertaken();
+    if (active) {
+      applier.apply(frame);
+      standByIfOvertaken();
     }
   }
 
-  private void follow(Frame run) throws InterruptedException {
+  private void awaitActiveApplier(Frame frame) throws InterruptedException {
     long now = nanoTime.getAsLong();
-    if (now - lookedNanos >= LOOK_NANOS) {
-      lookedNanos = now;
+    if (now - lastRefreshNanos >= REFRESH_INTERVAL_NANOS) {
+      lastRefreshNanos = now;
       applier.refresh();
     }
-    if (applier.applied() != seen || run.last() != awaited) {
-      seen = applier.applied();
-      awaited = run.last();
-      movedNanos = now;
+    if (applier.applied() != observedSequence || frame.last() != awaitedSequence) {
+      observedSequence = applier.applied();
+      awaitedSequence = frame.last();
+      lastProgressNanos = now;
     }
-    if (run.last() <= seen) {
+    if (frame.last() <= observedSequence) {
       return;
     }
-    if (now - movedNanos < patienceNanos) {
-      throw new UnansweredException("another replica applies the log, up to entry " + seen);
+    if (now - lastProgressNanos < takeoverTimeoutNanos) {
+      throw new UnansweredException(
+          "another replica applies the log, up to entry " + observedSequence);
     }
-    LOG.info("No other replica has applied entry {}; this replica takes over", seen + 1);
-    leads = true;
+    LOG.info(
+        "No other replica has applied entry {}; this replica takes over", observedSequence + 1);
+    active = true;
   }
 
-  private void stepBackIfOvertaken() {
-    if (applier.wasOvertaken() && leads) {
+  private void standByIfOvertaken() {
+    if (applier.wasOvertaken() && active) {
       LOG.info("Another replica applies the log, up to entry {}; standing by", applier.applied());
-      leads = false;
-      seen = applier.applied();
-      movedNanos = nanoTime.getAsLong();
-      lookedNanos = movedNanos;
+      active = false;
+      observedSequence = applier.applied();
+      lastProgressNanos = nanoTime.getAsLong();
+      lastRefreshNanos = lastProgressNanos;
     }
   }
 
   @Override
   public void flush() throws InterruptedException {
     applier.flush();
-    stepBackIfOvertaken();
+    standByIfOvertaken();
   }
 
   @Override
   public void keepUp() throws InterruptedException {
     applier.keepUp();
-    stepBackIfOvertaken();
+    standByIfOvertaken();
   }
 
   @Override

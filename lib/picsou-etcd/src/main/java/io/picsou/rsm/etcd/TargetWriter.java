@@ -42,7 +42,7 @@ public final class TargetWriter implements AutoCloseable {
   }
 
   public KeyValue mark() {
-    return delegate.mark();
+    return delegate.checkpoint();
   }
 
   public long revision() {
@@ -50,15 +50,15 @@ public final class TargetWriter implements AutoCloseable {
   }
 
   public KeyValue read() throws InterruptedException {
-    return delegate.read();
+    return delegate.readCheckpoint();
   }
 
   public Map<ByteString, Boolean> others() throws InterruptedException {
-    return delegate.others();
+    return delegate.findForeignWrites();
   }
 
   public void lookFrom(long revision) {
-    delegate.lookFrom(revision);
+    delegate.detectForeignWritesAfter(revision);
   }
 
   public KeyPages pages() {
@@ -66,7 +66,7 @@ public final class TargetWriter implements AutoCloseable {
   }
 
   public List<Compare> unchanged(Changes changes) {
-    return delegate.unchanged(changes.delegate);
+    return delegate.noForeignWrite(changes.delegate);
   }
 
   public List<Compare> unchangedSince(KeyIntervals keys, long revision) {

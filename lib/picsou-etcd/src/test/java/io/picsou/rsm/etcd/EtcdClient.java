@@ -68,7 +68,7 @@ public final class EtcdClient implements AutoCloseable {
   /** The seconds for which a lease was granted; 0 if it has ended. */
   public long grantedTtl(long lease) {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
-    return Futures.getUnchecked(member.leaseLater().leaseTimeToLive(request)).getGrantedTTL();
+    return Futures.getUnchecked(member.leaseAsync().leaseTimeToLive(request)).getGrantedTTL();
   }
 
   /** An operation for {@link #txn}. */
@@ -90,7 +90,7 @@ public final class EtcdClient implements AutoCloseable {
   /** Creates a lease of some seconds, and returns its id. */
   public long grant(long seconds) {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
-    return Futures.getUnchecked(member.leaseLater().leaseGrant(request)).getID();
+    return Futures.getUnchecked(member.leaseAsync().leaseGrant(request)).getID();
   }
 
   /** Has a lease begin anew; false if it has ended. */
@@ -101,13 +101,13 @@ public final class EtcdClient implements AutoCloseable {
   /** Whether a lease has not ended. */
   public boolean isAlive(long lease) {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
-    return Futures.getUnchecked(member.leaseLater().leaseTimeToLive(request)).getTTL() > 0;
+    return Futures.getUnchecked(member.leaseAsync().leaseTimeToLive(request)).getTTL() > 0;
   }
 
   /** Ends a lease that has not ended, which deletes its keys. */
   public void revoke(long lease) {
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
-    Futures.getUnchecked(member.leaseLater().leaseRevoke(request));
+    Futures.getUnchecked(member.leaseAsync().leaseRevoke(request));
   }
 
   /** Puts a key that goes when a lease ends. */

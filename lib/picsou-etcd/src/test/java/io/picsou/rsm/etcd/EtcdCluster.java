@@ -260,7 +260,7 @@ public final class EtcdCluster implements AutoCloseable {
       connection.kv().range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("?")).build());
       return true;
     } catch (StatusRuntimeException e) {
-      connection.refresh(e.getStatus());
+      connection.reconnect(e.getStatus());
       // With authentication on, to be asked for a user is an answer as well.
       return e.getStatus().getCode() == Status.Code.INVALID_ARGUMENT;
     }

@@ -40,7 +40,7 @@ class EtcdConfigTest {
                 "etcd.endpoints", "a:1",
                 "etcd.include.prefixes", include,
                 "etcd.exclude.prefixes", exclude))
-        .carried();
+        .replicatedKeys();
   }
 
   @Test

@@ -87,7 +87,7 @@ class EtcdHistoryIT {
       copy(backup, data);
     }
     cluster.restart(0);
-    client.member().refresh(Status.UNAVAILABLE);
+    client.member().reconnect(Status.UNAVAILABLE);
   }
 
   private Path backup() throws IOException {
@@ -95,7 +95,7 @@ class EtcdHistoryIT {
     Path backup = directory.resolve("backup");
     copy(directory.resolve("a/m0"), backup);
     cluster.restart(0);
-    client.member().refresh(Status.UNAVAILABLE);
+    client.member().reconnect(Status.UNAVAILABLE);
     return backup;
   }
 

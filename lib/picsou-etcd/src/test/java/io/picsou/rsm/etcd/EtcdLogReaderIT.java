@@ -114,7 +114,7 @@ class EtcdLogReaderIT {
       cluster.kill(0);
       assertThat(reader.read(1 << 20, SHORT)).isNull();
       cluster.restart(0);
-      client.member().refresh(Status.UNAVAILABLE);
+      client.member().reconnect(Status.UNAVAILABLE);
       long more = write(400);
       assertDense(ReaderRun.entries(reader, more), last + 1, more);
     }

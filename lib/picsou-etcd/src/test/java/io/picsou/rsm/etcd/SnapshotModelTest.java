@@ -31,7 +31,7 @@ class SnapshotModelTest {
   private static final EtcdConfig CONFIG = ReaderRun.config("a:1", EtcdConfig.EXCLUDE, "k3");
 
   private static final KeyIntervals CARRIED =
-      CONFIG.carried().without(ByteString.copyFromUtf8(CONFIG.appliedPrefix()));
+      CONFIG.replicatedKeys().without(ByteString.copyFromUtf8(CONFIG.appliedPrefix()));
 
   private Random random;
   private ModelSource source;

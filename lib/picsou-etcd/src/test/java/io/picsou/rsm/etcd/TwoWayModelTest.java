@@ -21,7 +21,7 @@ import net.jqwik.api.Property;
 class TwoWayModelTest {
   private static final EtcdConfig CONFIG = ReaderRun.config("a:1");
   private static final ByteString MARKS = bytes(CONFIG.appliedPrefix());
-  private static final KeyIntervals CARRIED = CONFIG.carried().without(MARKS);
+  private static final KeyIntervals CARRIED = CONFIG.replicatedKeys().without(MARKS);
 
   private Random random;
   private ModelSource a;

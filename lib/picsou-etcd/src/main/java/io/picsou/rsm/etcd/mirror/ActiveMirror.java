@@ -22,25 +22,29 @@ import java.time.Duration;
 import java.util.Collections;
 
 /**
- * The work of the active instance. It applies the source's revisions in order. While keys are left
- * to copy, it stops between two revisions again and again, and makes the next keys equal to those
- * of the source at that revision. Not thread-safe.
+ * The replication loop of the active mirror instance.
+ *
+ * <p>It applies the source's revisions in order. While the initial copy is incomplete, it
+ * alternates between applying revisions and copying the next keys as of the last applied revision.
+ * The invariant is that all keys below {@link MirrorCheckpoint#copied} equal the source at {@link
+ * MirrorCheckpoint#revision}. Changes to higher keys are skipped, because the copy picks them up
+ * later. Not thread-safe.
  */
 final class ActiveMirror implements AutoCloseable {
-  /** How long copying goes on while new revisions wait, and the other way round. */
+  /** The time slice for copying while revisions are waiting, and for applying revisions. */
   private static final long SLICE_NANOS = Duration.ofMillis(250).toNanos();
 
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /** How often it looks whether others write to the target while it has nothing to write. */
-  private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+  /** How often an idle mirror checks the target for foreign writes and takeovers. */
+  private static final long TARGET_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** From this lag on, the target records the source's revision, which a promotion must exceed. */
   private static final long RECORDED_LAG = 1_000;
 
-  private static final long MOST_BYTES = 512 << 10;
+  private static final long MAX_BATCH_BYTES = 512 << 10;
 
-  private static final String LIMITED =
+  private static final String LIMITED_USER_MESSAGE =
       "source: its user may read these keys only; comparing all of them";
 
   /** The source has lost revisions that the target has. The message says how that was detected. */
@@ -54,52 +58,66 @@ final class ActiveMirror implements AutoCloseable {
 
   private final MirrorSettings settings;
   private final KeyRange range;
-  private final MirrorContext control;
+  private final MirrorContext context;
   private final ClusterClient source;
   private final MirrorWriter target;
-  private final LeaderLease turn;
-  private final RangeSynchronizer copy;
+  private final LeaderLease leaderLease;
+  private final RangeSynchronizer synchronizer;
   private final MirrorReadiness readiness;
-  private final IdlePace pace = new IdlePace(Duration.ofSeconds(5), Duration.ofMinutes(5));
+  private final IdlePace idlePace = new IdlePace(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
-  /** What the target shows. The mark there may be older if no mirrored key has changed since. */
-  private MirrorCheckpoint now;
+  /**
+   * The state that the target has reached. The stored checkpoint can be older if no mirrored key
+   * has changed since it was written.
+   */
+  private MirrorCheckpoint checkpoint;
 
-  /** Whether the mark there is older, and whether only marks of mirrors and logs have changed. */
-  private boolean behind;
+  /** Whether the stored checkpoint is older than the one in memory. */
+  private boolean checkpointDirty;
 
-  private boolean onlyMarks;
+  /**
+   * Whether the source has changed only reserved keys, such as checkpoints, since the checkpoint
+   * was stored.
+   */
+  private boolean onlyReservedKeysChanged;
 
-  /** Whether it has an address that it had before, or has shown the same history. */
-  private boolean sourceIsKnown = true;
+  /**
+   * Whether the source is known to be the checkpoint's cluster, by a shared address or by its
+   * history.
+   */
+  private boolean sourceVerified = true;
 
   private boolean comparedAllKeys;
   private boolean recordsLeases;
 
-  private long lookedNanos = System.nanoTime();
+  private long lastTargetCheckNanos = System.nanoTime();
 
   /**
-   * @param target has read a checkpoint that the planner has accepted
+   * Creates the loop.
+   *
+   * @param target must have read a checkpoint that the planner has accepted
    */
   ActiveMirror(
       MirrorSettings settings,
-      MirrorContext control,
+      MirrorContext context,
       ClusterClient source,
       MirrorWriter target,
-      LeaderLease turn) {
+      LeaderLease leaderLease) {
     this.settings = settings;
     this.range = settings.range();
-    this.control = control;
+    this.context = context;
     this.source = source;
     this.target = target;
-    this.turn = turn;
-    this.copy = new RangeSynchronizer(settings, control, target);
-    this.readiness = new MirrorReadiness(settings, control);
+    this.leaderLease = leaderLease;
+    this.synchronizer = new RangeSynchronizer(settings, context, target);
+    this.readiness = new MirrorReadiness(settings, context);
   }
 
-  /** Works until it is told to stop, or the target shows this revision of the source. */
+  /**
+   * Replicates until the mirror is stopped, or until the target has reached this source revision.
+   */
   void run(long goal) throws InterruptedException {
-    begin();
+    chooseStart();
     while (true) {
       try {
         if (!beginLeaseRecords()) {
@@ -108,66 +126,68 @@ final class ActiveMirror implements AutoCloseable {
         follow(goal);
         return;
       } catch (LostPlaceException e) {
-        if (!sourceIsKnown) {
+        if (!sourceVerified) {
           throw otherSource(e.reason());
         }
         TopologyChecks.checkOneCluster(settings.source());
-        if (e.isHistoryRewritten() || source.state().getRevision() < now.revision().revision()) {
+        if (e.isHistoryRewritten()
+            || source.header().getRevision() < checkpoint.revision().revision()) {
           throw new SourceRestoredException(e.reason());
         }
-        control.say("source: " + e.reason() + "; comparing all keys");
+        context.log("source: " + e.reason() + "; comparing all keys");
       } catch (RsmException e) {
         if (source.isLimited() || !Requests.isDenied(e) || !source.checkLimited()) {
           throw e;
         }
-        control.say(LIMITED);
+        context.log(LIMITED_USER_MESSAGE);
       }
-      now = fresh();
+      checkpoint = emptyCheckpoint();
     }
   }
 
   /**
-   * Releases without lease records leave no source revision in the target. Their copy is compared
-   * once more if it needs records. Returns whether it has written the mark.
+   * Upgrades a target that was written by a release without lease records, which is recognized by
+   * its missing source revision. If the source has leases, all keys are compared again to create
+   * the records. Returns whether the checkpoint was written.
    */
   private boolean beginLeaseRecords() throws InterruptedException {
-    if (!sourceIsKnown || recordsLeases) {
+    if (!sourceVerified || recordsLeases) {
       return false;
     }
-    boolean copiesAll = ByteString.EMPTY.equals(now.copied());
+    boolean copiesAll = ByteString.EMPTY.equals(checkpoint.copied());
     if (!copiesAll && target.sourceRevision() > 0) {
       recordsLeases = true;
       return false;
     }
-    if (!copiesAll && copy.sourceHasLeases()) {
-      control.say("the target has no lease records yet; comparing all keys");
-      now = now.copiedBelow(ByteString.EMPTY);
+    if (!copiesAll && synchronizer.sourceHasLeases()) {
+      context.log("the target has no lease records yet; comparing all keys");
+      checkpoint = checkpoint.copiedBelow(ByteString.EMPTY);
     }
     ChangeSet changes = new ChangeSet();
-    changes.setSourceRevision(now.revision().revision());
+    changes.setSourceRevision(checkpoint.revision().revision());
     write(changes);
     recordsLeases = true;
     return true;
   }
 
   /** Decides whether to read the source's history from the checkpoint, or to compare all keys. */
-  private void begin() throws InterruptedException {
-    MirrorCheckpoint mark = target.mark();
-    now = fresh();
+  private void chooseStart() throws InterruptedException {
+    MirrorCheckpoint stored = target.checkpoint();
+    checkpoint = emptyCheckpoint();
     if (source.isLimited()) {
-      control.say(LIMITED);
+      context.log(LIMITED_USER_MESSAGE);
       return;
     }
-    sourceIsKnown = !Collections.disjoint(mark.from(), settings.source().addresses());
-    long lag = now.revision().revision() - mark.revision().revision();
-    if (sourceIsKnown && lag > ClusterWatch.LONG_WAY) {
-      control.say("source: the target is " + lag + " revisions behind; comparing all keys instead");
+    sourceVerified = !Collections.disjoint(stored.from(), settings.source().addresses());
+    long lag = checkpoint.revision().revision() - stored.revision().revision();
+    if (sourceVerified && lag > ClusterWatch.LONG_WAY) {
+      context.log("source: the target is " + lag + " revisions behind; comparing all keys instead");
       return;
     }
-    now = mark.heldBy(turn.id());
+    checkpoint = stored.heldBy(leaderLease.id());
   }
 
-  /** Whether this instance has compared all keys itself. */
+  /** Returns whether this instance has started a comparison from the first key. */
   boolean hasComparedAllKeys() {
     return comparedAllKeys;
   }
@@ -175,183 +195,195 @@ final class ActiveMirror implements AutoCloseable {
   private RsmException otherSource(String reason) {
     return new ForeignKeysException(
         "the target holds a mirror of etcd %s, and %s does not seem to be that cluster: %s"
-            .formatted(String.join(",", target.mark().from()), source, reason));
+            .formatted(String.join(",", target.checkpoint().from()), source, reason));
   }
 
-  /** Nothing is copied yet, and the source is where it is now. */
-  private MirrorCheckpoint fresh() throws InterruptedException {
-    return MirrorRoles.emptyMark(settings, source, turn);
+  /** Returns the checkpoint of a new copy at the source's current revision. */
+  private MirrorCheckpoint emptyCheckpoint() throws InterruptedException {
+    return MirrorRoles.initialCheckpoint(settings, source, leaderLease);
   }
 
   private void follow(long goal) throws InterruptedException {
-    control.shows(now.revision().revision());
-    try (RevisionPrefetcher feed =
-        new RevisionPrefetcher(settings, control, watch(), now.revision())) {
+    context.setAppliedRevision(checkpoint.revision().revision());
+    try (RevisionPrefetcher prefetcher =
+        new RevisionPrefetcher(settings, context, watch(), checkpoint.revision())) {
       while (true) {
-        control.checkStopped();
+        context.checkStopped();
         beginLeaseRecords();
         readiness.update(new RevisionGap(sourceRevision(), target.revision()));
-        control.phase(now.complete() ? Phase.FOLLOWING : Phase.COPYING);
-        applyWaiting(feed);
-        if (!now.complete()) {
-          copySlice(feed);
-        } else if (now.revision().revision() >= goal) {
+        context.setPhase(checkpoint.complete() ? Phase.FOLLOWING : Phase.COPYING);
+        applyPrefetched(prefetcher);
+        if (!checkpoint.complete()) {
+          copySlice(prefetcher);
+        } else if (checkpoint.revision().revision() >= goal) {
           write(new ChangeSet());
           return;
-        } else if (!feed.await(POLL)) {
-          recognizeHistory(feed);
+        } else if (!prefetcher.await(POLL)) {
+          recordDigest(prefetcher);
         }
-        lookAfterTarget();
+        maintainTarget();
       }
     }
   }
 
   private long sourceRevision() {
-    return Math.max(control.sourceRevision(), now.revision().revision());
+    return Math.max(context.sourceRevision(), checkpoint.revision().revision());
   }
 
   private RevisionWatch watch() {
     EtcdConfig config = settings.source().config();
     return source.isLimited()
-        ? new RangeWatch(config, now.cluster(), KeyInterval.ofPrefix(range.prefix()))
-        : new ClusterWatch(config, now.cluster());
+        ? new RangeWatch(config, checkpoint.cluster(), KeyInterval.ofPrefix(range.prefix()))
+        : new ClusterWatch(config, checkpoint.cluster());
   }
 
-  /** Applies what the source has changed, as far as it is here. */
-  private void applyWaiting(RevisionPrefetcher feed) throws InterruptedException {
-    long end = System.nanoTime() + SLICE_NANOS;
-    while (feed.await(Duration.ZERO) && System.nanoTime() - end < 0) {
+  /** Applies the revisions that have already arrived, in batches, for at most one time slice. */
+  private void applyPrefetched(RevisionPrefetcher prefetcher) throws InterruptedException {
+    long deadline = System.nanoTime() + SLICE_NANOS;
+    while (prefetcher.await(Duration.ZERO) && System.nanoTime() - deadline < 0) {
       ChangeSet changes = new ChangeSet();
       RevisionEvents last = null;
-      for (RevisionEvents next = feed.peek(); next != null; next = feed.peek()) {
-        ChangeSet more = changes(next, feed);
-        if (!changes.isEmpty() && !fit(changes, more)) {
+      for (RevisionEvents next = prefetcher.peek(); next != null; next = prefetcher.peek()) {
+        ChangeSet more = changesOf(next, prefetcher);
+        if (!changes.isEmpty() && !fitTogether(changes, more)) {
           break;
         }
         changes.addAll(more);
         last = next;
-        feed.take();
+        prefetcher.take();
       }
-      recognizeSource();
-      now = now.at(LastRevision.of(last));
+      markSourceVerified();
+      checkpoint = checkpoint.at(LastRevision.of(last));
       if (!changes.isEmpty()) {
         write(changes);
       }
-      control.shows(now.revision().revision());
+      context.setAppliedRevision(checkpoint.revision().revision());
     }
   }
 
-  /** Whether both can be one transaction. A large one arrives whole only if nothing goes before. */
-  private boolean fit(ChangeSet changes, ChangeSet more) {
+  /**
+   * Returns whether both fit into one transaction. A large revision must start its own, to have the
+   * best chance of being applied atomically.
+   */
+  private boolean fitTogether(ChangeSet changes, ChangeSet more) {
     return changes.size() + more.size() <= target.batchSize()
-        && changes.bytes() + more.bytes() <= MOST_BYTES;
+        && changes.bytes() + more.bytes() <= MAX_BATCH_BYTES;
   }
 
-  /** What a revision changes in the keys that are copied already. */
-  private ChangeSet changes(RevisionEvents revision, RevisionPrefetcher feed) {
+  /** Returns the changes of a revision to the keys that have already been copied. */
+  private ChangeSet changesOf(RevisionEvents revision, RevisionPrefetcher prefetcher) {
     ChangeSet changes = new ChangeSet();
     for (Event event : revision.events()) {
       ByteString key = event.getKv().getKey();
-      if (range.hasSource(key) && KeyRange.isBelow(range.rest(key), now.copied())) {
+      if (range.containsSourceKey(key)
+          && KeyRange.isBelow(range.suffix(key), checkpoint.copied())) {
         boolean deleted = event.getType() == Event.EventType.DELETE;
         KeyLease lease = KeyLease.of(event.getKv());
         changes.set(
-            range.targetKey(range.rest(key)),
+            range.targetKey(range.suffix(key)),
             deleted ? null : event.getKv().getValue(),
             lease.id(),
             lease.created());
-        changes.setTtl(lease.id(), feed.ttl(lease.id()));
+        changes.setTtl(lease.id(), prefetcher.ttl(lease.id()));
       }
     }
     if (changes.isEmpty()) {
-      boolean marks =
+      boolean onlyReserved =
           revision.events().stream().allMatch(each -> KeyRange.isReserved(each.getKv().getKey()));
-      onlyMarks = marks && (onlyMarks || !behind);
-      behind = true;
+      onlyReservedKeysChanged = onlyReserved && (onlyReservedKeysChanged || !checkpointDirty);
+      checkpointDirty = true;
     }
     return changes;
   }
 
-  /** Copies the next keys. */
-  private void copySlice(RevisionPrefetcher feed) throws InterruptedException {
-    long end = System.nanoTime() + SLICE_NANOS;
-    if (now.copied().isEmpty()) {
-      control.comparedNone();
+  /**
+   * Copies the next keys at the checkpoint's revision. It yields after one time slice if revisions
+   * are waiting.
+   */
+  private void copySlice(RevisionPrefetcher prefetcher) throws InterruptedException {
+    long deadline = System.nanoTime() + SLICE_NANOS;
+    if (checkpoint.copied().isEmpty()) {
+      context.resetCompared();
       comparedAllKeys = true;
     }
     long revision = target.revision();
-    try (RangeSynchronizer.Pass pass = copy.new Pass(now)) {
-      while (!now.complete() && (System.nanoTime() - end < 0 || !feed.await(Duration.ZERO))) {
-        control.checkStopped();
+    try (RangeSynchronizer.Pass pass = synchronizer.new Pass(checkpoint)) {
+      while (!checkpoint.complete()
+          && (System.nanoTime() - deadline < 0 || !prefetcher.await(Duration.ZERO))) {
+        context.checkStopped();
         ChangeSet changes = new ChangeSet();
         ByteString next = pass.next(changes);
-        target.sweepLeases(changes, now.copied(), next);
-        MirrorCheckpoint then = now.copiedBelow(next).heldBy(turn.id());
-        behind = true;
-        onlyMarks = false;
-        if (!changes.isEmpty() || next == null || pace.due(System.nanoTime())) {
-          if (!target.write(then, changes, now.copied(), next, revision)) {
+        target.sweepLeases(changes, checkpoint.copied(), next);
+        MirrorCheckpoint advanced = checkpoint.copiedBelow(next).heldBy(leaderLease.id());
+        checkpointDirty = true;
+        onlyReservedKeysChanged = false;
+        if (!changes.isEmpty() || next == null || idlePace.due(System.nanoTime())) {
+          if (!target.write(advanced, changes, checkpoint.copied(), next, revision)) {
             return;
           }
-          written(changes);
+          onWritten(changes);
         }
-        now = then;
+        checkpoint = advanced;
       }
     } catch (LostPlaceException e) {
-      // This revision is compacted already. Newer ones come, or the feed says what is wrong.
-      feed.await(POLL);
+      // The revision is already compacted. Either newer ones arrive, or the prefetcher reports the
+      // failure.
+      prefetcher.await(POLL);
     }
   }
 
-  /** The source has gone on where the mark ends. */
-  private void recognizeSource() {
-    if (!sourceIsKnown) {
-      sourceIsKnown = true;
-      now = now.of(settings.source().addresses());
+  /** Records that the source continues the checkpoint's history, and adopts its new addresses. */
+  private void markSourceVerified() {
+    if (!sourceVerified) {
+      sourceVerified = true;
+      checkpoint = checkpoint.withAddresses(settings.source().addresses());
     }
   }
 
   private void write(ChangeSet changes) throws InterruptedException {
-    now = now.heldBy(turn.id());
+    checkpoint = checkpoint.heldBy(leaderLease.id());
     long recorded = target.sourceRevision();
     if (recorded > 0
-        && sourceRevision() - Math.max(recorded, now.revision().revision()) > RECORDED_LAG) {
+        && sourceRevision() - Math.max(recorded, checkpoint.revision().revision()) > RECORDED_LAG) {
       changes.setSourceRevision(sourceRevision());
     }
-    target.write(now, changes);
-    written(changes);
+    target.write(checkpoint, changes);
+    onWritten(changes);
   }
 
-  private void written(ChangeSet changes) {
-    if (changes.isEmpty() && onlyMarks) {
-      pace.wroteAlone();
+  private void onWritten(ChangeSet changes) {
+    if (changes.isEmpty() && onlyReservedKeysChanged) {
+      idlePace.wroteAlone();
     } else {
-      pace.wroteChange();
+      idlePace.wroteChange();
     }
-    behind = false;
-    lookedNanos = System.nanoTime();
-    control.written(changes.size());
+    checkpointDirty = false;
+    lastTargetCheckNanos = System.nanoTime();
+    context.recordWritten(changes.size());
   }
 
-  /** Keeps the mark young, and notices other writers while there is nothing to write. */
-  private void lookAfterTarget() throws InterruptedException {
-    if (turn.id() != now.lease()
+  /** Writes the checkpoint if it is due. Otherwise it periodically checks for other writers. */
+  private void maintainTarget() throws InterruptedException {
+    if (leaderLease.id() != checkpoint.lease()
         || target.hasStaleLeases()
-        || (behind && pace.due(System.nanoTime()))) {
+        || (checkpointDirty && idlePace.due(System.nanoTime()))) {
       write(new ChangeSet());
-    } else if (System.nanoTime() - lookedNanos >= LOOK_NANOS) {
+    } else if (System.nanoTime() - lastTargetCheckNanos >= TARGET_CHECK_NANOS) {
       target.check();
-      lookedNanos = System.nanoTime();
+      lastTargetCheckNanos = System.nanoTime();
     }
   }
 
-  /** Takes the digest of the last revision from a silent source, to know it again by. */
-  private void recognizeHistory(RevisionPrefetcher feed) throws InterruptedException {
-    LastRevision joined = feed.joinedAt();
-    if (joined != null && joined.revision() == now.revision().revision()) {
-      recognizeSource();
-      if (!joined.equals(now.revision())) {
-        now = now.at(joined);
+  /**
+   * Stores the digest of the checkpoint's revision once the watch has returned it. Without that, an
+   * idle source could not be recognized later.
+   */
+  private void recordDigest(RevisionPrefetcher prefetcher) throws InterruptedException {
+    LastRevision joined = prefetcher.joinedAt();
+    if (joined != null && joined.revision() == checkpoint.revision().revision()) {
+      markSourceVerified();
+      if (!joined.equals(checkpoint.revision())) {
+        checkpoint = checkpoint.at(joined);
         write(new ChangeSet());
       }
     }
@@ -360,6 +392,6 @@ final class ActiveMirror implements AutoCloseable {
   @Override
   public void close() {
     readiness.close();
-    copy.close();
+    synchronizer.close();
   }
 }

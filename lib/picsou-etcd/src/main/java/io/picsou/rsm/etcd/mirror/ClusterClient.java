@@ -26,52 +26,53 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Sends requests to one of the two clusters and waits for the answers as long as it takes, unless
- * the mirror is to stop. One thread uses it; {@link #close} may come from any thread.
+ * A mirror's client for one of its two clusters. Its calls retry until they get a response, fail
+ * permanently, or the mirror is stopped. One thread uses it, but any thread may call {@link
+ * #close}.
  */
 final class ClusterClient implements EtcdCaller, AutoCloseable {
-  /** How often a request that has no answer looks whether the mirror is to stop. */
-  private static final Duration PATIENCE = Duration.ofMillis(500);
+  /** How often a waiting request checks whether the mirror has been stopped. */
+  private static final Duration STOP_CHECK_INTERVAL = Duration.ofMillis(500);
 
   private final MirrorEnd end;
   private final EtcdRequests requests;
-  private final MirrorContext control;
+  private final MirrorContext context;
 
-  /** Of the keys that the mirror needs there, which its user may read at least. */
+  /**
+   * The prefix of the mirrored keys in this cluster. The etcd user must be able to read at least
+   * these.
+   */
   private final ByteString prefix;
 
   private final Pace pace = new Pace();
   private final KeyPages pages = new KeyPages(this::page);
   private final EtcdLease leases;
 
-  /** Whether its user may read no more than that. */
+  /** Whether the etcd user may read only a part of the key space. */
   private boolean limited;
 
   private boolean checked;
 
-  ClusterClient(MirrorEnd end, MirrorContext control, ByteString prefix) {
+  ClusterClient(MirrorEnd end, MirrorContext context, ByteString prefix) {
     this.end = end;
     this.prefix = prefix;
-    this.requests = new EtcdRequests(end.config(), PATIENCE);
+    this.requests = new EtcdRequests(end.config(), STOP_CHECK_INTERVAL);
     this.leases = new EtcdLease(requests);
-    this.control = control;
+    this.context = context;
   }
 
-  /** Sends a transaction until it is answered, or refused for good, or the mirror is to stop. */
   @Override
   public TxnResponse call(String what, TxnRequest request) throws InterruptedException {
     return await(() -> request, next -> requests.call(what, next));
   }
 
-  /** Reads keys, as {@link #call} writes them. The answer's header has the cluster's state. */
   @Override
   public RangeResponse range(String what, RangeRequest request) throws InterruptedException {
     return range(what, () -> request);
   }
 
   /**
-   * As the other {@code range}, but asks for a new request after a failure, which may have been due
-   * to the request.
+   * Builds a new request after each failure, because the size of the response may have caused it.
    */
   private RangeResponse range(String what, Supplier<RangeRequest> next)
       throws InterruptedException {
@@ -86,18 +87,18 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
     Q request = next.get();
     while (true) {
       try {
-        A answer = sender.send(request);
-        control.answered(this, requests.toString());
-        return answer;
+        A response = sender.send(request);
+        context.onResponse(this, requests.toString());
+        return response;
       } catch (LostPlaceException e) {
         throw e;
       } catch (RsmException e) {
-        RsmException worded = end.inWordsOfUser(e);
+        RsmException translated = end.inWordsOfUser(e);
         if (!e.retriable()) {
-          throw worded;
+          throw translated;
         }
         boolean slow = e instanceof UnansweredException;
-        control.unanswered(this, requests.toString(), worded, slow);
+        context.onNoResponse(this, requests.toString(), translated, slow);
         request = slow ? request : next.get();
       }
     }
@@ -109,25 +110,25 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
   }
 
   private RangeResponse page(Supplier<RangeRequest> next) throws InterruptedException {
-    long begin = System.nanoTime();
-    RangeResponse answer = range("reading keys", next);
-    Thread.sleep(pace.rest(System.nanoTime() - begin).toMillis());
-    return answer;
+    long start = System.nanoTime();
+    RangeResponse response = range("reading keys", next);
+    Thread.sleep(pace.rest(System.nanoTime() - start).toMillis());
+    return response;
   }
 
-  /** Whether a lease has not ended. */
-  boolean lives(Supplier<Long> lease) throws InterruptedException {
+  /** Returns whether a lease exists and has not expired. */
+  boolean isLeaseAlive(Supplier<Long> lease) throws InterruptedException {
     return await(lease, leases::lives);
   }
 
   /**
-   * Reads the keys that the mirror needs there by their rests, from one on. Only one reader may be
+   * Reads the mirrored keys without their prefix, from a key suffix onwards. Only one reader may be
    * in use at a time.
    */
-  Page.Reader pages(long revision, ByteString fromRest, Predicate<ByteString> carried) {
-    KeyInterval left = new KeyInterval(prefix.concat(fromRest), ByteString.EMPTY);
-    KeyIntervals keys = KeyIntervals.ofPrefixes(List.of(prefix)).within(left);
-    return pages.at(revision, keys, false, prefix.size(), carried);
+  Page.Reader pages(long revision, ByteString fromSuffix, Predicate<ByteString> filter) {
+    KeyInterval remaining = new KeyInterval(prefix.concat(fromSuffix), ByteString.EMPTY);
+    KeyIntervals keys = KeyIntervals.ofPrefixes(List.of(prefix)).within(remaining);
+    return pages.at(revision, keys, false, prefix.size(), filter);
   }
 
   /** About how many keys {@link #pages} has left to read; negative if that is not known. */
@@ -135,8 +136,8 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
     return pages.keysLeft();
   }
 
-  /** The ID and the current revision of the cluster. */
-  ResponseHeader state() throws InterruptedException {
+  /** Returns a response header with the cluster's ID and current revision. */
+  ResponseHeader header() throws InterruptedException {
     if (!checked) {
       checkLimited();
     }
@@ -150,7 +151,7 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
   void warnIfEmpty() throws InterruptedException {
     RangeRequest count = KeyInterval.ofPrefix(prefix).request().setCountOnly(true).build();
     if (!prefix.isEmpty() && range("counting keys", count).getCount() == 0) {
-      control.say(
+      context.log(
           "warning: no key in the source has the prefix '%s'. Check --prefix"
               .formatted(KeyText.of(prefix)));
     }
@@ -176,7 +177,8 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
   }
 
   /**
-   * Whether its user may read no more than the keys with the prefix; known after {@link #state}.
+   * Returns whether the etcd user may read only a part of the key space. Valid after a call of
+   * {@link #header}.
    */
   boolean isLimited() {
     return limited;
@@ -184,7 +186,7 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
 
   @Override
   public void close() {
-    control.forget(this);
+    context.clearOutage(this);
     requests.close();
   }
 

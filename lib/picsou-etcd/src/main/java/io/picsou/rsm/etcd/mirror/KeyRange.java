@@ -8,35 +8,40 @@ import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.List;
 
 /**
- * Which keys are mirrored, and where to. The <em>rest</em> of a key, which is what follows the
- * prefix, is the same on both sides. Marks are never mirrored. Immutable.
+ * Selects the mirrored keys, and maps them to the target. A key's <em>suffix</em> is the part after
+ * the prefix, and is the same in both clusters. Reserved keys are never mirrored. Immutable.
  *
- * @param prefix of the keys at the source; empty for all
- * @param toPrefix of their copies at the target
+ * @param prefix the prefix in the source, which is empty for all keys
+ * @param toPrefix the prefix in the target
  */
 record KeyRange(ByteString prefix, ByteString toPrefix) {
   private static final ReservedKeys RESERVED = ReservedKeys.of(EtcdConfig.DEFAULT_APPLIED_PREFIX);
 
-  /** The key of the target in which this mirror keeps its mark. */
-  ByteString markKey() {
+  /** Returns the key of this mirror's checkpoint in the target. */
+  ByteString checkpointKey() {
     return ReservedKeys.MIRRORS.concat(toPrefix);
   }
 
-  /** The key beside the mark that says at which revision its transaction began. */
-  ByteString begunKey() {
+  /**
+   * Returns the key that records up to which revision the target was checked for foreign writes.
+   */
+  ByteString scanCheckpointKey() {
     return ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/begun/")).concat(toPrefix);
   }
 
-  boolean hasSource(ByteString key) {
-    return key.startsWith(prefix) && carries(key.substring(prefix.size()));
+  boolean containsSourceKey(ByteString key) {
+    return key.startsWith(prefix) && containsSuffix(key.substring(prefix.size()));
   }
 
-  /** Whether the key with this rest is mirrored. */
-  boolean carries(ByteString rest) {
-    return !isReserved(prefix.concat(rest)) && !isReserved(toPrefix.concat(rest));
+  /**
+   * Returns whether the key with this suffix is mirrored, which requires that it is reserved in
+   * neither cluster.
+   */
+  boolean containsSuffix(ByteString suffix) {
+    return !isReserved(prefix.concat(suffix)) && !isReserved(toPrefix.concat(suffix));
   }
 
-  /** Whether a key is a mark of a mirror or a log. */
+  /** Returns whether the key holds the state of a mirror or a connector. */
   static boolean isReserved(ByteString key) {
     return RESERVED.contains(key);
   }
@@ -46,15 +51,15 @@ record KeyRange(ByteString prefix, ByteString toPrefix) {
     return KeyIntervals.ofPrefixes(List.of(toPrefix)).without(RESERVED.prefixes());
   }
 
-  ByteString rest(ByteString sourceKey) {
+  ByteString suffix(ByteString sourceKey) {
     return sourceKey.substring(prefix.size());
   }
 
-  ByteString targetKey(ByteString rest) {
-    return toPrefix.concat(rest);
+  ByteString targetKey(ByteString suffix) {
+    return toPrefix.concat(suffix);
   }
 
-  /** Whether a key is among those below a limit; all are if there is none. */
+  /** Returns whether the key sorts before the limit. A null limit is above all keys. */
   static boolean isBelow(ByteString key, ByteString limit) {
     return limit == null || KeyInterval.ORDER.compare(key, limit) < 0;
   }

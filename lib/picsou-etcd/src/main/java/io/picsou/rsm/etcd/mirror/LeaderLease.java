@@ -11,37 +11,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows other instances that this one is alive, by a lease in the target. The lease alone protects
- * nothing: that an instance without a turn cannot write is due to the mark. Thread-safe.
+ * Holds a lease in the target, which shows other instances of the mirror that this one is alive.
+ * The instance whose lease is in the checkpoint is the active one. The lease only decides when
+ * another instance may take over: fencing is done by the compare-and-swap on the checkpoint.
+ * Thread-safe.
  */
 final class LeaderLease implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLease.class);
 
-  /** How long the others wait for an instance that is gone. */
+  /** How long other instances wait for an instance that has died. */
   private static final Duration TTL = Duration.ofSeconds(5);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
   private final EtcdLease leases;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::keepAlive, "mirror-lease");
   private volatile long id;
-  private volatile String trouble;
+  private volatile String failure;
 
   LeaderLease(EtcdConfig target) {
-    this.leases = new EtcdLease(target, PATIENCE);
+    this.leases = new EtcdLease(target, REQUEST_TIMEOUT);
     this.thread.setDaemon(true);
     this.thread.start();
   }
 
-  /** The lease of this instance; 0 before the first one. It changes if the target was away. */
+  /**
+   * Returns the lease ID, or 0 before the first grant. The ID changes if the lease has expired
+   * during an outage.
+   */
   long id() {
     return id;
   }
 
-  /** Why there is no lease at present; null if that is not known. */
-  String trouble() {
-    return trouble;
+  /** Returns why the last grant or renewal failed, or null. */
+  String failure() {
+    return failure;
   }
 
   private void keepAlive() {
@@ -51,12 +56,12 @@ final class LeaderLease implements AutoCloseable {
           if (id == 0 || !leases.renew(id)) {
             id = leases.grant(TTL);
           }
-          trouble = null;
+          failure = null;
         } catch (UnansweredException e) {
-          // The target may just be slow. If it is more than that, the reason is still to come.
+          // The target may only be slow. If it has failed, a later attempt reports the reason.
           LOG.debug("the mirror's lease: {}", e.getMessage());
         } catch (RsmException e) {
-          trouble = e.getMessage();
+          failure = e.getMessage();
           LOG.info("the mirror's lease: {}", e.getMessage());
         }
       } while (!closed.await(id == 0 ? 100 : TTL.toMillis() / 4, TimeUnit.MILLISECONDS));
@@ -64,7 +69,7 @@ final class LeaderLease implements AutoCloseable {
         leases.revoke(id);
       }
     } catch (RsmException e) {
-      LOG.info("the mirror's lease ends by itself: {}", e.getMessage());
+      LOG.info("the mirror's lease was not revoked, and will expire: {}", e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -72,12 +77,12 @@ final class LeaderLease implements AutoCloseable {
     }
   }
 
-  /** Ends the lease, so that another instance can take over at once. */
+  /** Revokes the lease, so that another instance can take over immediately. */
   @Override
   public void close() {
     closed.countDown();
     try {
-      thread.join(2 * PATIENCE.toMillis());
+      thread.join(2 * REQUEST_TIMEOUT.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

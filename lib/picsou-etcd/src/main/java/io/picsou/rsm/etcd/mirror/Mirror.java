@@ -57,7 +57,8 @@ public final class Mirror implements AutoCloseable {
     this.source = new ClusterClient(settings.source(), control, settings.range().prefix());
     this.target = new ClusterClient(settings.target(), control, settings.range().toPrefix());
     this.clock = new ClusterClient(settings.source(), control, settings.range().prefix());
-    this.timer = Executors.newSingleThreadScheduledExecutor(MirrorContext.daemon("mirror-clock"));
+    this.timer =
+        Executors.newSingleThreadScheduledExecutor(MirrorContext.daemonThreads("mirror-clock"));
     var unused = timer.scheduleWithFixedDelay(this::noteRevision, 0, 1, TimeUnit.SECONDS);
     this.turn = new LeaderLease(settings.target().config());
     this.roles = new MirrorRoles(settings, options, control, source, target, turn);
@@ -66,9 +67,9 @@ public final class Mirror implements AutoCloseable {
   /** Runs every second, for the lag. A failure counts as an outage until the next answer. */
   private void noteRevision() {
     try {
-      control.sourceIsAt(clock.state().getRevision());
+      control.updateSourceRevision(clock.header().getRevision());
     } catch (RsmException e) {
-      control.outage(clock, e.getMessage());
+      control.setOutage(clock, e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -85,11 +86,11 @@ public final class Mirror implements AutoCloseable {
       TopologyChecks.checkOneCluster(settings.source());
       TopologyChecks.checkOneCluster(settings.target());
       source.warnIfEmpty();
-      long goal = untilSynced ? source.state().getRevision() : Long.MAX_VALUE;
+      long goal = untilSynced ? source.header().getRevision() : Long.MAX_VALUE;
       while (!runOnce(goal)) {
         if (untilSynced) {
           // A source that was restored will not reach the old goal by itself.
-          goal = source.state().getRevision();
+          goal = source.header().getRevision();
         }
       }
     } catch (CancellationException e) {
@@ -112,14 +113,14 @@ public final class Mirror implements AutoCloseable {
     TopologyChecks.checkOneCluster(settings.target());
     while (turn.id() == 0) {
       control.checkStopped();
-      if (turn.trouble() != null) {
-        throw RsmException.fatal(turn.trouble());
+      if (turn.failure() != null) {
+        throw RsmException.fatal(turn.failure());
       }
       Thread.sleep(STANDBY_MILLIS / 10);
     }
     TopologyChecks.refuseCircles(settings, source, target, turn);
     if (!roles.dryRun()) {
-      control.say("Would resume from the checkpoint.");
+      control.log("Would resume from the checkpoint.");
     }
   }
 
@@ -133,13 +134,13 @@ public final class Mirror implements AutoCloseable {
       TopologyChecks.refuseCircles(settings, source, target, turn);
       roles.prepare(trigger);
       trigger = Trigger.START;
-      MirrorCheckpoint mark = writer.read();
+      MirrorCheckpoint mark = writer.readCheckpoint();
       if (mark == null || isHeld(mark)) {
         return false;
       }
       return replicate(writer, goal);
     } catch (MirrorWriter.TakenOverException e) {
-      control.say(
+      control.log(
           "the checkpoint has changed: another instance is active, or the target was promoted or restored");
       return false;
     }
@@ -152,14 +153,14 @@ public final class Mirror implements AutoCloseable {
         return true;
       }
     } catch (ActiveMirror.SourceRestoredException e) {
-      control.say("source: " + e.getMessage() + "; comparing all keys");
+      control.log("source: " + e.getMessage() + "; comparing all keys");
       trigger = Trigger.SOURCE_RESTORED;
       return false;
     } catch (ForeignKeysException e) {
       if (!settings.replace()) {
         throw new ForeignKeysException(e.getMessage() + REPLACE_ADVICE);
       }
-      control.say(e.getMessage() + "; replacing them");
+      control.log(e.getMessage() + "; replacing them");
       trigger = Trigger.NEW_COPY;
       return false;
     }
@@ -189,31 +190,31 @@ public final class Mirror implements AutoCloseable {
   /** Waits until no other instance is active. Returns false if one has reached the goal first. */
   private boolean awaitTurn(MirrorWriter writer, long goal) throws InterruptedException {
     String reported = null;
-    while (isHeld(writer.read()) || turn.id() == 0) {
+    while (isHeld(writer.readCheckpoint()) || turn.id() == 0) {
       control.checkStopped();
-      MirrorCheckpoint mark = writer.mark();
+      MirrorCheckpoint mark = writer.checkpoint();
       if (isHeld(mark) && mark.complete() && mark.revision().revision() >= goal) {
         return false;
       }
-      String why = turn.id() == 0 ? turn.trouble() : mark == null ? null : STANDBY;
+      String why = turn.id() == 0 ? turn.failure() : mark == null ? null : STANDBY;
       if (turn.id() == 0 && why != null) {
-        control.outage(turn, why);
+        control.setOutage(turn, why);
       } else {
-        control.forget(turn);
+        control.clearOutage(turn);
       }
       if (why != null && reported == null) {
-        control.say(why);
-        control.phase(MirrorProgress.Phase.WAITING);
+        control.log(why);
+        control.setPhase(MirrorProgress.Phase.WAITING);
         reported = why;
       }
       Thread.sleep(reported == null ? 10 : STANDBY_MILLIS);
     }
-    control.forget(turn);
+    control.clearOutage(turn);
     return true;
   }
 
   private boolean isHeld(MirrorCheckpoint mark) throws InterruptedException {
-    return mark != null && mark.lease() != turn.id() && target.lives(mark::lease);
+    return mark != null && mark.lease() != turn.id() && target.isLeaseAlive(mark::lease);
   }
 
   /** How far it has got. */

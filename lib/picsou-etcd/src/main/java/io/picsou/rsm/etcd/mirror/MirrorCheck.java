@@ -103,7 +103,7 @@ public final class MirrorCheck implements AutoCloseable {
 
   /** How many keys and how much time are left, in words; null if that is not known. */
   public String left() {
-    return control.left();
+    return control.remainingText();
   }
 
   private void readPlace() throws InterruptedException {
@@ -115,7 +115,7 @@ public final class MirrorCheck implements AutoCloseable {
 
   /** Finds which revision of the source the target shows. Returns why it shows none; else null. */
   private String findPlace() throws InterruptedException {
-    RangeRequest key = RangeRequest.newBuilder().setKey(range.markKey()).build();
+    RangeRequest key = RangeRequest.newBuilder().setKey(range.checkpointKey()).build();
     RangeResponse answer = target.range("reading the checkpoint", key);
     targetRevision = answer.getHeader().getRevision();
     KeyValue stored = answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
@@ -168,8 +168,8 @@ public final class MirrorCheck implements AutoCloseable {
   private void compare(Consumer<Difference> differences) throws InterruptedException {
     SideBySide both =
         new SideBySide(
-            source.pages(revision, compared, range::carries),
-            target.pages(targetRevision, compared, range::carries));
+            source.pages(revision, compared, range::containsSuffix),
+            target.pages(targetRevision, compared, range::containsSuffix));
     while (both.advance()) {
       control.checkStopped();
       if (!both.same()) {
@@ -178,7 +178,7 @@ public final class MirrorCheck implements AutoCloseable {
       }
       keys++;
       if (keys % NOTE_KEYS == 0) {
-        control.compared(NOTE_KEYS, source.keysLeft());
+        control.recordCompared(NOTE_KEYS, source.keysLeft());
       }
       compared = KeyInterval.after(both.rest());
     }

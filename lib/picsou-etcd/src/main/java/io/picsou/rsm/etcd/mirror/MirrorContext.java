@@ -19,31 +19,34 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * What all parts of a mirror share with the one who runs it: whether to stop, what to tell, how far
- * it has got, and which cluster does not answer. Thread-safe.
+ * The state that all components of a mirror share: the stop signal, the operator's log, the
+ * progress metrics, and the current outages. Thread-safe.
  */
 final class MirrorContext {
-  /** How long a cluster may be away at the start, when a wrong address is likely. */
-  private static final Duration FIRST_PATIENCE = Duration.ofSeconds(60);
+  /**
+   * A cluster that has never responded within this time after the start probably has a wrong
+   * address, so the mirror fails.
+   */
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
   private final BooleanSupplier stop;
   private final Consumer<String> log;
-  private final long beginNanos = System.nanoTime();
+  private final long startNanos = System.nanoTime();
   private final Map<Object, String> outages = new ConcurrentHashMap<>();
   private final Set<String> reached = ConcurrentHashMap.newKeySet();
 
-  /** Clusters whose outage was told. */
+  /** The clusters whose current outage has been logged. */
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
   private final AtomicLong compared = new AtomicLong();
   private final AtomicLong written = new AtomicLong();
   private volatile Phase phase = Phase.STARTING;
-  private volatile TimeLeft time = new TimeLeft(System.nanoTime());
-  private volatile String left;
-  private volatile long revision;
+  private volatile TimeLeft estimate = new TimeLeft(System.nanoTime());
+  private volatile String remaining;
+  private volatile long appliedRevision;
   private volatile Backlog backlog = new Backlog(0);
-  private volatile long newest;
-  private final StandbyMonitor monitor = new StandbyMonitor(text -> say("warning: " + text));
+  private volatile long polledSourceRevision;
+  private final StandbyMonitor monitor = new StandbyMonitor(text -> log("warning: " + text));
 
   MirrorContext(BooleanSupplier stop, Consumer<String> log) {
     this.stop = stop;
@@ -51,7 +54,7 @@ final class MirrorContext {
   }
 
   /** Makes threads that do not keep the process alive. */
-  static ThreadFactory daemon(String name) {
+  static ThreadFactory daemonThreads(String name) {
     return new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build();
   }
 
@@ -59,111 +62,124 @@ final class MirrorContext {
     return stop.getAsBoolean();
   }
 
-  /** Ends the caller's work if the mirror is to stop. */
+  /** Throws a {@link CancellationException} if the mirror has been asked to stop. */
   void checkStopped() {
     if (stopped()) {
       throw new CancellationException("the mirror is to stop");
     }
   }
 
-  void say(String line) {
+  void log(String line) {
     log.accept(line);
   }
 
   /**
-   * The source has got to a revision. If it was restored, it has gone back. One thread calls it.
+   * Records the source's current revision, which decreases if the source was restored. Only one
+   * thread may call this.
    */
-  void sourceIsAt(long sourceRevision) {
-    backlog = sourceRevision < newest ? new Backlog(0) : backlog;
-    newest = sourceRevision;
-    backlog.reached(newest, 0, revision, System.nanoTime());
+  void updateSourceRevision(long sourceRevision) {
+    if (sourceRevision < polledSourceRevision) {
+      backlog = new Backlog(0);
+    }
+    polledSourceRevision = sourceRevision;
+    backlog.reached(polledSourceRevision, 0, appliedRevision, System.nanoTime());
   }
 
   /** The source's revision as it was polled last; 0 before the first answer. */
   long sourceRevision() {
-    return newest;
+    return polledSourceRevision;
   }
 
   StandbyMonitor monitor() {
     return monitor;
   }
 
-  void phase(Phase now) {
-    phase = now;
+  void setPhase(Phase next) {
+    phase = next;
   }
 
-  /** Keys of the source were compared, and so many are left. */
-  void compared(long keys, long keysLeft) {
+  /** Records that more source keys were compared, and how many remain. */
+  void recordCompared(long keys, long keysLeft) {
     compared.addAndGet(keys);
-    time.done(keys);
-    left = time.text(keysLeft, System.nanoTime());
+    estimate.done(keys);
+    remaining = estimate.text(keysLeft, System.nanoTime());
   }
 
-  /** A copy begins anew. */
-  void comparedNone() {
+  /** Resets the progress when a copy starts from the first key. */
+  void resetCompared() {
     compared.set(0);
-    time = new TimeLeft(System.nanoTime());
-    left = null;
+    estimate = new TimeLeft(System.nanoTime());
+    remaining = null;
   }
 
-  /** How many keys and how much time a comparison still takes, in words; null if not known. */
-  String left() {
-    return left;
+  /**
+   * Describes how many keys and how much time the comparison still needs. Returns null if that is
+   * unknown.
+   */
+  String remainingText() {
+    return remaining;
   }
 
-  void written(long keys) {
+  void recordWritten(long keys) {
     written.addAndGet(keys);
   }
 
-  /** The target shows a revision of the source, for the keys that are copied. */
-  void shows(long sourceRevision) {
-    revision = sourceRevision;
+  /** Records the source revision that the copied keys of the target have reached. */
+  void setAppliedRevision(long sourceRevision) {
+    appliedRevision = sourceRevision;
   }
 
-  /** Somebody's request to a cluster was answered. */
-  void answered(Object who, String cluster) {
+  /** Records that a cluster has responded to a caller, which ends that caller's outage. */
+  void onResponse(Object caller, String cluster) {
     reached.add(cluster);
-    if (outages.remove(who) != null) {
+    if (outages.remove(caller) != null) {
       reported.remove(cluster);
     }
   }
 
-  /** Decides whether a request goes on waiting. It is slow if no member has failed so far. */
-  void unanswered(Object who, String cluster, RsmException trouble, boolean slow) {
+  /**
+   * Records a request without a response. It returns if the caller should keep waiting, and throws
+   * otherwise.
+   *
+   * @param slow whether the request has only timed out, without any member failing
+   */
+  void onNoResponse(Object caller, String cluster, RsmException failure, boolean slow) {
     checkStopped();
-    boolean late = System.nanoTime() - beginNanos > FIRST_PATIENCE.toNanos();
-    if (late && !reached.contains(cluster)) {
-      throw trouble;
+    boolean startupExpired = System.nanoTime() - startNanos > STARTUP_TIMEOUT.toNanos();
+    if (startupExpired && !reached.contains(cluster)) {
+      throw failure;
     }
-    if (!slow && outages.put(who, trouble.getMessage()) == null && reported.add(cluster)) {
-      say(trouble.getMessage());
+    if (!slow && outages.put(caller, failure.getMessage()) == null && reported.add(cluster)) {
+      log(failure.getMessage());
     }
   }
 
-  /** Records why a part of the mirror cannot work, until it gets an answer or is forgotten. */
-  void outage(Object who, String reason) {
-    outages.put(who, reason);
+  /**
+   * Records why a component cannot work, until it gets a response or calls {@link #clearOutage}.
+   */
+  void setOutage(Object caller, String reason) {
+    outages.put(caller, reason);
   }
 
-  /** The request is not waited for any more. */
-  void forget(Object who) {
-    outages.remove(who);
+  /** Clears the outage of a caller that no longer waits. */
+  void clearOutage(Object caller) {
+    outages.remove(caller);
   }
 
-  /** How far the mirror has got. */
+  /** Returns the current progress. */
   MirrorProgress progress() {
-    long shown = revision;
-    Lag lag = backlog.behind(shown, System.nanoTime());
+    long applied = appliedRevision;
+    Lag lag = backlog.behind(applied, System.nanoTime());
     StandbyHealth health = monitor.health();
     return new MirrorProgress(
         phase,
         compared.get(),
         written.get(),
-        shown,
+        applied,
         lag.lagEntries(),
         lag.lagSeconds(),
         outages.values().stream().findFirst().orElse(null),
-        phase == Phase.COPYING ? left : null,
+        phase == Phase.COPYING ? remaining : null,
         health.revisionGap(),
         health.targetDatabaseBytes(),
         health.sourceDatabaseBytes());

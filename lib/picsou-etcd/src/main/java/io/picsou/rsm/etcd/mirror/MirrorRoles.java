@@ -30,29 +30,29 @@ final class MirrorRoles implements Replication {
   private final MirrorOptions options;
   private final ClusterClient source;
   private final ClusterClient target;
-  private final MirrorContext control;
-  private final LeaderLease turn;
+  private final MirrorContext context;
+  private final LeaderLease leaderLease;
   private final Executor executor;
   private final CopyVerifier verifier;
 
   MirrorRoles(
       MirrorSettings settings,
       MirrorOptions options,
-      MirrorContext control,
+      MirrorContext context,
       ClusterClient source,
       ClusterClient target,
-      LeaderLease turn) {
+      LeaderLease leaderLease) {
     this.settings = settings;
     this.options = options;
     this.source = source;
     this.target = target;
-    this.control = control;
-    this.turn = turn;
+    this.context = context;
+    this.leaderLease = leaderLease;
     Site from = site(settings.source(), source, settings.range().prefix());
     Site to = site(settings.target(), target, settings.range().toPrefix());
     RescueFile rescue = new RescueFile(options.rescueDirectory());
     // A mirror's plans have no step that waits.
-    this.executor = new Executor(from, to, this, control::say, rescue, Duration.ZERO);
+    this.executor = new Executor(from, to, this, context::log, rescue, Duration.ZERO);
     this.verifier = new CopyVerifier(from, to);
   }
 
@@ -61,7 +61,10 @@ final class MirrorRoles implements Replication {
     return Site.ofMirror(name, cluster, end.config(), end.addresses(), prefix);
   }
 
-  /** Leaves a checkpoint in the target from which the mirror can run, or throws a refusal. */
+  /**
+   * Makes sure that the target has a checkpoint from which the mirror can run. Throws if the
+   * planner refuses.
+   */
   void prepare(Trigger trigger) throws InterruptedException {
     try {
       executor.run(request(trigger));
@@ -98,15 +101,19 @@ final class MirrorRoles implements Replication {
     }
     return List.of(
         Requests.put(
-            range.markKey(), ByteString.copyFromUtf8(emptyMark(settings, source, turn).toString())),
-        Requests.put(range.begunKey(), SinkKeys.revision(savedRevision)));
+            range.checkpointKey(),
+            ByteString.copyFromUtf8(initialCheckpoint(settings, source, leaderLease).toString())),
+        Requests.put(range.scanCheckpointKey(), SinkKeys.revision(savedRevision)));
   }
 
-  /** Following a restored source is no permission to overwrite what clients wrote to the target. */
+  /**
+   * Fails on foreign writes, because following a restored source gives no permission to overwrite
+   * them.
+   */
   private void refuseForeignWrites() throws InterruptedException {
     try (MirrorWriter writer =
-        new MirrorWriter(target, settings.target(), settings.range(), control)) {
-      if (writer.read() != null) {
+        new MirrorWriter(target, settings.target(), settings.range(), context)) {
+      if (writer.readCheckpoint() != null) {
         writer.check();
       }
     } catch (ForeignKeysException e) {
@@ -115,15 +122,16 @@ final class MirrorRoles implements Replication {
   }
 
   /** The checkpoint of a copy that begins at the source's current revision. */
-  static MirrorCheckpoint emptyMark(MirrorSettings settings, ClusterClient source, LeaderLease turn)
+  static MirrorCheckpoint initialCheckpoint(
+      MirrorSettings settings, ClusterClient source, LeaderLease leaderLease)
       throws InterruptedException {
-    ResponseHeader state = source.state();
+    ResponseHeader state = source.header();
     return new MirrorCheckpoint(
         LastRevision.stored(state.getRevision(), null),
         ByteString.EMPTY,
         Long.toHexString(state.getClusterId()),
         settings.range().prefix(),
-        turn.id(),
+        leaderLease.id(),
         settings.source().addresses(),
         false);
   }

@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * The mirrored keys of the target, which belong to the mirror alone. Another instance that has
- * taken over is never disturbed, and nothing is written over what others wrote: then calls fail
- * with a {@link TakenOverException} or a {@link ForeignKeysException}. Not thread-safe.
+ * Writes the mirrored range of the target, which belongs to the mirror alone. It never overwrites
+ * the work of an instance that has taken over, or a foreign write: its calls then throw a {@link
+ * TakenOverException} or a {@link ForeignKeysException}. Not thread-safe.
  */
 final class MirrorWriter implements AutoCloseable {
   /** Another instance has taken over the mirror. */
@@ -30,39 +30,46 @@ final class MirrorWriter implements AutoCloseable {
     private static final long serialVersionUID = 1L;
   }
 
-  /** The default of --max-request-bytes, less the mark and the comparisons. */
-  private static final int REQUEST_BYTES = (1536 << 10) - (8 << 10);
+  /**
+   * The default of {@code --max-request-bytes}, minus room for the checkpoint and the comparisons.
+   */
+  private static final int MAX_REQUEST_BYTES = (1536 << 10) - (8 << 10);
 
-  private static final Duration PATIENCE = Duration.ofMillis(500);
+  private static final Duration HISTORY_TIMEOUT = Duration.ofMillis(500);
 
-  private final MirrorContext control;
+  private final MirrorContext context;
   private final KeyRange range;
   private final KeyIntervals scope;
   private final CheckpointedWriter writer;
-  private MirrorCheckpoint mark;
+  private MirrorCheckpoint checkpoint;
 
-  MirrorWriter(ClusterClient cluster, MirrorEnd end, KeyRange range, MirrorContext control) {
-    this.control = control;
+  MirrorWriter(ClusterClient cluster, MirrorEnd end, KeyRange range, MirrorContext context) {
+    this.context = context;
     this.range = range;
     this.scope = range.targetKeys();
     this.writer =
         new CheckpointedWriter(
-            cluster, end.config(), range.markKey(), range.begunKey(), scope, PATIENCE);
+            cluster,
+            end.config(),
+            range.checkpointKey(),
+            range.scanCheckpointKey(),
+            scope,
+            HISTORY_TIMEOUT);
   }
 
-  /** The mark as it is in the target; null if there is none. */
-  MirrorCheckpoint mark() {
-    return mark;
+  /** Returns the checkpoint as last read or written, or null if there is none. */
+  MirrorCheckpoint checkpoint() {
+    return checkpoint;
   }
 
-  /** Reads the mark, which may be another instance's. */
-  MirrorCheckpoint read() throws InterruptedException {
-    KeyValue found = writer.read();
-    mark = parse(found, range);
-    return mark;
+  /** Reads the checkpoint from the target. It may belong to another instance. */
+  MirrorCheckpoint readCheckpoint() throws InterruptedException {
+    KeyValue found = writer.readCheckpoint();
+    checkpoint = parse(found, range);
+    return checkpoint;
   }
 
-  /** The checkpoint that a key holds; null if the key is absent or fenced. */
+  /** Parses a stored checkpoint. Returns null if the key is absent or fenced. */
   static MirrorCheckpoint parse(KeyValue found, KeyRange range) {
     if (found.getVersion() == 0 || Fence.isFence(found.getValue())) {
       return null;
@@ -72,90 +79,95 @@ final class MirrorWriter implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw new RsmException(
           "key %s of the target should hold the checkpoint of a mirror, but %s"
-              .formatted(KeyText.of(range.markKey()), e.getMessage()),
+              .formatted(KeyText.of(range.checkpointKey()), e.getMessage()),
           false,
           e);
     }
   }
 
-  /** Reads the copies from a rest on, as they are after the last transaction. */
-  Page.Reader pages(ByteString fromRest) {
-    KeyInterval left = new KeyInterval(range.targetKey(fromRest), ByteString.EMPTY);
+  /** Reads the mirrored keys from a key suffix onwards, at the last seen revision of the target. */
+  Page.Reader pages(ByteString fromSuffix) {
+    KeyInterval remaining = new KeyInterval(range.targetKey(fromSuffix), ByteString.EMPTY);
     int prefix = range.toPrefix().size();
-    return writer.pages().at(writer.revision(), scope.within(left), false, prefix, range::carries);
+    return writer
+        .pages()
+        .at(writer.revision(), scope.within(remaining), false, prefix, range::containsSuffix);
   }
 
-  /** Makes sure that this instance is still active, and that nobody else writes to its keys. */
+  /**
+   * Verifies that this instance is still active, and that no other client has put a mirrored key.
+   */
   void check() throws InterruptedException {
-    MirrorCheckpoint before = mark;
-    long revision = writer.mark().getModRevision();
-    read();
-    if (revision != writer.mark().getModRevision()) {
+    MirrorCheckpoint before = checkpoint;
+    long revision = writer.checkpoint().getModRevision();
+    readCheckpoint();
+    if (revision != writer.checkpoint().getModRevision()) {
       throw new TakenOverException();
     }
-    mark = before;
-    refuseOthers();
+    checkpoint = before;
+    failOnForeignWrites();
   }
 
-  private void refuseOthers() throws InterruptedException {
+  private void failOnForeignWrites() throws InterruptedException {
     List<ByteString> found =
-        others().entrySet().stream()
+        awaitForeignWrites().entrySet().stream()
             .filter(each -> !each.getValue())
             .map(Map.Entry::getKey)
-            .filter(key -> range.carries(key.substring(range.toPrefix().size())))
+            .filter(key -> range.containsSuffix(key.substring(range.toPrefix().size())))
             .sorted(KeyInterval.ORDER)
             .toList();
-    refuse("another client has written to the mirrored keys of the target", found);
+    failIfAny("another client has written to the mirrored keys of the target", found);
   }
 
-  private Map<ByteString, Boolean> others() throws InterruptedException {
+  private Map<ByteString, Boolean> awaitForeignWrites() throws InterruptedException {
     while (true) {
       try {
-        return writer.others();
+        return writer.findForeignWrites();
       } catch (UnansweredException e) {
-        control.checkStopped();
+        context.checkStopped();
       }
     }
   }
 
-  private static void refuse(String what, List<ByteString> keys) {
+  private static void failIfAny(String what, List<ByteString> keys) {
     if (!keys.isEmpty()) {
       throw new ForeignKeysException(what + ", such as " + KeyText.someOf(keys));
     }
   }
 
   /**
-   * Changes the target and moves the mark. Changes that are too large for one transaction take
-   * several, and the last one moves the mark.
+   * Writes the changes and the new checkpoint. Changes that are too large for one transaction are
+   * split. Until the last of these transactions, the old checkpoint stays, flagged as partial.
    */
   void write(MirrorCheckpoint next, ChangeSet changes) throws InterruptedException {
-    List<ChangeSet> requests = changes.split(REQUEST_BYTES);
+    List<ChangeSet> requests = changes.split(MAX_REQUEST_BYTES);
     for (int i = 0; i < requests.size(); i++) {
-      MirrorCheckpoint moved = i == requests.size() - 1 ? next : mark.withPart();
+      MirrorCheckpoint written = i == requests.size() - 1 ? next : checkpoint.asPartial();
       Outcome outcome;
       do {
-        refuseOthers();
-        outcome = commit(moved, requests.get(i), writer.unchanged(requests.get(i)));
+        failOnForeignWrites();
+        outcome = commit(written, requests.get(i), writer.noForeignWrite(requests.get(i)));
       } while (outcome == Outcome.REFUSED);
     }
   }
 
   /**
-   * As the other {@code write}, for keys that were compared with {@link #pages}.
+   * Writes the result of a comparison with {@link #pages}, unless a compared key has been put
+   * since.
    *
-   * @param from the first rest that was compared
-   * @param behind the one behind the last; null if that is the end
-   * @param revision of the target at which they were read
-   * @return false if they have to be compared once more
+   * @param from the first key suffix that was compared
+   * @param end the exclusive end of the compared suffixes, or null for the end of the range
+   * @param revision the target revision at which the keys were read
+   * @return false if the keys must be compared again
    */
   boolean write(
-      MirrorCheckpoint next, ChangeSet changes, ByteString from, ByteString behind, long revision)
+      MirrorCheckpoint next, ChangeSet changes, ByteString from, ByteString end, long revision)
       throws InterruptedException {
-    refuseOthers();
-    KeyIntervals compared = between(from, behind);
-    List<ChangeSet> requests = changes.split(REQUEST_BYTES);
+    failOnForeignWrites();
+    KeyIntervals compared = between(from, end);
+    List<ChangeSet> requests = changes.split(MAX_REQUEST_BYTES);
     if (requests.size() > 1) {
-      // The comparison would find what the first of them has written.
+      // The condition on the interval would fail on the keys that the first transaction writes.
       write(next, changes);
       return true;
     }
@@ -173,12 +185,12 @@ final class MirrorWriter implements AutoCloseable {
     return writer.sourceRevision();
   }
 
-  /** See {@link CheckpointedWriter#confirming}. */
-  BiConsumer<ByteString, Page.Item> confirming(ChangeSet changes) throws InterruptedException {
-    return writer.confirming(changes);
+  /** See {@link CheckpointedWriter#leaseReconciler}. */
+  BiConsumer<ByteString, Page.Item> leaseReconciler(ChangeSet changes) throws InterruptedException {
+    return writer.leaseReconciler(changes);
   }
 
-  /** Has the changes of a comparison delete the lease records that it has not confirmed. */
+  /** See {@link CheckpointedWriter#sweepLeases}. */
   void sweepLeases(ChangeSet changes, ByteString from, ByteString end) throws InterruptedException {
     writer.sweepLeases(changes, between(from, end));
   }
@@ -193,18 +205,21 @@ final class MirrorWriter implements AutoCloseable {
     return writer.batchSize();
   }
 
-  private Outcome commit(MirrorCheckpoint next, ChangeSet changes, List<Compare> unless)
+  private Outcome commit(MirrorCheckpoint next, ChangeSet changes, List<Compare> conditions)
       throws InterruptedException {
     ByteString text = ByteString.copyFromUtf8(next.toString());
-    Outcome outcome = writer.write("a transaction of the mirror", text, changes, unless, List.of());
+    Outcome outcome =
+        writer.write("a transaction of the mirror", text, changes, conditions, List.of());
     if (outcome == Outcome.MOVED) {
       throw new TakenOverException();
     }
-    mark = outcome == Outcome.WRITTEN ? next : mark;
+    if (outcome == Outcome.WRITTEN) {
+      checkpoint = next;
+    }
     return outcome;
   }
 
-  /** The newest revision of the target that was seen. */
+  /** Returns the target's revision in the last response. */
   long revision() {
     return writer.revision();
   }

@@ -22,17 +22,17 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Compares the keys of the target with those of the source at one revision, part by part. Not
- * thread-safe.
+ * Computes the changes that make the target's keys equal to those of the source at one revision,
+ * one batch at a time. Not thread-safe.
  */
 final class RangeSynchronizer implements AutoCloseable {
-  /** How large the changes of one transaction become. */
-  private static final long FULL_BYTES = 512 << 10;
+  /** A batch ends when its changes reach this size. */
+  private static final long MAX_BATCH_BYTES = 512 << 10;
 
   private final ClusterClient source;
   private final SourceTtls sourceTtls;
 
-  /** Keys share leases, and a copy reads a page again after each interruption. */
+  /** Cached because keys share leases, and because each new pass reads a page again. */
   private final Cache<Long, Long> knownTtls =
       CacheBuilder.newBuilder()
           .maximumSize(100_000)
@@ -41,16 +41,16 @@ final class RangeSynchronizer implements AutoCloseable {
 
   private final MirrorWriter target;
   private final KeyRange range;
-  private final MirrorContext control;
+  private final MirrorContext context;
   private final ExecutorService sourceThread =
-      Executors.newSingleThreadExecutor(MirrorContext.daemon("mirror-copy"));
+      Executors.newSingleThreadExecutor(MirrorContext.daemonThreads("mirror-copy"));
 
-  RangeSynchronizer(MirrorSettings settings, MirrorContext control, MirrorWriter target) {
-    this.source = new ClusterClient(settings.source(), control, settings.range().prefix());
-    this.sourceTtls = new SourceTtls(settings.source(), control);
+  RangeSynchronizer(MirrorSettings settings, MirrorContext context, MirrorWriter target) {
+    this.source = new ClusterClient(settings.source(), context, settings.range().prefix());
+    this.sourceTtls = new SourceTtls(settings.source(), context);
     this.target = target;
     this.range = settings.range();
-    this.control = control;
+    this.context = context;
   }
 
   /** Whether any mirrored key has a lease at the source. */
@@ -58,7 +58,7 @@ final class RangeSynchronizer implements AutoCloseable {
     Page.Reader pages = sourceAt(0, ByteString.EMPTY);
     Page page;
     do {
-      control.checkStopped();
+      context.checkStopped();
       page = pages.next();
       if (page.items().stream().anyMatch(Page.Item::leased)) {
         return true;
@@ -78,39 +78,39 @@ final class RangeSynchronizer implements AutoCloseable {
             .map(Page.Item::lease)
             .collect(Collectors.toSet());
     Map<Long, Long> ttls = new HashMap<>(knownTtls.getAllPresent(leases));
-    Map<Long, Long> asked = sourceTtls.of(Sets.difference(leases, ttls.keySet()));
-    knownTtls.putAll(asked);
-    ttls.putAll(asked);
+    Map<Long, Long> fetched = sourceTtls.of(Sets.difference(leases, ttls.keySet()));
+    knownTtls.putAll(fetched);
+    ttls.putAll(fetched);
     return new SourcePage(page, ttls);
   }
 
-  /** The keys of the source at a revision, from a rest on. */
+  /** Reads the source at a revision, from a key suffix onwards. */
   private Page.Reader sourceAt(long revision, ByteString from) {
-    return source.pages(revision, from, range::carries);
+    return source.pages(revision, from, range::containsSuffix);
   }
 
   /**
-   * One pass over both sides, at one revision of each. It reads one page of the source while the
-   * one before it is in use.
+   * One pass over both clusters, each at a fixed revision. It prefetches the next page of the
+   * source while it compares the current one.
    */
   final class Pass implements AutoCloseable {
     private final Page.Reader pages;
     private final SideBySide keys;
-    private Future<SourcePage> ahead;
+    private Future<SourcePage> prefetched;
 
-    /** Those of the page that is being compared. */
+    /** The TTLs of the leases in the page that is being compared. */
     private Map<Long, Long> ttls = Map.of();
 
-    Pass(MirrorCheckpoint mark) {
-      this.pages = sourceAt(mark.revision().revision(), mark.copied());
-      this.ahead = sourceThread.submit(() -> read(pages));
-      this.keys = new SideBySide(this::nextPage, target.pages(mark.copied()));
+    Pass(MirrorCheckpoint checkpoint) {
+      this.pages = sourceAt(checkpoint.revision().revision(), checkpoint.copied());
+      this.prefetched = sourceThread.submit(() -> read(pages));
+      this.keys = new SideBySide(this::nextPage, target.pages(checkpoint.copied()));
     }
 
     private Page nextPage() throws InterruptedException {
       try {
-        SourcePage next = ahead.get();
-        ahead = next.page().last() ? null : sourceThread.submit(() -> read(pages));
+        SourcePage next = prefetched.get();
+        prefetched = next.page().last() ? null : sourceThread.submit(() -> read(pages));
         ttls = next.ttls();
         return next.page();
       } catch (ExecutionException e) {
@@ -121,12 +121,15 @@ final class RangeSynchronizer implements AutoCloseable {
       }
     }
 
-    /** Adds what makes the next keys equal. Returns the rest behind them; null at the end. */
+    /**
+     * Adds the changes that make the next keys equal. Returns the key suffix at which to continue,
+     * or null at the end of the range.
+     */
     ByteString next(ChangeSet changes) throws InterruptedException {
-      BiConsumer<ByteString, Page.Item> confirm = target.confirming(changes);
-      ByteString behind =
+      BiConsumer<ByteString, Page.Item> reconcileLease = target.leaseReconciler(changes);
+      ByteString end =
           keys.compare(
-              () -> changes.bytes() >= FULL_BYTES,
+              () -> changes.bytes() >= MAX_BATCH_BYTES,
               () -> {
                 KeyLease lease = lease(changes);
                 changes.set(
@@ -134,13 +137,13 @@ final class RangeSynchronizer implements AutoCloseable {
               },
               () -> {
                 lease(changes);
-                confirm.accept(range.targetKey(keys.rest()), keys.sourceItem());
+                reconcileLease.accept(range.targetKey(keys.rest()), keys.sourceItem());
               });
-      control.compared(keys.takeCount(), source.keysLeft());
-      return behind;
+      context.recordCompared(keys.takeCount(), source.keysLeft());
+      return end;
     }
 
-    /** The lease of the current key. Its TTL is added to the changes. */
+    /** Returns the lease of the current key, and adds its TTL to the changes. */
     private KeyLease lease(ChangeSet changes) {
       KeyLease lease = KeyLease.of(keys.sourceItem());
       if (lease.exists()) {
@@ -151,8 +154,8 @@ final class RangeSynchronizer implements AutoCloseable {
 
     @Override
     public void close() {
-      if (ahead != null) {
-        ahead.cancel(false);
+      if (prefetched != null) {
+        prefetched.cancel(false);
       }
     }
   }

@@ -21,11 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Reads the source's revisions in a thread of its own, so that the next ones come while a
- * transaction is in flight. It waits when too many bytes are unused. One thread takes them.
+ * Reads the source's revisions in a background thread, so that the next ones arrive while a
+ * transaction is in flight. The buffer is bounded by size. Only one thread may consume it.
  */
 final class RevisionPrefetcher implements AutoCloseable {
-  private static final int MOST_BYTES = 16 << 20;
+  private static final int MAX_BUFFERED_BYTES = 16 << 20;
   private static final Duration POLL = Duration.ofMillis(200);
 
   private final MirrorEnd source;
@@ -33,27 +33,27 @@ final class RevisionPrefetcher implements AutoCloseable {
   private final KeyRange range;
   private final SourceTtls ttls;
   private final BlockingQueue<Item> ready = new LinkedBlockingQueue<>();
-  private final Semaphore room = new Semaphore(MOST_BYTES);
+  private final Semaphore capacity = new Semaphore(MAX_BUFFERED_BYTES);
   private Item next;
   private volatile boolean closed;
 
-  /** Set after all revisions that came before it. */
+  /** Set only after all earlier revisions have been queued. */
   private volatile RsmException failure;
 
   /** A revision, and the TTLs of the leases in it. */
   private record Item(RevisionEvents revision, Map<Long, Long> ttls) {}
 
   /**
-   * Starts to read.
+   * Starts the background thread.
    *
-   * @param watch of the source; it is closed with this
-   * @param after the last revision that is not wanted any more
+   * @param watch the watch of the source, which {@link #close} closes
+   * @param after the revision after which to start
    */
   RevisionPrefetcher(
-      MirrorSettings settings, MirrorContext control, RevisionWatch watch, LastRevision after) {
+      MirrorSettings settings, MirrorContext context, RevisionWatch watch, LastRevision after) {
     this.source = settings.source();
     this.range = settings.range();
-    this.ttls = new SourceTtls(source, control);
+    this.ttls = new SourceTtls(source, context);
     this.watch = watch;
     Thread thread = new Thread(() -> read(after), "mirror-source");
     thread.setDaemon(true);
@@ -71,7 +71,7 @@ final class RevisionPrefetcher implements AutoCloseable {
           }
           Map<Long, Long> granted = ttls.of(leasesIn(revisions));
           for (RevisionEvents each : revisions) {
-            room.acquire(bytes(each));
+            capacity.acquire(bytes(each));
             ready.add(new Item(each, granted));
           }
           last = LastRevision.of(revisions.get(revisions.size() - 1));
@@ -108,46 +108,54 @@ final class RevisionPrefetcher implements AutoCloseable {
     return revisions.stream()
         .flatMap(each -> each.events().stream())
         .map(Event::getKv)
-        .filter(key -> key.getLease() != 0 && range.hasSource(key.getKey()))
+        .filter(key -> key.getLease() != 0 && range.containsSourceKey(key.getKey()))
         .map(KeyValue::getLease)
         .collect(Collectors.toSet());
   }
 
   private static int bytes(RevisionEvents revision) {
     long bytes = revision.events().stream().mapToLong(Event::getSerializedSize).sum();
-    return (int) Math.min(bytes, MOST_BYTES);
+    return (int) Math.min(bytes, MAX_BUFFERED_BYTES);
   }
 
-  /** Waits for a revision; false if none came in time. Fails once all have been taken. */
+  /**
+   * Waits for a revision, and returns false on a timeout. A failure of the watch is thrown only
+   * after all earlier revisions have been consumed.
+   */
   boolean await(Duration timeout) throws InterruptedException {
-    RsmException trouble = failure;
+    RsmException failed = failure;
     if (next == null) {
       next = ready.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
-    if (next == null && trouble != null) {
-      throw trouble;
+    if (next == null && failed != null) {
+      throw failed;
     }
     return next != null;
   }
 
-  /** The next revision, which stays the next one; null if none is there now. */
+  /** Returns the next revision without consuming it, or null if none has arrived. */
   RevisionEvents peek() {
-    next = next == null ? ready.poll() : next;
+    if (next == null) {
+      next = ready.poll();
+    }
     return next == null ? null : next.revision();
   }
 
-  /** The granted TTL of a lease in the revision that {@link #peek} gave; 0 if it is unknown. */
+  /**
+   * Returns the granted TTL of a lease in the revision that {@link #peek} returned, or 0 if it is
+   * unknown.
+   */
   long ttl(long lease) {
     return next.ttls().getOrDefault(lease, 0L);
   }
 
-  /** Goes on behind the revision that {@link #peek} gave. */
+  /** Consumes the revision that {@link #peek} returned. */
   void take() {
-    room.release(bytes(next.revision()));
+    capacity.release(bytes(next.revision()));
     next = null;
   }
 
-  /** The revision that reading began behind, with its digest; null if it is not known. */
+  /** See {@link RevisionWatch#joinedAt}. */
   LastRevision joinedAt() {
     return watch.joinedAt();
   }
@@ -155,7 +163,7 @@ final class RevisionPrefetcher implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    room.release(Integer.MAX_VALUE / 2); // enough for all that it may have in hand
+    capacity.release(Integer.MAX_VALUE / 2); // Unblocks the background thread.
     watch.close();
     ttls.close();
   }

@@ -44,7 +44,7 @@ final class SourceTtls implements AutoCloseable {
       } catch (RsmException e) {
         if (!e.retriable()) {
           if (!refused) {
-            control.say("source: " + e.getMessage() + ". Promotion will have to estimate TTLs");
+            control.log("source: " + e.getMessage() + ". Promotion will have to estimate TTLs");
           }
           refused = true;
           return Map.of();

@@ -67,16 +67,16 @@ final class TopologyChecks {
   static void refuseCircles(
       MirrorSettings settings, ClusterClient source, ClusterClient target, LeaderLease turn)
       throws InterruptedException {
-    String targetCluster = Long.toHexString(target.state().getClusterId());
+    String targetCluster = Long.toHexString(target.header().getClusterId());
     KeyRange range = settings.range();
-    if (overlap(range.prefix(), range.toPrefix()) && source.lives(turn::id)) {
+    if (overlap(range.prefix(), range.toPrefix()) && source.isLeaseAlive(turn::id)) {
       throw RsmException.fatal(
           "source and target are the same cluster: mirror into another one, or to a prefix that"
               + " does not overlap with the mirrored one");
     }
     for (KeyValue each : Standbys.mirrorCheckpoints(source)) {
       MirrorCheckpoint mark = comesBack(each, settings, targetCluster);
-      if (mark != null && source.lives(mark::lease)) {
+      if (mark != null && source.isLeaseAlive(mark::lease)) {
         throw RsmException.fatal(
             "another mirror runs the other way, from the target to the source, with the same"
                 + " keys: stop it first");

@@ -240,10 +240,10 @@ class MirrorIT {
         ClusterClient other =
             new ClusterClient(settings.target(), control, settings.range().toPrefix())) {
       MirrorWriter frozen = new MirrorWriter(one, settings.target(), settings.range(), control);
-      frozen.read();
+      frozen.readCheckpoint();
       frozen.write(mark, change("1"));
       MirrorWriter active = new MirrorWriter(other, settings.target(), settings.range(), control);
-      active.read();
+      active.readCheckpoint();
       active.write(mark.heldBy(2), new ChangeSet());
       assertThatThrownBy(() -> frozen.write(mark, change("2")))
           .isInstanceOf(MirrorWriter.TakenOverException.class);

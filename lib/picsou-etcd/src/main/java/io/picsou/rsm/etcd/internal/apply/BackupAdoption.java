@@ -18,27 +18,28 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Recognizes a target that was restored from a backup of the source, and makes its keys the log's.
+ * Recognizes a target that was restored from a backup of the source, and treats its existing keys
+ * as replicated instead of foreign.
  *
  * <p>The first entry of a log names the base revision. A backup of that revision has reached it,
- * and has no newer key. Any other cluster keeps the protection of its keys: in particular the real
- * source, if the two were exchanged by mistake. Not thread-safe.
+ * and has no newer key. The keys of any other cluster stay protected, in particular those of the
+ * real source if the two were swapped by mistake. Not thread-safe.
  */
 public final class BackupAdoption {
   private static final String HEADER = "picsou.base.revision";
 
-  /** How long one call may read the target. The same call continues later. */
+  /** How long one call may scan the target before it throws a retriable exception. */
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final CheckpointedWriter writer;
   private final SinkKeys keys;
   private final KeyIntervals scope;
 
-  /** The unfinished search for newer keys; null if there is none. */
-  private Page.Reader search;
+  /** The unfinished scan for newer keys, or null. */
+  private Page.Reader scan;
 
-  /** The revision of the target before that search began. */
-  private long searchedAt;
+  /** The revision of the target before that scan started. */
+  private long scanRevision;
 
   public BackupAdoption(CheckpointedWriter writer, SinkKeys keys, KeyIntervals scope) {
     this.writer = writer;
@@ -58,13 +59,13 @@ public final class BackupAdoption {
    */
   public boolean adoptKeys(Entry first) throws InterruptedException {
     long base = baseRevision(first);
-    if (base == 0 || writer.mark().getVersion() > 0 || !isBackupAt(base)) {
+    if (base == 0 || writer.checkpoint().getVersion() > 0 || !isBackupAt(base)) {
       return false;
     }
-    writer.lookFrom(searchedAt);
+    writer.detectForeignWritesAfter(scanRevision);
     writer.write(
         "adopting the keys of a backup",
-        SinkCheckpoint.text(0),
+        SinkCheckpoint.encode(0),
         new ChangeSet(),
         List.of(),
         List.of(
@@ -84,20 +85,20 @@ public final class BackupAdoption {
   }
 
   private boolean isBackupAt(long base) throws InterruptedException {
-    if (search == null) {
-      searchedAt = writer.revision();
-      if (searchedAt <= base) {
-        return searchedAt == base;
+    if (scan == null) {
+      scanRevision = writer.revision();
+      if (scanRevision <= base) {
+        return scanRevision == base;
       }
       // A restore with --bump-revision has a higher revision, but no newer key.
-      search = writer.pages().at(0, scope, true);
+      scan = writer.pages().at(0, scope, true);
     }
-    long end = System.nanoTime() + SLICE_NANOS;
-    while (System.nanoTime() - end < 0) {
-      Page page = search.next();
+    long deadline = System.nanoTime() + SLICE_NANOS;
+    while (System.nanoTime() - deadline < 0) {
+      Page page = scan.next();
       boolean newer = page.items().stream().anyMatch(item -> item.revision() > base);
       if (newer || page.last()) {
-        search = null;
+        scan = null;
         return !newer;
       }
     }

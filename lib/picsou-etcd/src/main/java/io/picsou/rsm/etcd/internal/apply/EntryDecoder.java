@@ -20,7 +20,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads from entries the revisions that a target is to get. Stateless. */
+/** Decodes log entries into the changes for a target. Stateless. */
 public final class EntryDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(EntryDecoder.class);
 
@@ -33,12 +33,13 @@ public final class EntryDecoder {
   }
 
   /**
-   * The revision in an entry, without marks. Those of mirrors tell of another cluster. Those of
-   * appliers come from a source that has another {@code etcd.applied.prefix}.
+   * Returns the revision in an entry, without reserved keys. A mirror's checkpoint describes
+   * another cluster. A sink's keys appear only if the source has a different {@code
+   * etcd.applied.prefix}.
    *
-   * @throws RsmException if the entry has none
+   * @throws RsmException if the payload is not a revision
    */
-  public EtcdRevision of(Entry entry) {
+  public EtcdRevision revision(Entry entry) {
     EtcdRevision revision = decode(entry);
     if (revision.operations().stream().anyMatch(op -> op.key().startsWith(reserved.logs()))) {
       LOG.warn(
@@ -54,10 +55,10 @@ public final class EntryDecoder {
   }
 
   /**
-   * The changes of an entry, with what its headers say about leases.
+   * Returns the changes of an entry, including the leases in its headers.
    *
    * @param revision the operations of the entry that are to be applied
-   * @throws RsmException if a header is damaged
+   * @throws RsmException if a header is corrupt
    */
   public ChangeSet changes(Entry entry, EtcdRevision revision) {
     try {
@@ -83,18 +84,18 @@ public final class EntryDecoder {
    * @throws IllegalArgumentException if the entry is damaged
    */
   public static SnapshotPart chunk(Entry entry) {
-    SnapshotPart part = SnapshotPart.decode(entry.payload());
+    SnapshotPart chunk = SnapshotPart.decode(entry.payload());
     Map<ByteString, KeyLease> leases =
-        LeaseHeaders.leasesOf(entry, () -> part.items().stream().map(Page.Item::rest).toList());
+        LeaseHeaders.leasesOf(entry, () -> chunk.items().stream().map(Page.Item::rest).toList());
     if (leases.isEmpty()) {
-      return part;
+      return chunk;
     }
     List<Page.Item> items = new ArrayList<>();
-    for (Page.Item each : part.items()) {
+    for (Page.Item each : chunk.items()) {
       KeyLease lease = leases.getOrDefault(each.rest(), KeyLease.NONE);
       items.add(new Page.Item(each.rest(), each.value(), 0, lease.id(), lease.created()));
     }
-    return new SnapshotPart(part.carried(), part.interval(), items);
+    return new SnapshotPart(chunk.carried(), chunk.interval(), items);
   }
 
   private static EtcdRevision decode(Entry entry) {

@@ -5,49 +5,52 @@ import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The changes of entries that will share the next transaction. Not thread-safe. */
+/**
+ * The batch of entries that the next transaction will apply. The changes are also kept per entry,
+ * because another applier may apply a prefix of the batch first. Not thread-safe.
+ */
 public final class PendingEntries {
   private final int maxBytes;
 
-  /** Only those that change something. */
+  /** The changes by sequence number. Entries without changes are left out. */
   private final NavigableMap<Long, ChangeSet> entries = new TreeMap<>();
 
-  private ChangeSet all = new ChangeSet();
+  private ChangeSet merged = new ChangeSet();
 
   public PendingEntries(int maxBytes) {
     this.maxBytes = maxBytes;
   }
 
-  /** What they come to. */
+  /** Returns the changes of all pending entries together. */
   public ChangeSet changes() {
-    return all;
+    return merged;
   }
 
   /**
-   * Whether an entry can join them. A large one gets its own transaction, and so does another
-   * change of the same key, which watchers of the target may want to see.
+   * Returns whether an entry can join the batch. Besides the size limits, it must not change a key
+   * that the batch already changes, because watchers of the target should see every value.
    *
-   * @param room how many changes a transaction takes
+   * @param maxKeys the maximum number of keys in one transaction
    */
-  public boolean fits(ChangeSet changes, int room) {
-    return Collections.disjoint(all.keys(), changes.keys())
-        && all.size() + changes.size() <= room
-        && all.bytes() + changes.bytes() <= maxBytes;
+  public boolean fits(ChangeSet changes, int maxKeys) {
+    return Collections.disjoint(merged.keys(), changes.keys())
+        && merged.size() + changes.size() <= maxKeys
+        && merged.bytes() + changes.bytes() <= maxBytes;
   }
 
   public void add(long sequence, ChangeSet changes) {
     if (!changes.isEmpty()) {
       entries.put(sequence, changes);
-      all.addAll(changes);
+      merged.addAll(changes);
     }
   }
 
-  /** Forgets the entries up to one that is applied. */
+  /** Removes the entries up to and including this sequence number, which has been applied. */
   public void dropUpTo(long sequence) {
     if (!entries.isEmpty() && entries.firstKey() <= sequence) {
       entries.headMap(sequence, true).clear();
-      all = new ChangeSet();
-      entries.values().forEach(all::addAll);
+      merged = new ChangeSet();
+      entries.values().forEach(merged::addAll);
     }
   }
 }

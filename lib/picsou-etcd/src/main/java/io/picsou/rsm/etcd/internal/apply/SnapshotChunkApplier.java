@@ -27,15 +27,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes the target's keys equal to parts of a snapshot. If a call throws a retriable exception, the
- * same call goes on where it was. Not thread-safe.
+ * Applies snapshot chunks: it compares the chunk's key interval with the target, and writes the
+ * differences. A chunk can take several transactions, and only the last one advances the checkpoint
+ * to its sequence number. After a retriable exception, repeating the call resumes the work. Not
+ * thread-safe.
  */
 public final class SnapshotChunkApplier {
-  /** How long one call may work, for callers that must not wait for long. */
+  /** How long one call may work before it throws a retriable exception. */
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final CheckpointedWriter writer;
-  private final ForeignKeyGuard foreign;
+  private final ForeignKeyGuard foreignKeys;
   private final SnapshotGuard guard;
   private final ReservedKeys reserved;
   private final ByteString stateKey;
@@ -43,82 +45,90 @@ public final class SnapshotChunkApplier {
   private Attempt attempt;
   private boolean completed;
 
-  /** The last part among whose keys others were writing; 0 if there was none. */
-  private long contended;
+  /**
+   * The sequence number of the last chunk that had to be retried because of a foreign write, or 0.
+   */
+  private long contendedSequence;
 
   public SnapshotChunkApplier(
       EtcdConfig config,
       CheckpointedWriter writer,
-      ForeignKeyGuard foreign,
+      ForeignKeyGuard foreignKeys,
       SnapshotGuard guard,
       ReservedKeys reserved,
       SinkKeys sinkKeys) {
     this.stateKey = sinkKeys.state();
     this.writer = writer;
-    this.foreign = foreign;
+    this.foreignKeys = foreignKeys;
     this.guard = guard;
     this.reserved = reserved;
-    this.maxBytes = config.number(EtcdConfig.TXN_BYTES);
+    this.maxBytes = config.getInt(EtcdConfig.TXN_BYTES);
   }
 
-  /** What the comparison of one part has got to, at one revision of the target. */
+  /** The progress of comparing one chunk with one revision of the target. */
   private final class Attempt {
     private final long sequence;
     private final KeyIntervals keys;
     private final long revision = writer.revision();
-    private final SideBySide both;
-    private final LeaseChanges notes;
+    private final SideBySide comparison;
+    private final LeaseChanges metadata;
 
     /** The first key that is not written yet. */
     private ByteString from = ByteString.EMPTY;
 
-    /** Behind the keys whose changes wait to be written; null if that is the end. */
+    /**
+     * The exclusive end of the keys that the pending changes cover, or null at the end of the
+     * chunk.
+     */
     private ByteString next = ByteString.EMPTY;
 
     private ChangeSet changes = new ChangeSet();
-    private boolean compares = true;
+    private boolean needsComparison = true;
 
     /** Whether the target lacks entries before this chunk, which starts a snapshot. */
     private final boolean afterGap;
 
     private final boolean lastChunk;
 
-    Attempt(long sequence, SnapshotPart part, LeaseChanges notes, boolean afterGap) {
-      this.notes = notes;
+    Attempt(long sequence, SnapshotPart chunk, LeaseChanges metadata, boolean afterGap) {
+      this.metadata = metadata;
       this.afterGap = afterGap;
-      this.lastChunk = part.isLast();
+      this.lastChunk = chunk.isLast();
       this.sequence = sequence;
-      this.keys = part.keys().without(reserved.prefixes());
+      this.keys = chunk.keys().without(reserved.prefixes());
       List<Page.Item> items =
-          part.items().stream().filter(each -> keys.contains(each.rest())).toList();
-      this.both =
+          chunk.items().stream().filter(each -> keys.contains(each.rest())).toList();
+      this.comparison =
           new SideBySide(() -> new Page(items, true), writer.pages().at(revision, keys, false));
     }
 
     private void addDifference() {
-      if (both.sourceValue() != null || !foreign.isKept(both.rest(), both.targetRevision())) {
-        changes.set(both.rest(), both.sourceValue(), KeyLease.of(both.sourceItem()));
+      if (comparison.sourceValue() != null
+          || !foreignKeys.mustKeep(comparison.rest(), comparison.targetRevision())) {
+        changes.set(
+            comparison.rest(), comparison.sourceValue(), KeyLease.of(comparison.sourceItem()));
       }
     }
 
     private boolean isFull() {
       return changes.bytes() >= maxBytes
-          || (contended == sequence && changes.size() >= writer.batchSize());
+          || (contendedSequence == sequence && changes.size() >= writer.batchSize());
     }
 
     /**
-     * One comparison of a whole interval covers any number of changes. But it never holds while
-     * clients keep writing keys of their own there. Then each changed key is compared by itself.
+     * Returns the conditions that protect concurrent foreign writes. One condition on the whole
+     * interval covers any number of changes, but it keeps failing while clients write their own
+     * keys in that interval. After such a failure, each changed key gets its own condition.
      */
-    private List<Compare> unchanged(KeyIntervals compared) {
-      return contended == sequence
-          ? foreign.unchanged(changes)
+    private List<Compare> conditions(KeyIntervals compared) {
+      return contendedSequence == sequence
+          ? foreignKeys.conditions(changes)
           : writer.unchangedSince(compared, revision);
     }
 
     /** A promotion reads from the state key whether the target is a complete copy. */
     private List<RequestOp> bookkeeping() {
-      List<RequestOp> operations = new ArrayList<>(foreign.save());
+      List<RequestOp> operations = new ArrayList<>(foreignKeys.saveOperations());
       if (lastChunk && next == null) {
         operations.add(Requests.put(stateKey, SinkKeys.COMPLETE));
       } else if (afterGap) {
@@ -127,99 +137,115 @@ public final class SnapshotChunkApplier {
       return operations;
     }
 
-    /** Writes what differs in the next keys. */
-    Outcome step(long before) throws InterruptedException {
-      if (compares) {
-        foreign.look();
-        LeaseLedger recorded = writer.leases();
+    /** Compares the next keys, and writes their differences in one transaction. */
+    Outcome step(long stored) throws InterruptedException {
+      if (needsComparison) {
+        foreignKeys.refresh();
+        LeaseLedger ledger = writer.leases();
         next =
-            both.compare(
+            comparison.compare(
                 this::isFull,
                 this::addDifference,
-                () -> changes.confirm(both.rest(), both.sourceItem(), recorded));
-        compares = false;
+                () -> changes.reconcileLease(comparison.rest(), comparison.sourceItem(), ledger));
+        needsComparison = false;
       }
-      if (foreign.look()) {
+      if (foreignKeys.refresh()) {
         return Outcome.REFUSED;
       }
-      if (!foreign.check(changes)) {
+      if (!foreignKeys.check(changes)) {
         return Outcome.MOVED;
       }
       KeyIntervals compared =
           keys.within(new KeyInterval(from, next == null ? ByteString.EMPTY : next));
-      foreign.take(compared);
+      foreignKeys.adopt(compared);
       writer.sweepLeases(changes, compared);
       if (next == null) {
-        changes.leases().addAll(notes);
+        changes.leases().addAll(metadata);
       }
-      // Keys without a mark would be taken for those of others if this attempt is cut short.
-      long marked = next == null ? sequence : before == 0 ? sequence - 1 : before;
+      long checkpointSequence = checkpointSequence(stored);
       Outcome outcome =
           writer.write(
               "a snapshot chunk",
-              SinkCheckpoint.text(marked),
+              SinkCheckpoint.encode(checkpointSequence),
               changes,
-              unchanged(compared),
+              conditions(compared),
               bookkeeping());
       if (outcome == Outcome.WRITTEN) {
-        foreign.saved();
+        foreignKeys.onSaved();
         from = next;
         changes = new ChangeSet();
-        compares = true;
+        needsComparison = true;
       } else if (outcome == Outcome.REFUSED) {
-        contended = sequence;
+        contendedSequence = sequence;
       }
       return outcome;
+    }
+
+    /**
+     * Returns the checkpoint to write. It must exist even before the first chunk is complete, or
+     * else the keys of an interrupted attempt would count as foreign.
+     */
+    private long checkpointSequence(long stored) {
+      if (next == null) {
+        return sequence;
+      }
+      return stored == 0 ? sequence - 1 : stored;
     }
   }
 
   /**
-   * Applies a part.
+   * Applies a chunk.
    *
-   * @param sequence of its entry
-   * @param start whether a snapshot begins with it
-   * @param notes what the entry says about the source
-   * @param known the last sequence that was applied before
-   * @return the sequence that is applied now; higher if another applier has got further, lower than
-   *     the known one if the target was set back
-   * @throws io.picsou.rsm.RsmException if the target has keys that belong to others
+   * @param sequence the sequence number of its entry
+   * @param start whether it is the first chunk of a snapshot
+   * @param metadata the entry's metadata about the source
+   * @param applied the last sequence number that the caller knows to be applied
+   * @return the sequence number in the checkpoint. It is above {@code sequence} if another applier
+   *     is ahead, and below {@code applied} if the target was restored.
+   * @throws io.picsou.rsm.RsmException if the chunk would overwrite foreign keys
    */
-  public long apply(long sequence, boolean start, SnapshotPart part, LeaseChanges notes, long known)
+  public long apply(
+      long sequence, boolean start, SnapshotPart chunk, LeaseChanges metadata, long applied)
       throws InterruptedException {
-    long end = System.nanoTime() + SLICE_NANOS;
+    long deadline = System.nanoTime() + SLICE_NANOS;
     while (true) {
       try {
         if (attempt == null || attempt.sequence != sequence) {
           attempt = null;
           completed = false;
-          long before = SinkCheckpoint.sequence(writer.read());
-          if (before < known || before >= sequence) {
-            return before;
+          long stored = SinkCheckpoint.sequence(writer.readCheckpoint());
+          if (stored < applied || stored >= sequence) {
+            return stored;
           }
-          if (start && sequence > before + 1) {
-            guard.check(part.carried().without(reserved.prefixes()));
+          if (start && sequence > stored + 1) {
+            guard.check(chunk.carried().without(reserved.prefixes()));
           }
           attempt =
-              new Attempt(sequence, part, notes, start && (before == 0 || sequence > before + 1));
+              new Attempt(
+                  sequence, chunk, metadata, start && (stored == 0 || sequence > stored + 1));
         }
-        Outcome outcome = attempt.step(SinkCheckpoint.sequence(writer.mark()));
+        Outcome outcome = attempt.step(SinkCheckpoint.sequence(writer.checkpoint()));
         if (outcome == Outcome.WRITTEN && attempt.from == null) {
           attempt = null;
           completed = true;
           return sequence;
         }
-        attempt = outcome == Outcome.WRITTEN ? attempt : null;
+        if (outcome != Outcome.WRITTEN) {
+          attempt = null;
+        }
       } catch (LostPlaceException e) {
-        // The revision that is read was compacted: compare with a newer one.
+        // The target revision of this attempt was compacted. Start again at a newer one.
         attempt = null;
       }
-      if (System.nanoTime() - end > 0) {
-        throw new UnansweredException("applying entry " + sequence + " takes a while");
+      if (System.nanoTime() - deadline > 0) {
+        throw new UnansweredException("still applying entry " + sequence);
       }
     }
   }
 
-  /** Whether the last part was applied here, not by another applier. */
+  /**
+   * Returns whether this applier completed the last chunk itself, as opposed to another applier.
+   */
   public boolean completed() {
     return completed;
   }

@@ -15,39 +15,43 @@ import io.picsou.rsm.etcd.keys.Page;
 import java.util.List;
 import java.util.Map;
 
-/** Keeps a snapshot from undoing what clients of the target have written. Not thread-safe. */
+/**
+ * Prevents a snapshot that follows a gap in the log from undoing the writes of the target's own
+ * clients. Not thread-safe.
+ */
 public final class SnapshotGuard {
   private final EtcdCaller target;
   private final CheckpointedWriter writer;
-  private final SinkCheckpoint mark;
-  private final ForeignKeyGuard foreign;
+  private final SinkCheckpoint checkpoint;
+  private final ForeignKeyGuard foreignKeys;
   private final boolean replaces;
 
   public SnapshotGuard(
       EtcdConfig config,
       EtcdCaller target,
       CheckpointedWriter writer,
-      SinkCheckpoint mark,
-      ForeignKeyGuard foreign) {
+      SinkCheckpoint checkpoint,
+      ForeignKeyGuard foreignKeys) {
     this.target = target;
     this.writer = writer;
-    this.mark = mark;
-    this.foreign = foreign;
+    this.checkpoint = checkpoint;
+    this.foreignKeys = foreignKeys;
     this.replaces = config.replacesForeignKeys();
   }
 
   /**
-   * Makes sure that a snapshot comes to the right place: not to a cluster that has keys of its own
-   * before the log's first entry, and not to one to which clients have moved since the last entry.
+   * Verifies that the snapshot may be applied. It fails if the target has keys before the log's
+   * first entry, unless those may be replaced. It also fails if clients have put keys since the
+   * last entry, because they have probably failed over to this cluster.
    *
-   * @param carried the keys that the snapshot is about
+   * @param replicated the keys that the snapshot covers
    */
-  void check(KeyIntervals carried) throws InterruptedException {
-    KeyValue last = writer.mark();
-    if (last.getVersion() > 0) {
-      refuseLate(carried, last);
+  void check(KeyIntervals replicated) throws InterruptedException {
+    KeyValue stored = writer.checkpoint();
+    if (stored.getVersion() > 0) {
+      failOnWritesSinceCheckpoint(replicated, stored);
     } else if (!replaces) {
-      Page.Reader pages = writer.pages().at(writer.revision(), carried, true);
+      Page.Reader pages = writer.pages().at(writer.revision(), replicated, true);
       Page first = pages.next();
       while (first.items().isEmpty() && !first.last()) {
         first = pages.next();
@@ -66,26 +70,28 @@ public final class SnapshotGuard {
     }
   }
 
-  private void refuseLate(KeyIntervals carried, KeyValue last) throws InterruptedException {
-    foreign.look();
-    writer.lookFrom(last.getModRevision());
-    List<ByteString> late =
-        writer.others().entrySet().stream()
-            .filter(each -> !each.getValue() && carried.contains(each.getKey()))
+  private void failOnWritesSinceCheckpoint(KeyIntervals replicated, KeyValue stored)
+      throws InterruptedException {
+    foreignKeys.refresh();
+    writer.detectForeignWritesAfter(stored.getModRevision());
+    List<ByteString> foreignWrites =
+        writer.findForeignWrites().entrySet().stream()
+            .filter(each -> !each.getValue() && replicated.contains(each.getKey()))
             .map(Map.Entry::getKey)
             .toList();
-    writer.lookFrom(writer.revision()); // newer writes still have to reach the list of others' keys
-    if (!late.isEmpty()) {
+    // Newer writes still have to be added to the set of foreign keys.
+    writer.detectForeignWritesAfter(writer.revision());
+    if (!foreignWrites.isEmpty()) {
       throw RsmException.fatal(
           ("another client has written to %s in etcd %s since entry %s was applied. The"
                   + " snapshot that follows would undo that, so nothing was changed. If clients"
                   + " use this cluster now, stop the sink. If not, delete those keys; or delete"
                   + " key %s and set %s=%s")
               .formatted(
-                  KeyText.someOf(late),
+                  KeyText.someOf(foreignWrites),
                   target,
-                  last.getValue().toStringUtf8(),
-                  mark,
+                  stored.getValue().toStringUtf8(),
+                  checkpoint,
                   EtcdConfig.FOREIGN_KEYS,
                   EtcdConfigDefinition.REPLACE));
     }

@@ -24,28 +24,28 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connection to one etcd member. It speaks to this member only: no balancing, no failover.
- * Thread-safe.
+ * The gRPC connection to one etcd member, without load balancing or failover. Each stub gets its
+ * deadline when it is created, so use a new stub for each request. Thread-safe.
  */
 public final class EtcdMember implements AutoCloseable {
-  /** How soon a dead connection is noticed. etcd refuses pings more often than every 5 s. */
+  /** The interval of keepalive pings. etcd rejects pings that come more often than every 5 s. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
-  /** The answer to a ping waits behind a large request that is on its way over a slow line. */
-  private static final Duration KEEP_ALIVE_PATIENCE = Duration.ofSeconds(30);
+  /** This is generous, because on a slow link a ping can be queued after a large request. */
+  private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** A line that carries fewer bytes in a second counts as broken. */
-  private static final long SLOWEST_LINE = 20_000;
+  /** A link with less throughput than this counts as broken. */
+  private static final long MIN_BYTES_PER_SECOND = 20_000;
 
   /** Asks etcd to end a watch when the member loses its leader. */
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Turns a stream of answers into the first one. */
-  private record FirstAnswer<T>(SettableFuture<T> future) implements StreamObserver<T> {
+  /** Completes a future with the first response of a stream. */
+  private record FirstResponse<T>(SettableFuture<T> future) implements StreamObserver<T> {
     @Override
-    public void onNext(T answer) {
-      future.set(answer);
+    public void onNext(T response) {
+      future.set(response);
     }
 
     @Override
@@ -60,7 +60,7 @@ public final class EtcdMember implements AutoCloseable {
   }
 
   private final EtcdEndpoint endpoint;
-  private final boolean withLeader;
+  private final boolean requireLeader;
   private final Duration requestTimeout;
   private final ManagedChannel channel;
   private final TokenCredentials credentials;
@@ -69,19 +69,24 @@ public final class EtcdMember implements AutoCloseable {
     this(config, url, false);
   }
 
-  /** With a leader, watches end when the member is cut off, for there are others to ask. */
-  public EtcdMember(EtcdConfig config, String url, boolean withLeader) {
+  /**
+   * Creates a lazy connection.
+   *
+   * @param requireLeader whether watches fail when the member loses its leader. Use it if the
+   *     caller can switch to another member.
+   */
+  public EtcdMember(EtcdConfig config, String url, boolean requireLeader) {
     this.endpoint = EtcdEndpoint.parse(EtcdConfig.ENDPOINTS, url);
-    this.withLeader = withLeader;
-    this.requestTimeout = config.duration(EtcdConfig.REQUEST_TIMEOUT);
+    this.requireLeader = requireLeader;
+    this.requestTimeout = config.getDuration(EtcdConfig.REQUEST_TIMEOUT);
     NettyChannelBuilder builder = DirectChannel.builder(endpoint.address());
     this.channel =
         (endpoint.tls()
                 ? builder.sslContext(config.sslContext(endpoint.address().host()))
                 : builder.usePlaintext())
-            .maxInboundMessageSize(config.number(EtcdConfig.MAX_MESSAGE))
+            .maxInboundMessageSize(config.getInt(EtcdConfig.MAX_MESSAGE))
             .keepAliveTime(KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(KEEP_ALIVE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .build();
     this.credentials = config.user().isEmpty() ? null : login(config);
   }
@@ -95,48 +100,49 @@ public final class EtcdMember implements AutoCloseable {
     return new TokenCredentials(channel, login, requestTimeout);
   }
 
-  /** Key-value requests that wait for the answer, under the request deadline. */
+  /** Returns a blocking key-value stub with the request timeout. */
   public KVGrpc.KVBlockingStub kv() {
-    return within(requestTimeout, KVGrpc.newBlockingStub(channel));
+    return withDeadline(requestTimeout, KVGrpc.newBlockingStub(channel));
   }
 
-  /** Key-value requests answered later, under the request deadline. */
-  public KVGrpc.KVFutureStub kvLater() {
-    return kvLater(0);
+  /** Returns an asynchronous key-value stub with the request timeout. */
+  public KVGrpc.KVFutureStub kvAsync() {
+    return kvAsync(0);
   }
 
-  /** As the other one, with more time for a request or an answer of so many bytes. */
-  public KVGrpc.KVFutureStub kvLater(long bytes) {
-    Duration time = requestTimeout.plusMillis(1_000 * bytes / SLOWEST_LINE);
-    return within(time, KVGrpc.newFutureStub(channel));
+  /** Like {@link #kvAsync()}, with extra time to transfer this many bytes. */
+  public KVGrpc.KVFutureStub kvAsync(long bytes) {
+    Duration timeout = requestTimeout.plusMillis(1_000 * bytes / MIN_BYTES_PER_SECOND);
+    return withDeadline(timeout, KVGrpc.newFutureStub(channel));
   }
 
-  /** Leases, under the request deadline. */
-  public LeaseGrpc.LeaseFutureStub leaseLater() {
-    return within(requestTimeout, LeaseGrpc.newFutureStub(channel));
+  /** Returns an asynchronous lease stub with the request timeout. */
+  public LeaseGrpc.LeaseFutureStub leaseAsync() {
+    return withDeadline(requestTimeout, LeaseGrpc.newFutureStub(channel));
   }
 
-  /** Maintenance requests, under the request deadline. */
-  public MaintenanceGrpc.MaintenanceFutureStub maintenanceLater() {
-    return within(requestTimeout, MaintenanceGrpc.newFutureStub(channel));
+  /** Returns an asynchronous maintenance stub with the request timeout. */
+  public MaintenanceGrpc.MaintenanceFutureStub maintenanceAsync() {
+    return withDeadline(requestTimeout, MaintenanceGrpc.newFutureStub(channel));
   }
 
-  /** Renews a lease. etcd answers with a time to live of 0 if it has ended. */
+  /** Renews a lease. The response has a TTL of 0 if the lease has expired. */
   public ListenableFuture<LeaseKeepAliveResponse> keepAlive(long lease) {
-    SettableFuture<LeaseKeepAliveResponse> answer = SettableFuture.create();
+    SettableFuture<LeaseKeepAliveResponse> response = SettableFuture.create();
     StreamObserver<LeaseKeepAliveRequest> call =
-        within(requestTimeout, LeaseGrpc.newStub(channel))
-            .leaseKeepAlive(new FirstAnswer<>(answer));
+        withDeadline(requestTimeout, LeaseGrpc.newStub(channel))
+            .leaseKeepAlive(new FirstResponse<>(response));
     call.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-    // etcd's proxy forgets the question as soon as the call is closed.
-    answer.addListener(call::onCompleted, MoreExecutors.directExecutor());
-    return answer;
+    // Close the call only after the response, because etcd's gRPC proxy drops the request of a
+    // closed call.
+    response.addListener(call::onCompleted, MoreExecutors.directExecutor());
+    return response;
   }
 
-  /** Watches: they have no deadline, their user watches over them. */
+  /** Returns a watch stub. It has no deadline, so the caller must detect stalls. */
   public WatchGrpc.WatchStub watch() {
     WatchGrpc.WatchStub stub = WatchGrpc.newStub(channel).withCallCredentials(credentials);
-    if (!withLeader) {
+    if (!requireLeader) {
       return stub;
     }
     Metadata headers = new Metadata();
@@ -144,17 +150,17 @@ public final class EtcdMember implements AutoCloseable {
     return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
-  private <S extends AbstractStub<S>> S within(Duration time, S stub) {
-    return stub.withDeadlineAfter(time.toMillis(), TimeUnit.MILLISECONDS)
+  private <S extends AbstractStub<S>> S withDeadline(Duration timeout, S stub) {
+    return stub.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .withCallCredentials(credentials);
   }
 
   /**
-   * Prepares for another attempt after a failure, by a new connection. It logs in anew only if that
-   * may help, because etcd makes each login cost much processor time.
+   * Makes the next request use a new connection. It authenticates again only if that may fix the
+   * failure, because each authentication costs etcd a lot of CPU time.
    */
-  public void refresh(Status failure) {
-    // Not just resetConnectBackoff: a connection may look well and be dead.
+  public void reconnect(Status failure) {
+    // resetConnectBackoff is not enough, because a dead connection can still appear to be ready.
     channel.enterIdle();
     if (credentials != null && EtcdErrors.mayNeedLogin(failure)) {
       credentials.forget();

@@ -21,7 +21,9 @@ import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
-/** What each setting of {@link EtcdConfig} means, with its default and its rules. */
+/**
+ * Defines the settings of {@link EtcdConfig}, with their defaults, validators and documentation.
+ */
 public final class EtcdConfigDefinition {
   /** The value of {@code etcd.leases} with which only new logs replicate leases. */
   public static final String LEASES_AUTO = "auto";
@@ -47,17 +49,19 @@ public final class EtcdConfigDefinition {
     this.def = def;
   }
 
-  /** A setting that is defined as soon as its text is there. */
+  /** A setting whose definition is completed by its documentation. */
   private interface Setting {
-    void means(String text);
+    void documentedAs(String documentation);
   }
 
-  private Setting add(Importance importance, String key, Type type, Object preset) {
-    return add(importance, key, type, preset, null);
+  private Setting add(Importance importance, String key, Type type, Object defaultValue) {
+    return add(importance, key, type, defaultValue, null);
   }
 
-  private Setting add(Importance importance, String key, Type type, Object preset, Validator rule) {
-    return text -> def.define(key, type, preset, rule, importance, text);
+  private Setting add(
+      Importance importance, String key, Type type, Object defaultValue, Validator validator) {
+    return documentation ->
+        def.define(key, type, defaultValue, validator, importance, documentation);
   }
 
   public static ConfigDef addConnection(ConfigDef def) {
@@ -70,28 +74,28 @@ public final class EtcdConfigDefinition {
 
   private void addMembers() {
     add(HIGH, EtcdConfig.ENDPOINTS, Type.LIST, ConfigDef.NO_DEFAULT_VALUE, ENDPOINTS)
-        .means(
+        .documentedAs(
             "Client endpoints of the cluster's members, each as host:port, http://host:port"
                 + " or https://host:port. A source runs one task per endpoint. A sink uses"
                 + " one endpoint, and switches to the next when it fails. The JVM's"
                 + " https.proxyHost is ignored.");
     add(MEDIUM, EtcdConfig.USER, Type.STRING, "")
-        .means("Name of the etcd user. Leave it empty if authentication is disabled.");
+        .documentedAs("Name of the etcd user. Leave it empty if authentication is disabled.");
     add(MEDIUM, EtcdConfig.PASSWORD, Type.PASSWORD, "")
-        .means("Password of " + EtcdConfig.USER + ".");
+        .documentedAs("Password of " + EtcdConfig.USER + ".");
   }
 
   private void addTls() {
     add(MEDIUM, EtcdConfig.SSL_CA, Type.STRING, "")
-        .means(
+        .documentedAs(
             "PEM file with the CA certificates to trust for https. If empty, the JVM's trust"
                 + " store is used.");
     add(MEDIUM, EtcdConfig.SSL_CERTIFICATE, Type.STRING, "")
-        .means(
+        .documentedAs(
             "PEM file with the client certificate, followed by any intermediate certificates."
                 + " Set it if etcd requires client certificates.");
     add(MEDIUM, EtcdConfig.SSL_KEY, Type.STRING, "")
-        .means(
+        .documentedAs(
             "PEM file with the private key of "
                 + EtcdConfig.SSL_CERTIFICATE
                 + ": RSA, EC or Ed25519, in PKCS#8, PKCS#1 or SEC1 form, without a password. It may"
@@ -101,7 +105,7 @@ public final class EtcdConfigDefinition {
   private void addRetries() {
     SERVER.define(def, "etcd");
     add(LOW, EtcdConfig.MAX_MESSAGE, Type.INT, 64 << 20, atLeast(1 << 20))
-        .means("Largest message that the connector accepts from etcd.");
+        .documentedAs("Largest message that the connector accepts from etcd.");
   }
 
   public static ConfigDef addReader(ConfigDef def) {
@@ -114,11 +118,11 @@ public final class EtcdConfigDefinition {
 
   private void addFilter() {
     add(HIGH, EtcdConfig.INCLUDE, Type.LIST, "", PREFIXES)
-        .means(
+        .documentedAs(
             "Comma-separated prefixes of the keys to replicate. If empty, all keys are"
                 + " replicated.");
     add(MEDIUM, EtcdConfig.EXCLUDE, Type.LIST, "", PREFIXES)
-        .means(
+        .documentedAs(
             "Prefixes of the keys to leave out. They take precedence over "
                 + EtcdConfig.INCLUDE
                 + ".");
@@ -126,38 +130,39 @@ public final class EtcdConfigDefinition {
         "Prefix of the keys in which sinks store their checkpoints. Sources never replicate"
             + " them. Give all connectors of a cluster the same value.");
     add(LOW, EtcdConfig.FORWARD_APPLIED, Type.BOOLEAN, false)
-        .means(
+        .documentedAs(
             "Whether to replicate the changes that a sink has applied to this cluster. In a"
                 + " chain from A to B to C, set it to true at B. For two-way replication,"
                 + " leave it false.");
   }
 
-  private void addAppliedPrefix(String text) {
-    String preset = EtcdConfig.DEFAULT_APPLIED_PREFIX;
-    add(LOW, EtcdConfig.APPLIED_PREFIX, Type.STRING, preset, new NonEmptyString()).means(text);
+  private void addAppliedPrefix(String documentation) {
+    String defaultValue = EtcdConfig.DEFAULT_APPLIED_PREFIX;
+    add(LOW, EtcdConfig.APPLIED_PREFIX, Type.STRING, defaultValue, new NonEmptyString())
+        .documentedAs(documentation);
   }
 
   private void addReading() {
     add(MEDIUM, EtcdConfig.BASE_REVISION, Type.LONG, 1L, atLeast(1))
-        .means(
+        .documentedAs(
             "The etcd revision before entry 1. The default replicates the whole history. Use"
                 + " the same value for every replica, and never change it.");
     add(LOW, EtcdConfig.STALL_TIMEOUT, Type.LONG, 5_000L, atLeast(1))
-        .means(
+        .documentedAs(
             "Time without a watch response after which the connector checks whether it has"
                 + " missed any revision.");
     add(LOW, EtcdConfig.CATCH_UP_STREAMS, Type.INT, 8, between(1, 64))
-        .means(
+        .documentedAs(
             "Number of parallel watches that read old revisions while the connector catches"
                 + " up. More watches are faster, but put more load on the member.");
-    ValidString choice = ValidString.in(SNAPSHOT, "fail");
-    add(MEDIUM, EtcdConfig.ON_COMPACTION, Type.STRING, SNAPSHOT, choice)
-        .means(
+    ValidString choices = ValidString.in(SNAPSHOT, "fail");
+    add(MEDIUM, EtcdConfig.ON_COMPACTION, Type.STRING, SNAPSHOT, choices)
+        .documentedAs(
             "What to do when etcd was restored, or has compacted revisions that the connector"
                 + " needs. snapshot: resume with a snapshot of all keys. fail: stop with an"
                 + " error. Use fail until all connectors of the log can read snapshots.");
     add(LOW, EtcdConfig.SNAPSHOT_INTERVAL, Type.LONG, 0L, atLeast(0))
-        .means(
+        .documentedAs(
             "Time between snapshots of all keys, so that topics may delete older entries."
                 + " With 0, a snapshot is taken only when history is missing. Needs "
                 + EtcdConfig.ON_COMPACTION
@@ -165,9 +170,9 @@ public final class EtcdConfigDefinition {
   }
 
   private void addLeases() {
-    ValidString choice = ValidString.in(LEASES_AUTO, "true", "false");
-    add(MEDIUM, EtcdConfig.LEASES, Type.STRING, LEASES_AUTO, choice)
-        .means(
+    ValidString choices = ValidString.in(LEASES_AUTO, "true", "false");
+    add(MEDIUM, EtcdConfig.LEASES, Type.STRING, LEASES_AUTO, choices)
+        .documentedAs(
             "Whether the log replicates leases, so that picsou promote can restore them. auto: a"
                 + " new log does, an existing log stays as it is. true: switch them on, with a"
                 + " snapshot; upgrade all sources and sinks of the log first. false: switch them"
@@ -192,14 +197,14 @@ public final class EtcdConfigDefinition {
 
   private void addWriting() {
     add(LOW, EtcdConfig.TXN_OPS, Type.INT, 128, atLeast(16))
-        .means("The target's --max-txn-ops. The sink nests larger transactions.");
+        .documentedAs("The target's --max-txn-ops. The sink nests larger transactions.");
     add(LOW, EtcdConfig.TXN_BYTES, Type.INT, 512 << 10, atLeast(1))
-        .means(
+        .documentedAs(
             "Maximum size of a transaction that batches several entries. Keep it below the"
                 + " target's --max-request-bytes.");
-    ValidString choice = ValidString.in("fail", REPLACE);
-    add(MEDIUM, EtcdConfig.FOREIGN_KEYS, Type.STRING, "fail", choice)
-        .means(
+    ValidString choices = ValidString.in("fail", REPLACE);
+    add(MEDIUM, EtcdConfig.FOREIGN_KEYS, Type.STRING, "fail", choices)
+        .documentedAs(
             "What to do before the log changes foreign keys, which other clients have written"
                 + " to the target. fail: stop with an error that lists some of them. replace:"
                 + " overwrite them.");
@@ -218,7 +223,7 @@ public final class EtcdConfigDefinition {
     return SettingList.items(key, elements.stream().map(String::valueOf).toList());
   }
 
-  /** Checks the rules that are about several settings. */
+  /** Checks the constraints that involve more than one setting. */
   public static void check(AbstractConfig config, List<EtcdEndpoint> endpoints) {
     if (endpoints.stream().map(EtcdEndpoint::tls).distinct().count() > 1) {
       throw new ConfigException(

@@ -24,198 +24,228 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps a log from changing keys of the target that others have written. Their list stands beside
- * the mark, so it outlives a restart. Where a source reads the target as well, clients of both
- * clusters may change the same keys, and nothing is refused. If a call throws a retriable
- * exception, the same call goes on later. Not thread-safe.
+ * Prevents a sink from overwriting foreign keys, which are keys that other clients have written to
+ * the target.
+ *
+ * <p>The set of foreign keys is saved in the same transaction as the checkpoint, so it survives a
+ * restart or a takeover. For each transaction, the caller calls {@link #check}, includes {@link
+ * #conditions} and {@link #saveOperations} in the request, and calls {@link #onSaved} after the
+ * commit.
+ *
+ * <p>Nothing is refused with {@code etcd.foreign.keys=replace}, or in two-way replication, where
+ * the clients of both clusters may change the same keys. After a retriable exception, the caller
+ * repeats the call. Not thread-safe.
  */
 public final class ForeignKeyGuard {
-  private static final String DOUBT =
+  private static final String IMPRECISE_SET_HINT =
       ". There are very many similar foreign keys: after a compaction, replicated keys may"
           + " count as foreign";
 
-  /** How long one call may look through the target. */
+  /** How long one call may scan the target before it throws a retriable exception. */
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final EtcdCaller target;
   private final CheckpointedWriter writer;
-  private final SinkCheckpoint mark;
-  private final ByteString listKey;
+  private final SinkCheckpoint checkpoint;
+  private final ByteString setKey;
   private final ByteString adoptedKey;
   private final KeyIntervals scope;
-  private final ReverseLinkProbe neighbours;
+  private final ReverseLinkProbe reverseLink;
   private final boolean replaces;
 
-  /** Null before it was read. */
-  private ForeignKeySet others;
+  /** Null until the set is loaded. */
+  private ForeignKeySet foreignKeys;
 
-  private boolean changed;
+  /** Whether the set differs from the stored one. */
+  private boolean dirty;
 
   /** Keys that were last written up to this revision belong to the log. */
   private long adoptedRevision;
 
-  /** The writer's {@link CheckpointedWriter#moves} when the list was read. */
-  private long moves;
+  /** The {@link CheckpointedWriter#generation} for which the set is valid. */
+  private long writerGeneration;
 
-  /** Reads what was there before the log, and what it has found so far; null if nobody looks. */
-  private Page.Reader existing;
+  /** The unfinished scan of the keys that existed before the first entry, or null. */
+  private Page.Reader initialScan;
 
-  private ForeignKeySet found;
-  private long existingAt;
+  private ForeignKeySet initialKeys;
+  private long initialScanRevision;
 
   /**
-   * @param scope the keys in which writes of others count
+   * Creates a guard without contacting etcd.
+   *
+   * @param scope the keys in which foreign writes are detected
    */
   public ForeignKeyGuard(
       EtcdConfig config,
       EtcdCaller target,
       CheckpointedWriter writer,
-      SinkCheckpoint mark,
+      SinkCheckpoint checkpoint,
       String log,
       KeyIntervals scope) {
     this.target = target;
     this.writer = writer;
-    this.mark = mark;
+    this.checkpoint = checkpoint;
     SinkKeys keys = new SinkKeys(config.appliedPrefix(), log);
-    this.listKey = keys.foreignKeys();
+    this.setKey = keys.foreignKeys();
     this.adoptedKey = keys.adopted();
     this.scope = scope;
-    this.neighbours = new ReverseLinkProbe(config, target, log);
+    this.reverseLink = new ReverseLinkProbe(config, target, log);
     this.replaces = config.replacesForeignKeys();
   }
 
-  private boolean mayBeChanged() {
-    return replaces || neighbours.known();
+  private boolean mayOverwrite() {
+    return replaces || reverseLink.isDetected();
   }
 
   /**
-   * Makes sure that no change is one of a key that others have written. From now on these keys are
-   * the log's. Every transaction needs this, also one without changes: the next applier relies on
-   * the list that stands beside the mark.
+   * Verifies that the changes overwrite no foreign key, and removes their keys from the set. Every
+   * transaction needs this call, even one without changes, because the next applier relies on the
+   * stored set being complete.
    *
-   * @return false if another applier has moved the mark, so that the changes may be out of date
-   * @throws RsmException naming some of them
+   * @return false if another applier has moved the checkpoint, so that the changes may be out of
+   *     date
+   * @throws RsmException if the changes conflict with foreign keys
    */
   public boolean check(ChangeSet changes) throws InterruptedException {
-    look();
-    List<ByteString> taken = mayBeChanged() ? List.of() : taken(changes);
-    if (!taken.isEmpty()) {
-      // The keys of a faster applier look like those of others.
-      writer.read();
+    refresh();
+    List<ByteString> conflicts = mayOverwrite() ? List.of() : findConflicts(changes);
+    if (!conflicts.isEmpty()) {
+      // Keys that a faster applier has written look like foreign keys, so rule that out first.
+      writer.readCheckpoint();
       if (isStale()) {
         return false;
       }
-      refuse(taken);
+      failUnlessTwoWay(conflicts);
     }
-    changes.keys().forEach(key -> changed |= others.remove(key));
+    for (ByteString key : changes.keys()) {
+      dirty |= foreignKeys.remove(key);
+    }
     return true;
   }
 
   private boolean isStale() {
-    return moves != writer.moves();
+    return writerGeneration != writer.generation();
   }
 
-  /** Where a log may change keys of others, a snapshot makes them the log's, also equal ones. */
-  public void take(KeyIntervals compared) {
-    if (mayBeChanged() && others != null) {
-      changed |= others.removeAll(compared::contains);
+  /**
+   * Removes the keys that a snapshot has compared from the set, if the log may overwrite foreign
+   * keys. This includes the keys that were already equal.
+   */
+  public void adopt(KeyIntervals compared) {
+    if (mayOverwrite() && foreignKeys != null) {
+      dirty |= foreignKeys.removeAll(compared::contains);
     }
   }
 
-  private List<ByteString> taken(ChangeSet changes) throws InterruptedException {
-    List<ByteString> taken = new ArrayList<>();
+  private List<ByteString> findConflicts(ChangeSet changes) throws InterruptedException {
+    List<ByteString> conflicts = new ArrayList<>();
     for (ByteString key : changes.keys()) {
-      if (others.contains(key) && isTaken(key, changes)) {
-        taken.add(key);
+      if (foreignKeys.contains(key) && isConflict(key, changes)) {
+        conflicts.add(key);
       }
     }
-    return taken;
+    return conflicts;
   }
 
-  private void refuse(List<ByteString> taken) throws InterruptedException {
-    if (!neighbours.ask()) {
+  private void failUnlessTwoWay(List<ByteString> conflicts) throws InterruptedException {
+    if (!reverseLink.probe()) {
       throw RsmException.fatal(
           ("another client has written to %s in etcd %s, and log %s is about to change that."
                   + " Check that this is the right cluster. If clients use it now, stop the sink."
                   + " If the log may overwrite foreign keys, set %s=%s%s")
               .formatted(
-                  KeyText.someOf(taken),
+                  KeyText.someOf(conflicts),
                   target,
-                  mark,
+                  checkpoint,
                   EtcdConfig.FOREIGN_KEYS,
                   EtcdConfigDefinition.REPLACE,
-                  taken.stream().allMatch(others::containsSurely) ? "" : DOUBT));
+                  conflicts.stream().allMatch(foreignKeys::containsExactly)
+                      ? ""
+                      : IMPRECISE_SET_HINT));
     }
   }
 
   /**
-   * Whether a snapshot has to leave a key alone that the source lacks.
+   * Returns whether a snapshot must keep a key that the source does not have. A key that is older
+   * than the checkpoint key, and was not adopted from a backup, is added to the set.
    *
-   * @param revision in which it was written last
+   * @param revision the key's mod revision in the target
    */
-  public boolean isKept(ByteString key, long revision) {
-    if (mayBeChanged() || others == null) {
+  public boolean mustKeep(ByteString key, long revision) {
+    if (mayOverwrite() || foreignKeys == null) {
       return false;
     }
-    if (revision > adoptedRevision && revision < writer.mark().getCreateRevision()) {
-      changed |= others.add(key);
+    if (revision > adoptedRevision && revision < writer.checkpoint().getCreateRevision()) {
+      dirty |= foreignKeys.add(key);
     }
-    return others.contains(key);
+    return foreignKeys.contains(key);
   }
 
-  /** Looks what others have written. Whether there is anything new. */
-  public boolean look() throws InterruptedException {
+  /** Brings the set up to date. Returns true if there were new foreign writes. */
+  public boolean refresh() throws InterruptedException {
     if (isStale()) {
-      moves = writer.moves();
-      others = null;
+      writerGeneration = writer.generation();
+      foreignKeys = null;
       adoptedRevision = 0;
-      existing = null;
-      changed = false;
+      initialScan = null;
+      dirty = false;
     }
-    if (others == null) {
-      boolean first = writer.mark().getVersion() == 0;
-      others = !first ? read() : mayBeChanged() ? new ForeignKeySet() : existing();
+    if (foreignKeys == null) {
+      foreignKeys = load();
     }
-    if (mayBeChanged()) {
+    if (mayOverwrite()) {
       return false;
     }
-    Map<ByteString, Boolean> news = writer.others();
-    news.forEach((key, deleted) -> changed |= deleted ? others.remove(key) : others.add(key));
-    return !news.isEmpty();
+    Map<ByteString, Boolean> writes = writer.findForeignWrites();
+    for (Map.Entry<ByteString, Boolean> write : writes.entrySet()) {
+      boolean deleted = write.getValue();
+      dirty |= deleted ? foreignKeys.remove(write.getKey()) : foreignKeys.add(write.getKey());
+    }
+    return !writes.isEmpty();
   }
 
-  /** Before a log's first entry all keys are of others. */
-  private ForeignKeySet existing() throws InterruptedException {
-    long end = System.nanoTime() + SLICE_NANOS;
-    if (existing == null) {
-      found = new ForeignKeySet();
-      existingAt = writer.revision();
-      // Not at that revision, which may be compacted before the end.
-      existing = writer.pages().at(0, scope, true);
+  private ForeignKeySet load() throws InterruptedException {
+    if (writer.checkpoint().getVersion() > 0) {
+      return readStoredSet();
+    }
+    return mayOverwrite() ? new ForeignKeySet() : scanExistingKeys();
+  }
+
+  /**
+   * Builds the initial set. Before the first entry of a log, all keys of the target are foreign.
+   */
+  private ForeignKeySet scanExistingKeys() throws InterruptedException {
+    long deadline = System.nanoTime() + SLICE_NANOS;
+    if (initialScan == null) {
+      initialKeys = new ForeignKeySet();
+      initialScanRevision = writer.revision();
+      // Read at the current revision, because a fixed one could be compacted during the scan.
+      initialScan = writer.pages().at(0, scope, true);
     }
     Page page;
     do {
-      if (System.nanoTime() - end > 0) {
-        throw new UnansweredException("looking through the keys of the target takes a while");
+      if (System.nanoTime() - deadline > 0) {
+        throw new UnansweredException("still scanning the keys of the target");
       }
-      page = existing.next();
-      page.items().forEach(each -> found.add(each.rest()));
+      page = initialScan.next();
+      page.items().forEach(each -> initialKeys.add(each.rest()));
     } while (!page.last());
-    existing = null;
-    changed = !found.isEmpty();
-    writer.lookFrom(existingAt);
-    return found;
+    initialScan = null;
+    dirty = !initialKeys.isEmpty();
+    writer.detectForeignWritesAfter(initialScanRevision);
+    return initialKeys;
   }
 
-  private ForeignKeySet read() throws InterruptedException {
+  private ForeignKeySet readStoredSet() throws InterruptedException {
     KeyValue adopted = target.get("reading " + KeyText.of(adoptedKey), adoptedKey, 0);
     adoptedRevision = SinkKeys.parseRevision(adopted.getValue());
-    String name = KeyText.of(listKey);
-    KeyValue list = target.get("reading " + name, listKey, 0);
+    String name = KeyText.of(setKey);
+    KeyValue stored = target.get("reading " + name, setKey, 0);
     try {
-      return list.getVersion() == 0
+      return stored.getVersion() == 0
           ? new ForeignKeySet()
-          : ForeignKeySet.parse(list.getValue().toStringUtf8());
+          : ForeignKeySet.parse(stored.getValue().toStringUtf8());
     } catch (IllegalArgumentException e) {
       throw new RsmException(
           ("etcd key %s should hold the list of foreign keys, but %s; delete it if the target"
@@ -226,49 +256,60 @@ public final class ForeignKeyGuard {
     }
   }
 
-  /** Whether others have written a key last, and the log has another value for it. */
-  private boolean isTaken(ByteString key, ChangeSet changes) throws InterruptedException {
-    KeyValue there = target.get("reading a foreign key", key, 0);
-    if (there.getVersion() == 0) {
-      changed |= others.remove(key);
+  /**
+   * Returns whether another client was the last to write the key, and the changes would alter its
+   * value.
+   */
+  private boolean isConflict(ByteString key, ChangeSet changes) throws InterruptedException {
+    KeyValue current = target.get("reading a foreign key", key, 0);
+    if (current.getVersion() == 0) {
+      dirty |= foreignKeys.remove(key);
       return false;
     }
-    return !changes.puts(key, there.getValue())
-        && (others.containsSurely(key) || !isOfLog(there.getModRevision()));
+    return !changes.puts(key, current.getValue())
+        && (foreignKeys.containsExactly(key) || !isWrittenByLog(current.getModRevision()));
   }
 
-  /** Whether the log's applier has written in a revision; false if nobody can tell any more. */
-  private boolean isOfLog(long revision) throws InterruptedException {
-    if (writer.mark().getVersion() == 0 || revision < writer.mark().getCreateRevision()) {
+  /** Returns whether this log wrote the revision. Returns false if the revision is compacted. */
+  private boolean isWrittenByLog(long revision) throws InterruptedException {
+    if (writer.checkpoint().getVersion() == 0
+        || revision < writer.checkpoint().getCreateRevision()) {
       return false;
     }
     try {
-      return target.get("reading " + mark, mark.key(), revision).getModRevision() == revision;
+      return target.get("reading " + checkpoint, checkpoint.key(), revision).getModRevision()
+          == revision;
     } catch (LostPlaceException e) {
       return false;
     }
   }
 
-  /** How many changes fit into a transaction beside the mark and {@link #save}. */
-  int room() {
-    return writer.room() - 1;
+  /**
+   * Returns how many changes fit into a transaction without nesting, together with {@link
+   * #saveOperations}.
+   */
+  int maxFlatChanges() {
+    return writer.maxFlatOperations() - 1;
   }
 
-  /** Comparisons by which a transaction does not change what others have written meanwhile. */
-  public List<Compare> unchanged(ChangeSet changes) {
-    boolean nested = changed && changes.size() > room();
-    return mayBeChanged() || nested ? List.of() : writer.unchanged(changes);
+  /**
+   * Returns the conditions that make a transaction fail if another client has written one of its
+   * keys since {@link #check}. There are none if the transaction has to be nested.
+   */
+  public List<Compare> conditions(ChangeSet changes) {
+    boolean nested = dirty && changes.size() > maxFlatChanges();
+    return mayOverwrite() || nested ? List.of() : writer.noForeignWrite(changes);
   }
 
-  /** What a transaction has to write beside its changes. */
-  public List<RequestOp> save() {
-    return changed
-        ? List.of(Requests.put(listKey, ByteString.copyFromUtf8(others.toString())))
+  /** Returns the operation that stores the set, if the set has changed. */
+  public List<RequestOp> saveOperations() {
+    return dirty
+        ? List.of(Requests.put(setKey, ByteString.copyFromUtf8(foreignKeys.toString())))
         : List.of();
   }
 
-  /** The transaction that had {@link #save} was written. */
-  public void saved() {
-    changed = false;
+  /** Records that the transaction with {@link #saveOperations} has committed. */
+  public void onSaved() {
+    dirty = false;
   }
 }

@@ -12,82 +12,89 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keys of the target that belong to others. A log keeps them beside its mark, because etcd forgets
- * who has written a key. Of very many keys only common beginnings are kept, so that the text stays
- * short: then some keys count as others' that are not, and none is forgotten. As text:
+ * The set of foreign keys in a target. The sink has to store it, because etcd does not record who
+ * wrote a key.
+ *
+ * <p>When the set grows too large, its keys are replaced by common prefixes, so that the stored
+ * value stays small. It can then have false positives, but never false negatives. In the stored
+ * form, {@code =} marks a key and {@code ^} marks a prefix:
  *
  * <pre>
  *   v1 =/local/x =/local/y ^/apps/
  * </pre>
  *
- * An equals sign stands before a key, a circumflex before a beginning. Not thread-safe.
+ * Not thread-safe.
  */
 public final class ForeignKeySet {
   private static final String VERSION = "v1";
   private static final char KEY = '=';
-  private static final char BEGINNING = '^';
+  private static final char PREFIX = '^';
 
-  /** How many keys are kept one by one, and how long their text may be. */
-  private static final int MOST = 1_000;
+  /** The limits for the number and total size of the keys that are stored individually. */
+  private static final int MAX_KEYS = 1_000;
 
-  private static final int MOST_BYTES = 64 << 10;
+  private static final int MAX_BYTES = 64 << 10;
 
-  /** How many beginnings take their place, and how long each may be. */
-  private static final int BEGINNINGS = 100;
+  /** The limits for the number and length of the prefixes that replace them. */
+  private static final int MAX_PREFIXES = 100;
 
-  private static final int LONGEST_BEGINNING = 200;
+  private static final int MAX_PREFIX_BYTES = 200;
 
   private final TreeSet<ByteString> keys = new TreeSet<>(KeyInterval.ORDER);
-  private final TreeSet<ByteString> beginnings = new TreeSet<>(KeyInterval.ORDER);
+  private final TreeSet<ByteString> prefixes = new TreeSet<>(KeyInterval.ORDER);
   private long bytes;
 
-  /** Reads what {@link #toString} gave; refuses any other text. */
+  /**
+   * Parses the form that {@link #toString} returns.
+   *
+   * @throws IllegalArgumentException if the text has any other form
+   */
   public static ForeignKeySet parse(String text) {
     List<String> words = Arrays.asList(text.split(" ", -1));
     if (!words.get(0).equals(VERSION)) {
       throw new IllegalArgumentException(
           "'" + words.get(0) + "' is not a version 1 list of foreign keys");
     }
-    ForeignKeySet others = new ForeignKeySet();
+    ForeignKeySet set = new ForeignKeySet();
     for (String word : words.subList(1, words.size())) {
       char kind = word.isEmpty() ? ' ' : word.charAt(0);
-      if (kind != KEY && kind != BEGINNING) {
+      if (kind != KEY && kind != PREFIX) {
         throw new IllegalArgumentException("'" + word + "' is not a valid foreign key");
       }
-      (kind == KEY ? others.keys : others.beginnings).add(KeyText.parse(word.substring(1)));
+      (kind == KEY ? set.keys : set.prefixes).add(KeyText.parse(word.substring(1)));
     }
-    others.bytes = others.keys.stream().mapToLong(ByteString::size).sum();
-    return others;
+    set.bytes = set.keys.stream().mapToLong(ByteString::size).sum();
+    return set;
   }
 
   boolean isEmpty() {
-    return keys.isEmpty() && beginnings.isEmpty();
+    return keys.isEmpty() && prefixes.isEmpty();
   }
 
-  /** Whether a key belongs to others, or may. */
+  /** Returns whether the key is foreign, or may be because it matches a prefix. */
   public boolean contains(ByteString key) {
-    return keys.contains(key) || beginnings.stream().anyMatch(key::startsWith);
+    return keys.contains(key) || prefixes.stream().anyMatch(key::startsWith);
   }
 
-  /** Whether others have written this very key. */
-  boolean containsSurely(ByteString key) {
+  /** Returns whether the key is stored individually, and thus certainly foreign. */
+  boolean containsExactly(ByteString key) {
     return keys.contains(key);
   }
 
-  /** Whether the text is another one now. */
+  /** Adds the key. Returns true if the set changed and must be saved. */
   boolean add(ByteString key) {
     if (contains(key)) {
       return false;
     }
     keys.add(key);
     bytes += key.size();
-    if (keys.size() > MOST || bytes > MOST_BYTES) {
-      shorten();
+    if (keys.size() > MAX_KEYS || bytes > MAX_BYTES) {
+      collapseToPrefixes();
     }
     return true;
   }
 
-  /** The key is gone, or belongs to the log now. Whether the text is another one. */
+  /** Removes a key that was deleted or now belongs to the log. Returns true if the set changed. */
   boolean remove(ByteString key) {
     if (!keys.remove(key)) {
       return false;
@@ -96,29 +103,34 @@ public final class ForeignKeySet {
     return true;
   }
 
-  /** Removes all keys and beginnings that hold. Whether the text is another one. */
-  boolean removeAll(Predicate<ByteString> gone) {
-    int before = keys.size() + beginnings.size();
-    keys.removeIf(gone);
-    beginnings.removeIf(gone);
+  /** Removes all keys and prefixes that match the filter. Returns true if the set changed. */
+  boolean removeAll(Predicate<ByteString> filter) {
+    int before = keys.size() + prefixes.size();
+    keys.removeIf(filter);
+    prefixes.removeIf(filter);
     bytes = keys.stream().mapToLong(ByteString::size).sum();
-    return keys.size() + beginnings.size() < before;
+    return keys.size() + prefixes.size() < before;
   }
 
-  /** Keeps beginnings in place of keys: the longest of which there are few enough. */
-  private void shorten() {
-    keys.addAll(beginnings);
+  /**
+   * Truncates all keys to the greatest length that leaves at most {@link #MAX_PREFIXES} distinct
+   * prefixes.
+   */
+  private void collapseToPrefixes() {
+    keys.addAll(prefixes);
     List<ByteString> all = List.copyOf(keys);
-    List<Integer> common = new ArrayList<>(List.of(LONGEST_BEGINNING));
+    List<Integer> commonLengths = new ArrayList<>(List.of(MAX_PREFIX_BYTES));
     for (int i = 1; i < all.size(); i++) {
-      common.add(KeyInterval.common(all.get(i - 1), all.get(i)));
+      commonLengths.add(KeyInterval.common(all.get(i - 1), all.get(i)));
     }
-    common.sort(null);
-    int length = Math.min(LONGEST_BEGINNING, common.get(Math.min(common.size(), BEGINNINGS) - 1));
+    commonLengths.sort(null);
+    int length =
+        Math.min(
+            MAX_PREFIX_BYTES, commonLengths.get(Math.min(commonLengths.size(), MAX_PREFIXES) - 1));
     keys.clear();
-    beginnings.clear();
+    prefixes.clear();
     bytes = 0;
-    all.forEach(key -> beginnings.add(key.substring(0, Math.min(length, key.size()))));
+    all.forEach(key -> prefixes.add(key.substring(0, Math.min(length, key.size()))));
   }
 
   @Override
@@ -126,7 +138,7 @@ public final class ForeignKeySet {
     return Stream.concat(
             Stream.of(VERSION),
             Stream.concat(
-                beginnings.stream().map(each -> BEGINNING + KeyText.of(each)),
+                prefixes.stream().map(each -> PREFIX + KeyText.of(each)),
                 keys.stream().map(each -> KEY + KeyText.of(each))))
         .collect(Collectors.joining(" "));
   }

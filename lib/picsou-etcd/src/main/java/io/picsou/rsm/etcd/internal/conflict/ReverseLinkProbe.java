@@ -17,84 +17,94 @@ import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.time.Duration;
 
 /**
- * Finds out whether another log is read from the target. Only then clients of both clusters may
- * change the same keys. The sink writes a question, which the sources of the target see, and the
- * first one writes its log's name in its place. Not thread-safe.
+ * Detects two-way replication, in which another log is read from the sink's target. Only then may
+ * the clients of both clusters change the same keys.
+ *
+ * <p>The sink writes a probe key to the target. Each source of that cluster runs a {@link
+ * Responder}, and the first one to see the probe replaces its value with the name of its own log.
+ * Not thread-safe.
  */
 public final class ReverseLinkProbe {
-  /** Behind the prefix of marks. */
-  private static final String QUESTIONS = "readers/";
+  /** Follows {@code etcd.applied.prefix} in the probe key. */
+  private static final String PROBE_PREFIX = "readers/";
 
-  private static final ByteString QUESTION = ByteString.copyFromUtf8("?");
+  private static final ByteString PROBE = ByteString.copyFromUtf8("?");
   private static final String WHAT = "asking for sources of the target";
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SLICE = Duration.ofMillis(500);
   private static final long POLL_MILLIS = 20;
 
   private final EtcdCaller target;
   private final ByteString key;
-  private boolean known;
+  private boolean detected;
 
-  /** When the first question was written; 0 if none is open. */
-  private long sinceNanos;
+  /** When the first unanswered probe was written, or 0. */
+  private long firstProbeNanos;
 
   ReverseLinkProbe(EtcdConfig config, EtcdCaller target, String rsmId) {
     this.target = target;
-    this.key = ByteString.copyFromUtf8(config.appliedPrefix() + QUESTIONS + rsmId);
+    this.key = ByteString.copyFromUtf8(config.appliedPrefix() + PROBE_PREFIX + rsmId);
   }
 
   /** Whether a source has answered. */
-  boolean known() {
-    return known;
-  }
-
-  /** Asks the sources of the target; false if there are none. Fails while an answer may come. */
-  boolean ask() throws InterruptedException {
-    // A source that has just begun to listen has missed the question before.
-    TxnRequest question = TxnRequest.newBuilder().addSuccess(Requests.put(key, QUESTION)).build();
-    target.call(WHAT, question);
-    long now = System.nanoTime();
-    sinceNanos = sinceNanos == 0 ? now : sinceNanos;
-    while (!known && System.nanoTime() - now < SLICE.toNanos()) {
-      Thread.sleep(POLL_MILLIS);
-      ByteString answer = target.get(WHAT, key, 0).getValue();
-      known = !answer.isEmpty() && !answer.equals(QUESTION);
-    }
-    if (!known && System.nanoTime() - sinceNanos < PATIENCE.toNanos()) {
-      throw new UnansweredException("no source of the target has answered yet");
-    }
-    sinceNanos = 0;
-    return known;
+  boolean isDetected() {
+    return detected;
   }
 
   /**
-   * Tells the sinks of a cluster that a log is read from it, when they ask. It answers in the
-   * threads of gRPC, also while nobody reads the log. One thread calls {@link #listen}.
+   * Writes a probe, and returns whether a source has answered.
+   *
+   * @throws UnansweredException if there is no answer yet, but the timeout has not expired
    */
-  public static final class Answers implements StreamObserver<WatchResponse> {
-    private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+  boolean probe() throws InterruptedException {
+    // Write the probe on every call, because a source that has just started missed the earlier
+    // ones.
+    TxnRequest request = TxnRequest.newBuilder().addSuccess(Requests.put(key, PROBE)).build();
+    target.call(WHAT, request);
+    long now = System.nanoTime();
+    if (firstProbeNanos == 0) {
+      firstProbeNanos = now;
+    }
+    while (!detected && System.nanoTime() - now < SLICE.toNanos()) {
+      Thread.sleep(POLL_MILLIS);
+      ByteString answer = target.get(WHAT, key, 0).getValue();
+      detected = !answer.isEmpty() && !answer.equals(PROBE);
+    }
+    if (!detected && System.nanoTime() - firstProbeNanos < TIMEOUT.toNanos()) {
+      throw new UnansweredException("no source of the target has answered yet");
+    }
+    firstProbeNanos = 0;
+    return detected;
+  }
+
+  /**
+   * The source's side, which answers the probes of sinks. It runs in gRPC's threads, so it also
+   * answers while nobody polls the log. Only one thread may call {@link #listen}.
+   */
+  public static final class Responder implements StreamObserver<WatchResponse> {
+    private static final long RECONNECT_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final EtcdMember member;
-    private final ByteString questions;
+    private final ByteString probePrefix;
     private final ByteString log;
     private volatile boolean listening;
-    private long triedNanos = System.nanoTime() - PAUSE_NANOS;
+    private long lastAttemptNanos = System.nanoTime() - RECONNECT_NANOS;
 
-    public Answers(EtcdMember member, String appliedPrefix, String rsmId) {
+    public Responder(EtcdMember member, String appliedPrefix, String rsmId) {
       this.member = member;
-      this.questions = ByteString.copyFromUtf8(appliedPrefix + QUESTIONS);
+      this.probePrefix = ByteString.copyFromUtf8(appliedPrefix + PROBE_PREFIX);
       this.log = ByteString.copyFromUtf8(rsmId);
     }
 
-    /** Begins to listen, or does so again after any trouble. To be called often. */
+    /** Opens the watch for probes, or reopens it after a failure. Call it regularly. */
     public void listen() {
       long now = System.nanoTime();
-      if (listening || now - triedNanos < PAUSE_NANOS) {
+      if (listening || now - lastAttemptNanos < RECONNECT_NANOS) {
         return;
       }
-      triedNanos = now;
+      lastAttemptNanos = now;
       listening = true;
-      KeyInterval all = KeyInterval.ofPrefix(questions);
+      KeyInterval all = KeyInterval.ofPrefix(probePrefix);
       member
           .watch()
           .watch(this)
@@ -111,10 +121,10 @@ public final class ReverseLinkProbe {
     public void onNext(WatchResponse response) {
       for (Event event : response.getEventsList()) {
         ByteString key = event.getKv().getKey();
-        // A log that is applied to its own source is no neighbour.
-        if (event.getKv().getValue().equals(QUESTION) && !key.equals(questions.concat(log))) {
-          // If it is lost, the sink asks again.
-          var unused = member.kvLater().txn(answer(key));
+        // A log that is applied to its own source cluster is not a reverse link.
+        if (event.getKv().getValue().equals(PROBE) && !key.equals(probePrefix.concat(log))) {
+          // If the answer is lost, the sink probes again.
+          var unused = member.kvAsync().txn(answer(key));
         }
       }
     }
@@ -126,7 +136,7 @@ public final class ReverseLinkProbe {
                   .setKey(key)
                   .setTarget(Compare.CompareTarget.VALUE)
                   .setResult(Compare.CompareResult.EQUAL)
-                  .setValue(QUESTION))
+                  .setValue(PROBE))
           .addSuccess(Requests.put(key, log))
           .build();
     }

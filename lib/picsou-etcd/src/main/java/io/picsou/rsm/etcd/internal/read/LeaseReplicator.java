@@ -62,7 +62,8 @@ public final class LeaseReplicator implements AutoCloseable {
    */
   public LeaseReplicator(EtcdConfig config, String log, boolean resumes) {
     this.log = log;
-    this.carried = config.carried().without(ReservedKeys.of(config.appliedPrefix()).prefixes());
+    this.carried =
+        config.replicatedKeys().without(ReservedKeys.of(config.appliedPrefix()).prefixes());
     this.requests = new EtcdRequests(config, TIMEOUT);
     this.state = new LeaseSwitch(requests, SnapshotMarkerStore.nameKey(config, log));
     this.notes = new SourceMetadataPublisher(requests, config.appliedPrefix(), log);

@@ -51,9 +51,9 @@ public final class RevisionSequencer {
    */
   public RevisionSequencer(EtcdConfig config, String rsmId, EtcdPlace after) {
     this.rsmId = rsmId;
-    this.sendsBack = rsmId != null && config.startsAnew();
+    this.sendsBack = rsmId != null && config.snapshotsEnabled();
     this.config = config;
-    this.carried = config.carried();
+    this.carried = config.replicatedKeys();
     this.appliedPrefix = ByteString.copyFromUtf8(config.appliedPrefix());
     this.base = config.baseRevision();
     this.shift = after.shift() == null ? -base : after.shift();

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a mirror keeps in the target: which state of the source the target shows. Every transaction
- * of the mirror writes it. As text it is one line:
+ * The checkpoint of a mirror, which records the state of the source that the target has reached.
+ * Every transaction of the mirror writes it. The stored form is one line:
  *
  * <pre>
  *   v1 revision=812:91c5e0b2d1f3a764 copied=all cluster=cdf818194e3a8c32 prefix=app/ lease=694d81 from=a0:2379,a1:2379
@@ -17,15 +17,15 @@ import java.util.regex.Pattern;
  *
  * Immutable.
  *
- * @param revision the source's last revision that the target shows
- * @param copied rests of keys below this one have been copied, and are kept up to date; null if all
- *     are
- * @param cluster the source's cluster id in hexadecimal, as etcdctl shows it
- * @param prefix of the keys at the source
- * @param lease of the instance that is active
+ * @param revision the last source revision that was applied
+ * @param copied the keys whose suffix sorts before this one have been copied and are kept up to
+ *     date; null if the copy is complete
+ * @param cluster the source's cluster ID in hexadecimal, as etcdctl shows it
+ * @param prefix the prefix of the keys in the source
+ * @param lease the lease of the active instance
  * @param from the addresses of the source
- * @param partial whether the target shows a part of the next transaction as well, which was too
- *     large for one
+ * @param partial whether the target also has some of the next changes, which were too large for one
+ *     transaction
  */
 public record MirrorCheckpoint(
     LastRevision revision,
@@ -35,7 +35,7 @@ public record MirrorCheckpoint(
     long lease,
     List<String> from,
     boolean partial) {
-  private static final Pattern FORM =
+  private static final Pattern FORMAT =
       Pattern.compile(
           "v1 revision=(?<revision>([0-9]{1,19}):[0-9a-f]{16}) copied=(?<copied>all|<[!-~]*)"
               + " cluster=(?<cluster>[0-9a-f]{1,16}) prefix=(?<prefix>[!-~]*)"
@@ -45,22 +45,26 @@ public record MirrorCheckpoint(
     from = List.copyOf(from);
   }
 
-  /** Reads the text of a mark; refuses any other text. */
+  /**
+   * Parses the stored form.
+   *
+   * @throws IllegalArgumentException if the text has any other form
+   */
   public static MirrorCheckpoint parse(String text) {
-    Matcher form = FORM.matcher(text);
-    if (!form.matches() || !LastRevision.isText(form.group("revision"))) {
+    Matcher matcher = FORMAT.matcher(text);
+    if (!matcher.matches() || !LastRevision.isText(matcher.group("revision"))) {
       throw new IllegalArgumentException("'" + text + "' is not a version 1 checkpoint");
     }
-    String revision = form.group("revision");
-    String copied = form.group("copied");
+    String revision = matcher.group("revision");
+    String copied = matcher.group("copied");
     return new MirrorCheckpoint(
         LastRevision.stored(Long.parseLong(revision.substring(0, revision.indexOf(':'))), revision),
         copied.equals("all") ? null : KeyText.parse(copied.substring(1)),
-        form.group("cluster"),
-        KeyText.parse(form.group("prefix")),
-        Long.parseUnsignedLong(form.group("lease"), 16),
-        List.of(form.group("from").split(",")),
-        form.group("partial") != null);
+        matcher.group("cluster"),
+        KeyText.parse(matcher.group("prefix")),
+        Long.parseUnsignedLong(matcher.group("lease"), 16),
+        List.of(matcher.group("from").split(",")),
+        matcher.group("partial") != null);
   }
 
   /** Whether all keys have been copied. */
@@ -68,28 +72,30 @@ public record MirrorCheckpoint(
     return copied == null;
   }
 
-  /** The same mark at another revision, with all that was copied. */
+  /** Returns this checkpoint advanced to another revision. */
   public MirrorCheckpoint at(LastRevision next) {
     return new MirrorCheckpoint(next, copied, cluster, prefix, lease, from, false);
   }
 
-  /** The same mark with more keys copied. */
+  /**
+   * Returns this checkpoint with the copy advanced to a key suffix, or completed if that is null.
+   */
   public MirrorCheckpoint copiedBelow(ByteString next) {
     return new MirrorCheckpoint(revision, next, cluster, prefix, lease, from, false);
   }
 
-  /** The same mark held by another instance. */
+  /** Returns this checkpoint with the lease of another instance. */
   public MirrorCheckpoint heldBy(long otherLease) {
     return new MirrorCheckpoint(revision, copied, cluster, prefix, otherLease, from, partial);
   }
 
-  /** The same mark of a source at other addresses. */
-  public MirrorCheckpoint of(List<String> addresses) {
+  /** Returns this checkpoint with other source addresses. */
+  public MirrorCheckpoint withAddresses(List<String> addresses) {
     return new MirrorCheckpoint(revision, copied, cluster, prefix, lease, addresses, partial);
   }
 
-  /** The same mark while a part of the next transaction is there. */
-  public MirrorCheckpoint withPart() {
+  /** Returns this checkpoint flagged as partial. */
+  public MirrorCheckpoint asPartial() {
     return new MirrorCheckpoint(revision, copied, cluster, prefix, lease, from, true);
   }
 

@@ -9,44 +9,51 @@ import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 
 /**
- * The key in the target that says up to which sequence a log was applied; its value is that number
- * in decimal. It is absent before the first entry, and 0 while that takes several transactions.
- * Stateless and thread-safe.
+ * The key in the target that holds the sequence number of the last applied entry, in decimal. The
+ * key is absent before the first entry, and holds 0 while that entry takes several transactions.
+ * Immutable.
  */
 public record SinkCheckpoint(ByteString key) {
   public static SinkCheckpoint of(String prefix, String rsmId) {
     return new SinkCheckpoint(ByteString.copyFromUtf8(prefix + rsmId));
   }
 
-  /** The sequence that a mark holds; 0 if there is no mark. */
-  public static long sequence(KeyValue found) {
-    String value = found.getValue().toStringUtf8();
-    if (Fence.isFence(found.getValue())) {
+  /**
+   * Returns the sequence number in a stored checkpoint, or 0 if the key does not exist.
+   *
+   * @throws RsmException if the checkpoint is fenced or invalid
+   */
+  public static long sequence(KeyValue stored) {
+    String value = stored.getValue().toStringUtf8();
+    if (Fence.isFence(stored.getValue())) {
       throw RsmException.fatal(
           ("The checkpoint %s is %s. The sink must not write to this cluster any more: delete the"
                   + " connector. See docs/failover.md")
-              .formatted(found.getKey().toStringUtf8(), value));
+              .formatted(stored.getKey().toStringUtf8(), value));
     }
-    if (found.getVersion() > 0 && !ReservedKeys.isSequence(found.getValue())) {
+    if (stored.getVersion() > 0 && !ReservedKeys.isSequence(stored.getValue())) {
       throw RsmException.fatal(
           "etcd key %s should hold the applied sequence, but holds '%s'"
-              .formatted(found.getKey().toStringUtf8(), value));
+              .formatted(stored.getKey().toStringUtf8(), value));
     }
-    return found.getVersion() == 0 ? 0 : Long.parseLong(value);
+    return stored.getVersion() == 0 ? 0 : Long.parseLong(value);
   }
 
-  /** The highest sequence of all marks whose keys begin with this one; 0 if there is none. */
-  public long furthest(EtcdCaller target) throws InterruptedException {
-    RangeRequest marks = LeaseKeys.checkpoints(key.toStringUtf8()).request().build();
-    return target.range("reading " + this, marks).getKvsList().stream()
+  /**
+   * Returns the highest sequence number of all checkpoints that have this key as a prefix, or 0 if
+   * there are none.
+   */
+  public long highestSequence(EtcdCaller target) throws InterruptedException {
+    RangeRequest request = LeaseKeys.checkpoints(key.toStringUtf8()).request().build();
+    return target.range("reading " + this, request).getKvsList().stream()
         .filter(each -> ReservedKeys.isSequence(each.getValue()))
         .mapToLong(SinkCheckpoint::sequence)
         .max()
         .orElse(0);
   }
 
-  /** The value for a sequence. */
-  public static ByteString text(long sequence) {
+  /** Returns the stored form of a sequence number. */
+  public static ByteString encode(long sequence) {
     return ByteString.copyFromUtf8(Long.toString(sequence));
   }
 

@@ -7,9 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Fits any number of operations into one atomic etcd transaction. etcd limits a transaction's
- * operations (--max-txn-ops) on every path of nested transactions, not in total: one with n nested
- * ones leaves each of them limit - n. So a few levels hold thousands of operations. Stateless.
+ * Fits a large number of operations into one atomic etcd transaction. etcd applies {@code
+ * --max-txn-ops} to each path through nested transactions, and not to the total: a transaction with
+ * n nested transactions leaves {@code limit - n} operations for each of them. A few levels
+ * therefore hold thousands of operations.
  */
 public final class NestedTransactions {
   private NestedTransactions() {}
@@ -20,24 +21,26 @@ public final class NestedTransactions {
   }
 
   /**
-   * As {@link #within}, beside comparisons, which count against the limit of nested transactions as
-   * operations do. Null if so many comparisons leave no room.
+   * Like {@link #within}, for a transaction that also has comparisons. etcd counts the larger of
+   * the two numbers against the limit of nested transactions. Returns null if the comparisons leave
+   * too little room.
    */
-  public static List<RequestOp> beside(int comparisons, int limit, List<RequestOp> operations) {
+  public static List<RequestOp> withComparisons(
+      int comparisons, int limit, List<RequestOp> operations) {
     if (operations.size() <= limit || comparisons <= limit / 2) {
       return within(limit, operations);
     }
-    int share = limit - comparisons;
-    if (operations.size() > share * comparisons) {
+    int groupSize = limit - comparisons;
+    if (operations.size() > groupSize * comparisons) {
       return null;
     }
-    return Lists.partition(operations, share).stream().map(NestedTransactions::nested).toList();
+    return Lists.partition(operations, groupSize).stream().map(NestedTransactions::nested).toList();
   }
 
   /**
-   * Arranges operations so that no path holds more than a limit; their order stays.
+   * Nests the operations so that no path exceeds the limit. Their order is preserved.
    *
-   * @throws IllegalArgumentException if there are too many even so
+   * @throws IllegalArgumentException if they do not fit even with nesting
    */
   public static List<RequestOp> within(int limit, List<RequestOp> operations) {
     if (operations.size() <= limit) {
@@ -47,11 +50,12 @@ public final class NestedTransactions {
     if (width == 0) {
       throw new IllegalArgumentException("too many operations for one transaction");
     }
-    int share = (operations.size() + width - 1) / width;
+    int groupSize = (operations.size() + width - 1) / width;
     List<RequestOp> nested = new ArrayList<>(width);
-    for (int from = 0; from < operations.size(); from += share) {
-      List<RequestOp> part = operations.subList(from, Math.min(operations.size(), from + share));
-      nested.add(nested(within(limit - width, part)));
+    for (int from = 0; from < operations.size(); from += groupSize) {
+      List<RequestOp> group =
+          operations.subList(from, Math.min(operations.size(), from + groupSize));
+      nested.add(nested(within(limit - width, group)));
     }
     return nested;
   }

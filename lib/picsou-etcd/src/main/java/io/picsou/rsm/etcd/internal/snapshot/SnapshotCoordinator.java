@@ -70,7 +70,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
    */
   public SnapshotCoordinator(EtcdConfig config, String rsmId, boolean resumes) {
     List<ByteString> reserved = ReservedKeys.of(config.appliedPrefix()).prefixes();
-    KeyIntervals keys = config.carried().without(reserved);
+    KeyIntervals keys = config.replicatedKeys().without(reserved);
     this.rsmId = rsmId;
     this.carried = keys.digest();
     this.requests = new EtcdRequests(config, PATIENCE);
@@ -78,7 +78,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
     this.name = new LogRegistration(marks, rsmId, config.leases(), resumes);
     this.parts = new SnapshotChunkReader(requests, rsmId, keys);
     this.rounds = new Rounds(carried, PART_BYTES);
-    this.intervalMicros = config.duration(EtcdConfig.SNAPSHOT_INTERVAL).toNanos() / 1_000;
+    this.intervalMicros = config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL).toNanos() / 1_000;
   }
 
   /** The time since 1970. */

@@ -56,8 +56,8 @@ public final class SnapshotMarkerStore {
     this.markerKey = ByteString.copyFromUtf8(config.appliedPrefix() + ReservedKeys.MARKERS + rsmId);
     this.nameKey = nameKey(config, rsmId);
     this.checkpoints = LeaseKeys.checkpoints(config.appliedPrefix());
-    this.refusesSinks = !config.forwardApplied() && config.includesAll();
-    this.patience = config.duration(EtcdConfig.UNREACHABLE_TIMEOUT);
+    this.refusesSinks = !config.forwardApplied() && config.includesAllKeys();
+    this.patience = config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT);
   }
 
   /** The key with the log's name. Its value is the {@link LeaseSwitch}. */

@@ -60,7 +60,7 @@ public final class MemberWatch implements RevisionWatch {
     this.retry = config.backoff();
     this.errors = new WatchErrors(config, member);
     this.guard = new StallDetector(config, member, errors, retry);
-    this.streams = new WatchStreams(member, config.number(EtcdConfig.CATCH_UP_STREAMS));
+    this.streams = new WatchStreams(member, config.getInt(EtcdConfig.CATCH_UP_STREAMS));
     this.clusterId = clusterId;
   }
 
@@ -224,7 +224,7 @@ public final class MemberWatch implements RevisionWatch {
     lastFailure = status;
     long now = System.nanoTime();
     retryAtNanos = now + retry.failed(now);
-    member.refresh(status);
+    member.reconnect(status);
     LOG.info("etcd member {}: {}; reopening the watch", member, EtcdErrors.text(status));
     if (retry.exhausted(now)) {
       retry.succeeded();

@@ -49,8 +49,8 @@ final class StallDetector {
     this.member = member;
     this.errors = errors;
     this.retry = retry;
-    this.requestNanos = config.duration(EtcdConfig.REQUEST_TIMEOUT).toNanos();
-    this.stallNanos = config.duration(EtcdConfig.STALL_TIMEOUT).toNanos();
+    this.requestNanos = config.getDuration(EtcdConfig.REQUEST_TIMEOUT).toNanos();
+    this.stallNanos = config.getDuration(EtcdConfig.STALL_TIMEOUT).toNanos();
   }
 
   /** A new watch was opened. */
@@ -108,7 +108,7 @@ final class StallDetector {
       return Status.DEADLINE_EXCEEDED.withDescription("no answer to the watch request");
     }
     urgent = false;
-    question = member.kvLater().range(ANY_KEY.toBuilder().setSerializable(!memberLags).build());
+    question = member.kvAsync().range(ANY_KEY.toBuilder().setSerializable(!memberLags).build());
     return null;
   }
 

@@ -54,7 +54,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
                     member,
                     revision,
                     EtcdConfig.MAX_MESSAGE,
-                    config.number(EtcdConfig.MAX_MESSAGE),
+                    config.getInt(EtcdConfig.MAX_MESSAGE),
                     EtcdErrors.text(status))
             + " raise it to 1 MB more than --max-request-bytes of that cluster, at least");
   }

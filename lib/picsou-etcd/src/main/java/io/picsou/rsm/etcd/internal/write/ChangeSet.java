@@ -16,11 +16,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the next transaction changes in the target. It may gather several revisions of the source:
- * of each key the last change counts. Not thread-safe.
+ * The puts and deletes of the next transaction to the target, with the changes to lease records
+ * that belong to them. It can combine several source revisions, in which case the last change of
+ * each key wins. Not thread-safe.
  */
 public final class ChangeSet {
-  /** What an operation and its comparison take in a request beside keys and values, at most. */
+  /** An upper bound for the encoding overhead of one operation and its comparison. */
   private static final int OVERHEAD_BYTES = 64;
 
   /** A null value deletes its key. */
@@ -33,32 +34,32 @@ public final class ChangeSet {
     return values.isEmpty() && leases.isEmpty();
   }
 
-  /** How many keys it changes. */
+  /** Returns the number of keys that are put or deleted. */
   public int size() {
     return values.size();
   }
 
-  /** How large a request with these changes is, at most. */
+  /** Returns an upper bound for the size of these changes in a request. */
   public long bytes() {
     return bytes + leases.bytes();
   }
 
-  /** What it changes in the lease records. */
+  /** Returns the changes to the lease records. */
   public LeaseChanges leases() {
     return leases;
   }
 
-  /** The keys that it changes. */
+  /** Returns the keys that are put or deleted. */
   public Set<ByteString> keys() {
     return values.keySet();
   }
 
-  /** Whether a key gets this value. */
+  /** Returns whether these changes put exactly this value under the key. */
   public boolean puts(ByteString key, ByteString value) {
     return value.equals(values.get(key));
   }
 
-  /** Sets a key; null deletes it. */
+  /** Puts a key that has no lease at the source, or deletes the key if the value is null. */
   public void set(ByteString key, ByteString value) {
     if (values.containsKey(key)) {
       bytes -= bytes(key, values.remove(key));
@@ -96,28 +97,34 @@ public final class ChangeSet {
     leases.setFact(SourceFact.REVISION, revision);
   }
 
-  /** Records the lease of a key whose value is the source's already. */
-  public void confirm(ByteString key, Page.Item source, LeaseLedger recorded) {
+  /** Makes the lease record of a key match the source, when its value already does. */
+  public void reconcileLease(ByteString key, Page.Item source, LeaseLedger ledger) {
     if (source.leased()) {
-      // Also if it is recorded: an older release may have written the key since.
+      // Write the record even if it exists. An older release may have put the key since then,
+      // which makes the record stale.
       leases.set(key, KeyLease.of(source));
-    } else if (recorded.has(key)) {
-      // The put makes the record stale at once, even if it is deleted later.
+    } else if (ledger.has(key)) {
+      // Putting the key again invalidates its record at once, even if the record is deleted only
+      // later.
       set(key, source.value());
     }
   }
 
   private static long bytes(ByteString key, ByteString value) {
+    // The key appears twice in the request: in the operation and in its comparison.
     return 2L * key.size() + (value == null ? 0 : value.size()) + OVERHEAD_BYTES;
   }
 
-  /** Adds changes that come later. */
+  /** Adds later changes, which override these. */
   public void addAll(ChangeSet later) {
     later.values.forEach(this::set);
     leases.addAll(later.leases);
   }
 
-  /** Cuts them into requests of so many bytes at most. One change always fits. */
+  /**
+   * Splits the changes into sets of at most {@code maxBytes}. A single larger change gets a set of
+   * its own.
+   */
   public List<ChangeSet> split(long maxBytes) {
     if (bytes() <= maxBytes) {
       return List.of(this);
@@ -125,8 +132,9 @@ public final class ChangeSet {
     List<ChangeSet> requests = new ArrayList<>();
     ChangeSet request = new ChangeSet();
     for (ByteString key : Sets.union(values.keySet(), leases.keys().keySet())) {
-      long record = leases.keys().containsKey(key) ? LeaseChanges.bytes(key) : 0;
-      if (!request.isEmpty() && request.bytes() + bytes(key, values.get(key)) + record > maxBytes) {
+      long leaseBytes = leases.keys().containsKey(key) ? LeaseChanges.bytes(key) : 0;
+      if (!request.isEmpty()
+          && request.bytes() + bytes(key, values.get(key)) + leaseBytes > maxBytes) {
         requests.add(request);
         request = new ChangeSet();
       }

@@ -28,127 +28,147 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /**
- * Writes copies into a cluster, for logs and mirrors alike. Each transaction also writes the
- * <em>mark</em>, the key that says how far the copy has got, and holds only if the mark is still
- * what this writer has seen. So a transaction whose outcome is unknown is simply sent again, and
- * two writers at work on one copy never disturb each other.
+ * Writes replicated changes to a target cluster exactly once. Both sinks and mirrors use it.
  *
- * <p>Revisions of a cluster have no gaps. So each answer tells whether others have written to the
- * target in the meantime, and only then the writer looks what that was. Not thread-safe.
+ * <p>Every transaction also writes the <em>checkpoint</em>, the key that records how far
+ * replication has got, and succeeds only if the checkpoint's mod revision is still the one that
+ * this writer saw last. A transaction with an unknown outcome can therefore be sent again safely,
+ * and of two concurrent writers only one succeeds.
+ *
+ * <p>The revisions of a cluster are contiguous. The revision in each response thus shows whether
+ * another client has written in the meantime, and only then does the writer have to find out what
+ * was written. Not thread-safe.
  */
 public final class CheckpointedWriter implements AutoCloseable {
-  /** Stale lease records are deleted by transactions that stay below this size with them. */
-  private static final long CLEANUP_BYTES = 1 << 20;
+  /** A transaction deletes stale lease records only as long as it stays below this size. */
+  private static final long MAX_CLEANUP_BYTES = 1 << 20;
 
   private final EtcdCaller target;
-  private final ByteString markKey;
-  private final int txnOps;
+  private final ByteString checkpointKey;
+  private final int maxTxnOps;
   private final KeyPages pages;
-  private final ForeignWriteDetector others;
-  private final ConflictScanCheckpoint begun;
+  private final ForeignWriteDetector foreignWrites;
+  private final ConflictScanCheckpoint scanCheckpoint;
   private final LeaseKeys leaseKeys;
 
-  /** Null until the lease records are read, and again after another writer has moved the mark. */
+  /** Null until the lease records are read, and again after {@link #invalidate}. */
   private LeaseLedger ledger;
 
-  private StoredLeases loading;
+  private StoredLeases ledgerLoader;
 
-  /** Of version 0 if there is none. */
-  private KeyValue mark = KeyValue.getDefaultInstance();
+  /** The checkpoint as last read or written. Its version is 0 if the key does not exist. */
+  private KeyValue checkpoint = KeyValue.getDefaultInstance();
 
-  private long newest;
-  private long moves;
+  /** The target's revision in the last response. */
+  private long targetRevision;
 
-  /** What became of a transaction. */
+  private long generation;
+
+  /** The result of a transaction. */
   public enum Outcome {
     /** The target has the changes. */
     WRITTEN,
-    /** Another writer of the same copy has moved the mark. */
+    /** Nothing was written, because another writer has moved the checkpoint. */
     MOVED,
-    /** Others have written a key that was compared. */
+    /**
+     * Nothing was written, because another client has written a key that the transaction compared.
+     */
     REFUSED
   }
 
   /**
-   * Prepares to write; nothing is asked for yet.
+   * Creates a writer without contacting etcd.
    *
-   * @param begunKey the key of the {@link ConflictScanCheckpoint}
-   * @param scope the keys in which writes of others count
-   * @param patience how long one call waits for the target's history
+   * @param scanCheckpointKey the key of the {@link ConflictScanCheckpoint}
+   * @param scope the keys in which foreign writes are detected
+   * @param timeout how long one call waits for the target's history
    */
   public CheckpointedWriter(
       EtcdCaller target,
       EtcdConfig config,
-      ByteString markKey,
-      ByteString begunKey,
+      ByteString checkpointKey,
+      ByteString scanCheckpointKey,
       KeyIntervals scope,
-      Duration patience) {
+      Duration timeout) {
     this.target = target;
-    this.markKey = markKey;
-    this.txnOps = config.number(EtcdConfig.TXN_OPS);
-    this.leaseKeys = LeaseKeys.of(markKey, config.appliedPrefix());
-    this.begun = new ConflictScanCheckpoint(target, begunKey);
+    this.checkpointKey = checkpointKey;
+    this.maxTxnOps = config.getInt(EtcdConfig.TXN_OPS);
+    this.leaseKeys = LeaseKeys.of(checkpointKey, config.appliedPrefix());
+    this.scanCheckpoint = new ConflictScanCheckpoint(target, scanCheckpointKey);
     this.pages = new KeyPages(next -> target.range("reading keys of the target", next.get()));
-    this.others = new ForeignWriteDetector(target, config, pages, markKey, scope, patience);
+    this.foreignWrites =
+        new ForeignWriteDetector(target, config, pages, checkpointKey, scope, timeout);
   }
 
-  /** The mark as it was seen last; of version 0 if there is none. */
-  public KeyValue mark() {
-    return mark;
+  /** Returns the checkpoint as last read or written. Its version is 0 if the key does not exist. */
+  public KeyValue checkpoint() {
+    return checkpoint;
   }
 
-  /** The newest revision of the target that was seen. */
+  /** Returns the target's revision in the last response. */
   public long revision() {
-    return newest;
+    return targetRevision;
   }
 
-  /** How often it has found another mark than expected, or the target set back. */
-  public long moves() {
-    return moves;
+  /**
+   * Returns a counter that increases whenever another writer has moved the checkpoint or the target
+   * was restored. Callers must then discard whatever they have cached about the target.
+   */
+  public long generation() {
+    return generation;
   }
 
-  /** Reads the mark, which another writer may have moved. */
-  public KeyValue read() throws InterruptedException {
-    RangeResponse answer =
+  /** Reads the checkpoint from the target. Another writer may have moved it. */
+  public KeyValue readCheckpoint() throws InterruptedException {
+    RangeResponse response =
         target.range(
-            "reading the checkpoint " + KeyText.of(markKey),
-            RangeRequest.newBuilder().setKey(markKey).build());
-    long before = mark.getModRevision();
-    mark = answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
-    if (mark.getModRevision() != before || answer.getHeader().getRevision() < newest) {
-      forget();
+            "reading the checkpoint " + KeyText.of(checkpointKey),
+            RangeRequest.newBuilder().setKey(checkpointKey).build());
+    long before = checkpoint.getModRevision();
+    checkpoint = response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
+    if (checkpoint.getModRevision() != before
+        || response.getHeader().getRevision() < targetRevision) {
+      invalidate();
     }
-    newest = answer.getHeader().getRevision();
-    return mark;
+    targetRevision = response.getHeader().getRevision();
+    return checkpoint;
   }
 
-  private void forget() {
-    others.forget();
+  /** Discards the cached state, which is valid only while this writer is the only one. */
+  private void invalidate() {
+    foreignWrites.reset();
     ledger = null;
-    loading = null;
-    moves++;
+    ledgerLoader = null;
+    generation++;
   }
 
-  /** The target's lease records. After a retriable exception the same call resumes. */
+  /**
+   * Returns the target's lease records, and loads them if necessary. After a retriable exception,
+   * calling it again resumes the load.
+   */
   public LeaseLedger leases() throws InterruptedException {
     if (ledger == null) {
-      if (loading == null) {
+      if (ledgerLoader == null) {
         KeyPages records = new KeyPages(next -> target.range("reading lease records", next.get()));
-        loading = new StoredLeases(leaseKeys, records);
+        ledgerLoader = new StoredLeases(leaseKeys, records);
       }
-      ledger = new LeaseLedger(leaseKeys, loading.read());
-      loading = null;
+      ledger = new LeaseLedger(leaseKeys, ledgerLoader.read());
+      ledgerLoader = null;
     }
     return ledger;
   }
 
-  /** The last {@link ChangeSet#setSourceRevision} that was written; 0 if there was none. */
+  /**
+   * Returns the last source revision that was recorded by {@link ChangeSet#setSourceRevision}, or
+   * 0.
+   */
   public long sourceRevision() throws InterruptedException {
     return Objects.requireNonNullElse(leases().fact(SourceFact.REVISION), 0L);
   }
 
   /**
-   * Has the changes of a comparison delete the lease records that they do not confirm.
+   * Adds to the changes the deletion of each lease record that a comparison with the source has not
+   * confirmed.
    *
    * @param compared the keys that were compared
    */
@@ -157,17 +177,17 @@ public final class CheckpointedWriter implements AutoCloseable {
   }
 
   /**
-   * Adds to some changes what a key needs that has the source's value already: a lease record, or
-   * the removal of one.
+   * Returns a callback for keys whose value already equals the source's. It adds to the changes
+   * whatever is needed to make the key's lease record match the source too.
    */
-  public BiConsumer<ByteString, Page.Item> confirming(ChangeSet changes)
+  public BiConsumer<ByteString, Page.Item> leaseReconciler(ChangeSet changes)
       throws InterruptedException {
     LeaseLedger recorded = leases();
-    return (key, source) -> changes.confirm(key, source, recorded);
+    return (key, source) -> changes.reconcileLease(key, source, recorded);
   }
 
-  /** The lease records without a request; null if they are not in memory. */
-  public LeaseLedger knownLeases() {
+  /** Returns the lease records if they are loaded, and null otherwise. It sends no request. */
+  public LeaseLedger cachedLeases() {
     return ledger;
   }
 
@@ -177,65 +197,73 @@ public final class CheckpointedWriter implements AutoCloseable {
   }
 
   /**
-   * What others have written to the keys in question, since this was asked last. Every {@link
-   * #write} that compares keys has to come after it.
+   * Returns the foreign writes in the scope since the previous call. Call it before each {@link
+   * #write} that uses the conditions of {@link #noForeignWrite}.
    *
-   * @return the keys, and whether each was deleted
+   * @return the keys, each mapped to whether it was deleted
    */
-  public Map<ByteString, Boolean> others() throws InterruptedException {
-    if (others.known() < 0) {
-      lookFrom(mark.getVersion() == 0 ? newest : begun.read(mark));
+  public Map<ByteString, Boolean> findForeignWrites() throws InterruptedException {
+    if (foreignWrites.checkedRevision() < 0) {
+      detectForeignWritesAfter(
+          checkpoint.getVersion() == 0 ? targetRevision : scanCheckpoint.read(checkpoint));
     }
-    return others.find(mark, newest);
+    return foreignWrites.find(checkpoint, targetRevision);
   }
 
-  /** From now on {@link #others} tells what comes behind a revision. */
-  public void lookFrom(long revision) {
-    others.lookFrom(revision);
+  /** Makes the next {@link #findForeignWrites} report the foreign writes after this revision. */
+  public void detectForeignWritesAfter(long revision) {
+    foreignWrites.startAfter(revision);
   }
 
-  /** Reads the target's keys. */
+  /** Returns the reader of the target's keys. */
   public KeyPages pages() {
     return pages;
   }
 
   /**
-   * Comparisons that hold unless others have written to the keys of some changes since {@link
-   * #others}. There are none for more changes than etcd compares in one transaction.
+   * Returns conditions that fail if another client has written one of the changed keys since the
+   * last {@link #findForeignWrites}. The list is empty, so that the write is unprotected, if
+   * detection has not started or there are more changes than etcd can compare in one transaction.
    */
-  public List<Compare> unchanged(ChangeSet changes) {
-    long known = others.known();
-    if (known < 0 || changes.size() > room()) {
+  public List<Compare> noForeignWrite(ChangeSet changes) {
+    long checkedRevision = foreignWrites.checkedRevision();
+    if (checkedRevision < 0 || changes.size() > maxFlatOperations()) {
       return List.of();
     }
-    return changes.keys().stream().map(key -> unchanged(key, known)).toList();
-  }
-
-  /** How many operations fit into a transaction beside the mark and its note, without nesting. */
-  public int room() {
-    return txnOps - 2;
-  }
-
-  /** How many keys a transaction can compare and change, and still nest their lease records. */
-  public int batchSize() {
-    return txnOps - 5;
-  }
-
-  private Compare unchanged(ByteString key, long known) {
-    long own = others.ownRevision(key);
-    return own > known
-        ? Requests.writtenAt(key, own)
-        : writtenBefore(known + 1).setKey(key).build();
+    return changes.keys().stream().map(key -> noForeignWrite(key, checkedRevision)).toList();
   }
 
   /**
-   * Comparisons that hold if nobody has written to some keys behind a revision. Of very many
-   * intervals the last ones are left out: etcd takes comparisons off what nested transactions may
-   * have.
+   * Returns how many operations fit into a transaction without nesting. Two are reserved for the
+   * checkpoint and the {@link ConflictScanCheckpoint}.
+   */
+  public int maxFlatOperations() {
+    return maxTxnOps - 2;
+  }
+
+  /**
+   * Returns how many keys a transaction can compare and change while it leaves room to nest their
+   * lease records.
+   */
+  public int batchSize() {
+    return maxTxnOps - 5;
+  }
+
+  private Compare noForeignWrite(ByteString key, long checkedRevision) {
+    long ownRevision = foreignWrites.ownRevision(key);
+    return ownRevision > checkedRevision
+        ? Requests.writtenAt(key, ownRevision)
+        : writtenBefore(checkedRevision + 1).setKey(key).build();
+  }
+
+  /**
+   * Returns conditions that fail if any key in the intervals was put after the revision. If there
+   * are very many intervals, the last ones are not covered, because etcd counts comparisons against
+   * the limit for nested transactions.
    */
   public List<Compare> unchangedSince(KeyIntervals keys, long revision) {
     return keys.intervals().stream()
-        .limit(txnOps / 2 - 1)
+        .limit(maxTxnOps / 2 - 1)
         .map(
             each ->
                 writtenBefore(revision + 1)
@@ -253,79 +281,99 @@ public final class CheckpointedWriter implements AutoCloseable {
   }
 
   /**
-   * Changes the target and moves the mark. After a retriable exception the same call goes on.
+   * Commits the changes and the new checkpoint in one transaction. After a retriable exception,
+   * call it again with the same arguments.
    *
-   * @param what names the transaction in errors
-   * @param value of the mark
-   * @param unless comparisons that have to hold
-   * @param more further operations
-   * @throws IllegalArgumentException if the target takes no transaction with so many operations
+   * @param what describes the transaction in error messages
+   * @param value the new value of the checkpoint
+   * @param conditions conditions that must hold, in addition to the one on the checkpoint
+   * @param extraOperations operations to commit together with the changes
+   * @throws IllegalArgumentException if the operations do not fit into one transaction, even with
+   *     nesting
    */
   public Outcome write(
-      String what, ByteString value, ChangeSet changes, List<Compare> unless, List<RequestOp> more)
-      throws InterruptedException {
-    LeaseLedger.Update records =
-        leases().plan(changes.keys(), changes.leases(), txnOps, CLEANUP_BYTES - changes.bytes());
-    TxnResponse answer = target.call(what, request(value, changes, unless, more, records));
-    if (!answer.getSucceeded()) {
-      return failed(value, target.repeated(), changes);
-    }
-    records.commit();
-    return written(value, answer.getHeader().getRevision(), changes);
-  }
-
-  private TxnRequest request(
+      String what,
       ByteString value,
       ChangeSet changes,
-      List<Compare> unless,
-      List<RequestOp> more,
+      List<Compare> conditions,
+      List<RequestOp> extraOperations)
+      throws InterruptedException {
+    LeaseLedger.Update records =
+        leases()
+            .plan(changes.keys(), changes.leases(), maxTxnOps, MAX_CLEANUP_BYTES - changes.bytes());
+    TxnResponse response =
+        target.call(what, buildRequest(value, changes, conditions, extraOperations, records));
+    if (!response.getSucceeded()) {
+      return onCompareFailed(value, target.repeated(), changes);
+    }
+    records.commit();
+    return onCommitted(value, response.getHeader().getRevision(), changes);
+  }
+
+  private TxnRequest buildRequest(
+      ByteString value,
+      ChangeSet changes,
+      List<Compare> conditions,
+      List<RequestOp> extraOperations,
       LeaseLedger.Update records) {
-    List<RequestOp> operations = new ArrayList<>(more);
-    if (others.known() >= 0) {
-      // A writer that may not watch lags behind. The next one cannot tell its keys from others'.
-      operations.add(begun.put(Math.max(others.known(), mark.getModRevision())));
+    List<RequestOp> operations = new ArrayList<>(extraOperations);
+    if (foreignWrites.checkedRevision() >= 0) {
+      // Without permission to watch, detection lags behind the checkpoint. The next writer could
+      // not
+      // distinguish this writer's keys from foreign ones, so it must not start before the
+      // checkpoint.
+      operations.add(
+          scanCheckpoint.put(
+              Math.max(foreignWrites.checkedRevision(), checkpoint.getModRevision())));
     }
     operations.addAll(changes.operations());
     records.writes().forEach((key, record) -> operations.add(Requests.putOrDelete(key, record)));
-    List<RequestOp> nested = NestedTransactions.beside(unless.size(), txnOps - 1, operations);
+    List<RequestOp> nested =
+        NestedTransactions.withComparisons(conditions.size(), maxTxnOps - 1, operations);
     return TxnRequest.newBuilder()
-        .addCompare(Requests.writtenAt(markKey, mark.getModRevision()))
-        .addAllCompare(nested == null ? List.of() : unless)
-        .addSuccess(Requests.put(markKey, value))
-        .addAllSuccess(nested == null ? NestedTransactions.within(txnOps - 1, operations) : nested)
+        .addCompare(Requests.writtenAt(checkpointKey, checkpoint.getModRevision()))
+        .addAllCompare(nested == null ? List.of() : conditions)
+        .addSuccess(Requests.put(checkpointKey, value))
+        .addAllSuccess(
+            nested == null ? NestedTransactions.within(maxTxnOps - 1, operations) : nested)
         .build();
   }
 
-  private Outcome written(ByteString value, long revision, ChangeSet changes) {
-    mark =
+  private Outcome onCommitted(ByteString value, long revision, ChangeSet changes) {
+    checkpoint =
         KeyValue.newBuilder()
-            .setKey(markKey)
+            .setKey(checkpointKey)
             .setValue(value)
             .setModRevision(revision)
-            .setCreateRevision(mark.getVersion() == 0 ? revision : mark.getCreateRevision())
-            .setVersion(mark.getVersion() + 1)
+            .setCreateRevision(
+                checkpoint.getVersion() == 0 ? revision : checkpoint.getCreateRevision())
+            .setVersion(checkpoint.getVersion() + 1)
             .build();
-    others.wrote(revision, changes.keys());
-    if (revision <= newest) {
-      forget(); // the target was restored from a backup that has the same mark
+    foreignWrites.onCommitted(revision, changes.keys());
+    if (revision <= targetRevision) {
+      invalidate(); // The target was restored from a backup that has the same checkpoint.
     }
-    newest = revision;
+    targetRevision = revision;
     return Outcome.WRITTEN;
   }
 
-  /** Either the first of two equal requests has arrived, or another writer was faster. */
-  private Outcome failed(ByteString value, boolean repeated, ChangeSet changes)
+  /**
+   * Finds out why the conditions failed. If the checkpoint is unchanged, a foreign write is the
+   * cause. Otherwise either an earlier attempt of this same request has committed, or another
+   * writer was faster.
+   */
+  private Outcome onCompareFailed(ByteString value, boolean repeated, ChangeSet changes)
       throws InterruptedException {
-    long before = mark.getModRevision();
-    if (read().getModRevision() == before) {
-      others.refused(changes.keys(), before);
+    long before = checkpoint.getModRevision();
+    if (readCheckpoint().getModRevision() == before) {
+      foreignWrites.onRefused(changes.keys(), before);
       return Outcome.REFUSED;
     }
-    return repeated && mark.getValue().equals(value) ? Outcome.WRITTEN : Outcome.MOVED;
+    return repeated && checkpoint.getValue().equals(value) ? Outcome.WRITTEN : Outcome.MOVED;
   }
 
   @Override
   public void close() {
-    others.close();
+    foreignWrites.close();
   }
 }

@@ -11,53 +11,69 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The key beside a mark that says at which revision the mark's transaction began, as {@code v1
- * REVISION}. Its writer knew what others had written until then, so the next writer looks on from
- * there. The history cannot tell that revision, because a compaction removes earlier marks. Not
- * thread-safe.
+ * Stores the target revision up to which a writer had checked for foreign writes when it built its
+ * last transaction. The next writer resumes the check from there, so that it also covers the writes
+ * that arrived while the transaction was in flight.
+ *
+ * <p>The value has the form {@code v1 REVISION}, and is valid only if it was written in the same
+ * transaction as the checkpoint. It has to be stored, because a compaction removes the earlier
+ * checkpoints from which it could otherwise be derived. Not thread-safe.
  */
 final class ConflictScanCheckpoint {
-  private static final Pattern FORM = Pattern.compile("v1 (\\d{1,18})");
+  private static final Pattern FORMAT = Pattern.compile("v1 (\\d{1,18})");
 
   private final EtcdCaller target;
   private final ByteString key;
 
-  /** The revision of a mark that has no note, so that a repeated call does not ask again. */
-  private long lackedAt;
+  /**
+   * The mod revision of a checkpoint that is known to have no valid value here. It saves a read
+   * when a call is retried.
+   */
+  private long missingAtRevision;
 
   ConflictScanCheckpoint(EtcdCaller target, ByteString key) {
     this.target = target;
     this.key = key;
   }
 
-  /** The operation that writes the note. It belongs into the transaction of the mark. */
+  /**
+   * Returns the operation that stores the revision. It must be in the same transaction as the
+   * checkpoint.
+   */
   RequestOp put(long revision) {
     return Requests.put(key, ByteString.copyFromUtf8("v1 " + revision));
   }
 
-  /** The revision at which the transaction of a mark began. */
-  long read(KeyValue mark) throws InterruptedException {
-    long written = mark.getModRevision();
-    if (lackedAt != written) {
-      KeyValue note = target.get("reading " + KeyText.of(key), key, 0);
-      Matcher text = FORM.matcher(note.getValue().toStringUtf8());
-      long begun = text.matches() ? Long.parseLong(text.group(1)) : written;
-      if (note.getModRevision() == written && begun < written) {
-        return begun;
+  /**
+   * Returns the revision up to which the writer of this checkpoint had checked for foreign writes.
+   */
+  long read(KeyValue checkpoint) throws InterruptedException {
+    long checkpointRevision = checkpoint.getModRevision();
+    if (missingAtRevision != checkpointRevision) {
+      KeyValue stored = target.get("reading " + KeyText.of(key), key, 0);
+      Matcher text = FORMAT.matcher(stored.getValue().toStringUtf8());
+      long checkedRevision = text.matches() ? Long.parseLong(text.group(1)) : checkpointRevision;
+      if (stored.getModRevision() == checkpointRevision && checkedRevision < checkpointRevision) {
+        return checkedRevision;
       }
-      lackedAt = written;
+      missingAtRevision = checkpointRevision;
     }
-    return lastButOne(mark);
+    return previousCheckpointRevision(checkpoint);
   }
 
-  /** Older releases write no note. The mark before has to do, unless a compaction removed it. */
-  private long lastButOne(KeyValue mark) throws InterruptedException {
-    long written = mark.getModRevision();
+  /**
+   * The fallback for older releases, which do not write the key: the revision of the previous
+   * checkpoint, or of the current one if the previous one is not available.
+   */
+  private long previousCheckpointRevision(KeyValue checkpoint) throws InterruptedException {
+    long checkpointRevision = checkpoint.getModRevision();
     try {
-      KeyValue before = target.get("reading the previous checkpoint", mark.getKey(), written - 1);
-      return before.getVersion() == 0 ? written : before.getModRevision();
+      KeyValue previous =
+          target.get(
+              "reading the previous checkpoint", checkpoint.getKey(), checkpointRevision - 1);
+      return previous.getVersion() == 0 ? checkpointRevision : previous.getModRevision();
     } catch (LostPlaceException e) {
-      return written;
+      return checkpointRevision;
     }
   }
 }

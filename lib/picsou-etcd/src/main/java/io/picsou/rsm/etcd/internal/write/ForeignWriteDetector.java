@@ -22,242 +22,290 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds out what others write to a target, from its history if possible, else by looking through
- * its keys. A revision that does not change the mark is of others. If a call throws a retriable
- * exception, the same call goes on later. Not thread-safe.
+ * Finds the writes that other clients have made to the target.
+ *
+ * <p>Every transaction of the replication writes the checkpoint, so a revision that does not is
+ * foreign. The detector normally watches the target's history for such revisions. If the history is
+ * compacted or too long, it scans all keys for newer mod revisions instead, which cannot find
+ * deletions. If the etcd user has no permission to watch, it scans periodically, and remembers the
+ * writer's own keys between the scans.
+ *
+ * <p>After a retriable exception, the caller repeats the call. Not thread-safe.
  */
 final class ForeignWriteDetector implements AutoCloseable {
-  /** Over a longer history than this it may be cheaper to look through the keys. */
-  static final long LONG_HISTORY = 5_000;
+  /** If more revisions than this are unchecked, a scan of all keys may be cheaper than a watch. */
+  static final long MAX_WATCHED_REVISIONS = 5_000;
 
-  /** A revision of the history costs the target about as much as so many keys do. */
+  /** Watching one revision costs the target about as much as scanning this many keys. */
   private static final int KEYS_PER_REVISION = 20;
 
-  /** Over so many revisions of the writer's own the watch is kept open. */
-  private static final long NEAR = 100;
+  /**
+   * If the watch lags by more than this many of the writer's own revisions, it is reopened instead
+   * of reading through them.
+   */
+  private static final long MAX_WATCH_LAG = 100;
 
-  /** Looking through all keys again and again may take one part in so many of the time. */
-  private static final int COST = 20;
+  /** The pause between periodic scans is this many times as long as the last scan. */
+  private static final int SCAN_PAUSE_FACTOR = 20;
 
-  /** From so many keys of its own on, a writer that may not watch looks through all keys. */
-  private static final int MOST_OWN = 100_000;
+  /** A periodic scan is forced when more than this many of the writer's own keys are remembered. */
+  private static final int MAX_OWN_KEYS = 100_000;
 
   private static final long UNKNOWN = -1;
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration MIN_SCAN_PAUSE = Duration.ofSeconds(1);
 
   private final EtcdCaller target;
   private final EtcdConfig config;
   private final KeyPages pages;
-  private final ByteString markKey;
+  private final ByteString checkpointKey;
   private final KeyIntervals scope;
-  private final Duration patience;
-
-  /** Up to this revision it is known what others have written. */
-  private long known = UNKNOWN;
-
-  /** Whether the target's user may not watch it. */
-  private boolean blind;
+  private final Duration timeout;
 
   /**
-   * Then: the keys that this writer has written or looked at behind what is known, and the
-   * revisions in which they were written last.
+   * All foreign writes up to this revision have been found. It is {@link #UNKNOWN} until {@link
+   * #startAfter} is called.
    */
-  private final Map<ByteString, Long> own = new HashMap<>();
+  private long checkedRevision = UNKNOWN;
 
-  /** Keys that others had written when this writer was about to change them. */
-  private final Map<ByteString, Boolean> met = new HashMap<>();
+  /** Whether the etcd user lacks the permission to watch the target. */
+  private boolean watchDenied;
 
-  /** How many keys the target had when they were looked through last. */
+  /**
+   * The mod revisions of the keys that the writer has written or checked since the last scan. Used
+   * only if watching is denied.
+   */
+  private final Map<ByteString, Long> ownRevisions = new HashMap<>();
+
+  /** Foreign keys that made a transaction fail, and that {@link #find} has not reported yet. */
+  private final Map<ByteString, Boolean> conflicts = new HashMap<>();
+
+  /** The number of keys in the last scan. */
   private long scannedKeys;
 
   private long nextScanNanos = System.nanoTime();
   private ClusterWatch watch;
 
-  /** The last revision that the watch has given, and what others have changed until then. */
-  private long watched;
+  /** The last revision that the watch has returned. */
+  private long watchedRevision;
 
-  private Map<ByteString, Boolean> seen = new HashMap<>();
+  /**
+   * The foreign writes that the watch has returned, and that {@link #find} has not reported yet.
+   */
+  private Map<ByteString, Boolean> watchedWrites = new HashMap<>();
 
   ForeignWriteDetector(
       EtcdCaller target,
       EtcdConfig config,
       KeyPages pages,
-      ByteString markKey,
+      ByteString checkpointKey,
       KeyIntervals scope,
-      Duration patience) {
+      Duration timeout) {
     this.target = target;
-    this.config = config.failingOver();
+    this.config = config.withFastFailover();
     this.pages = pages;
-    this.markKey = markKey;
+    this.checkpointKey = checkpointKey;
     this.scope = scope;
-    this.patience = patience;
-  }
-
-  /** Another writer has moved the mark, and has seen what others had written until then. */
-  void forget() {
-    lookFrom(UNKNOWN);
-    own.clear();
-  }
-
-  /** From now on {@link #find} tells what comes behind a revision. */
-  void lookFrom(long revision) {
-    close();
-    known = revision;
-  }
-
-  /** This revision is the writer's own, and has changed these keys. */
-  void wrote(long revision, Collection<ByteString> keys) {
-    known = revision == known + 1 ? revision : known;
-    if (blind) {
-      keys.forEach(key -> own.put(key, revision));
-    }
-    if (own.size() > MOST_OWN) {
-      nextScanNanos = System.nanoTime(); // after it they need not be remembered
-    }
-  }
-
-  /** Others may have written some keys that were to be changed: looks which ones. */
-  void refused(Collection<ByteString> keys, long written) throws InterruptedException {
-    nextScanNanos = System.nanoTime();
-    for (ByteString key : blind ? keys : List.<ByteString>of()) {
-      long last = target.get("reading a foreign key", key, 0).getModRevision();
-      if (last > known && last != written && last != ownRevision(key)) {
-        met.put(key, false);
-      }
-      own.put(key, last);
-    }
-  }
-
-  /** The last revision up to which it is known what others have written; -1 if that is not so. */
-  long known() {
-    return known;
-  }
-
-  /** The revision of a key that was written or looked at since; 0 for others. */
-  long ownRevision(ByteString key) {
-    return own.getOrDefault(key, 0L);
+    this.timeout = timeout;
   }
 
   /**
-   * What others have written behind {@link #known}, which must not be -1.
-   *
-   * @param mark as the writer has left it; of version 0 if there is none
-   * @param newest the target's revision
-   * @return the keys, and whether each was deleted
+   * Resets the detector after another writer has moved the checkpoint. That writer has checked the
+   * earlier revisions.
    */
-  Map<ByteString, Boolean> find(KeyValue mark, long newest) throws InterruptedException {
-    // The last revision is often the writer's own, and need not come back over a slow line.
-    long written = mark.getModRevision();
-    long last = newest == written ? newest - 1 : newest;
-    if (known >= last) {
-      known = newest;
+  void reset() {
+    startAfter(UNKNOWN);
+    ownRevisions.clear();
+  }
+
+  /** Makes the next {@link #find} report the foreign writes after this revision. */
+  void startAfter(long revision) {
+    close();
+    checkedRevision = revision;
+  }
+
+  /** Records that the writer itself has changed these keys in this revision. */
+  void onCommitted(long revision, Collection<ByteString> keys) {
+    if (revision == checkedRevision + 1) {
+      checkedRevision = revision;
+    }
+    if (watchDenied) {
+      keys.forEach(key -> ownRevisions.put(key, revision));
+    }
+    if (ownRevisions.size() > MAX_OWN_KEYS) {
+      nextScanNanos = System.nanoTime(); // The scan clears the remembered keys.
+    }
+  }
+
+  /**
+   * Handles a transaction whose conditions on these keys have failed. If watching is denied, it
+   * reads the keys to find out which ones are foreign.
+   */
+  void onRefused(Collection<ByteString> keys, long checkpointRevision) throws InterruptedException {
+    nextScanNanos = System.nanoTime();
+    if (!watchDenied) {
+      return;
+    }
+    for (ByteString key : keys) {
+      long modRevision = target.get("reading a foreign key", key, 0).getModRevision();
+      if (modRevision > checkedRevision
+          && modRevision != checkpointRevision
+          && modRevision != ownRevision(key)) {
+        conflicts.put(key, false);
+      }
+      ownRevisions.put(key, modRevision);
+    }
+  }
+
+  /**
+   * Returns the revision up to which all foreign writes have been found, or -1 if detection has not
+   * started.
+   */
+  long checkedRevision() {
+    return checkedRevision;
+  }
+
+  /**
+   * Returns the mod revision of a key that the writer has written or checked since the last scan,
+   * or 0.
+   */
+  long ownRevision(ByteString key) {
+    return ownRevisions.getOrDefault(key, 0L);
+  }
+
+  /**
+   * Returns the foreign writes after {@link #checkedRevision}. Detection must have been started
+   * with {@link #startAfter}.
+   *
+   * @param checkpoint the writer's current checkpoint, with version 0 if there is none
+   * @param targetRevision the target's current revision
+   * @return the keys, each mapped to whether it was deleted
+   */
+  Map<ByteString, Boolean> find(KeyValue checkpoint, long targetRevision)
+      throws InterruptedException {
+    // The newest revision is often the writer's own. Skipping it saves a transfer over a slow link.
+    long checkpointRevision = checkpoint.getModRevision();
+    long last = targetRevision == checkpointRevision ? targetRevision - 1 : targetRevision;
+    if (checkedRevision >= last) {
+      checkedRevision = targetRevision;
       return Map.of();
     }
     Map<ByteString, Boolean> found =
-        blind ? scanNowAndThen(written, newest) : look(last, written, newest);
-    found.putAll(met);
-    met.clear();
+        watchDenied
+            ? scanIfDue(checkpointRevision, targetRevision)
+            : watchOrScan(last, checkpointRevision, targetRevision);
+    found.putAll(conflicts);
+    conflicts.clear();
     found.keySet().removeIf(key -> !scope.contains(key));
     return found;
   }
 
-  private Map<ByteString, Boolean> look(long last, long written, long newest)
-      throws InterruptedException {
-    if (newest - known > Math.max(LONG_HISTORY, scannedKeys / KEYS_PER_REVISION)) {
-      return scan(written, newest);
+  private Map<ByteString, Boolean> watchOrScan(
+      long last, long checkpointRevision, long targetRevision) throws InterruptedException {
+    if (targetRevision - checkedRevision
+        > Math.max(MAX_WATCHED_REVISIONS, scannedKeys / KEYS_PER_REVISION)) {
+      return scan(checkpointRevision, targetRevision);
     }
     try {
       Map<ByteString, Boolean> found = readHistory(last);
-      known = newest;
+      checkedRevision = targetRevision;
       return found;
     } catch (LostPlaceException e) {
-      return scan(written, newest);
+      return scan(checkpointRevision, targetRevision);
     } catch (RsmException e) {
       if (e.retriable()) {
         throw e;
       }
-      blind = true;
-      return scanNowAndThen(written, newest);
+      watchDenied = true;
+      return scanIfDue(checkpointRevision, targetRevision);
     }
   }
 
   /**
-   * The watch stays open while others are at work, also when it has got further than was asked.
-   * etcd serves a new watch of past revisions only ten times a second.
+   * Reads the foreign writes up to at least the given revision. The watch stays open for the next
+   * call, because etcd serves new watches of past revisions only ten times per second.
    */
   private Map<ByteString, Boolean> readHistory(long last) throws InterruptedException {
-    if (watch == null || known - watched > NEAR) {
+    if (watch == null || checkedRevision - watchedRevision > MAX_WATCH_LAG) {
       close();
       watch = new ClusterWatch(config, null);
-      watched = known;
+      watchedRevision = checkedRevision;
     }
-    long deadline = System.nanoTime() + patience.toNanos();
-    while (watched < last) {
-      long left = deadline - System.nanoTime();
-      if (left <= 0) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (watchedRevision < last) {
+      long remainingNanos = deadline - System.nanoTime();
+      if (remainingNanos <= 0) {
         throw new UnansweredException(
-            "the target's history is still to come from revision " + watched);
+            "still waiting for the target's history after revision " + watchedRevision);
       }
       List<RevisionEvents> revisions =
-          watch.next(LastRevision.stored(watched, null), Duration.ofNanos(left));
+          watch.next(LastRevision.stored(watchedRevision, null), Duration.ofNanos(remainingNanos));
       if (revisions != null) {
-        revisions.forEach(this::take);
+        revisions.forEach(this::collect);
       }
     }
-    Map<ByteString, Boolean> found = seen;
-    seen = new HashMap<>();
+    Map<ByteString, Boolean> found = watchedWrites;
+    watchedWrites = new HashMap<>();
     return found;
   }
 
-  private void take(RevisionEvents revision) {
-    watched = revision.revision();
+  private void collect(RevisionEvents revision) {
+    watchedRevision = revision.revision();
     List<Event> events = revision.events();
-    if (events.stream().noneMatch(each -> each.getKv().getKey().equals(markKey))) {
+    if (events.stream().noneMatch(each -> each.getKv().getKey().equals(checkpointKey))) {
       events.forEach(
-          each -> seen.put(each.getKv().getKey(), each.getType() == Event.EventType.DELETE));
+          each ->
+              watchedWrites.put(each.getKv().getKey(), each.getType() == Event.EventType.DELETE));
     }
   }
 
-  private Map<ByteString, Boolean> scanNowAndThen(long written, long newest)
+  private Map<ByteString, Boolean> scanIfDue(long checkpointRevision, long targetRevision)
       throws InterruptedException {
-    long begin = System.nanoTime();
-    if (begin - nextScanNanos < 0) {
+    long start = System.nanoTime();
+    if (start - nextScanNanos < 0) {
       return new HashMap<>();
     }
-    Map<ByteString, Boolean> found = scan(written, newest);
+    Map<ByteString, Boolean> found = scan(checkpointRevision, targetRevision);
     long end = System.nanoTime();
-    nextScanNanos = end + Math.max(FIRST_PAUSE.toNanos(), COST * (end - begin));
+    nextScanNanos = end + Math.max(MIN_SCAN_PAUSE.toNanos(), SCAN_PAUSE_FACTOR * (end - start));
     return found;
   }
 
   /**
-   * Finds the keys that are newer than what is known. A writer that may watch looks before each
-   * transaction, so only its last one is among them. Deletions leave no trace.
+   * Finds the foreign keys that were put after the checked revision. A writer that can watch checks
+   * before each transaction, so of its own writes only the last transaction can be that new. A scan
+   * cannot find deletions.
    */
-  private Map<ByteString, Boolean> scan(long written, long newest) throws InterruptedException {
+  private Map<ByteString, Boolean> scan(long checkpointRevision, long targetRevision)
+      throws InterruptedException {
     Map<ByteString, Long> newer = newerKeys();
     newer.entrySet().removeIf(each -> each.getValue() == ownRevision(each.getKey()));
-    newer.values().removeIf(revision -> revision == written);
-    if (newer.values().stream().anyMatch(revision -> revision > newest)
-        && target.get("reading the checkpoint", markKey, 0).getModRevision() != written) {
-      newer.values().removeIf(revision -> revision > newest); // another writer has taken over
+    newer.values().removeIf(revision -> revision == checkpointRevision);
+    if (newer.values().stream().anyMatch(revision -> revision > targetRevision)
+        && target.get("reading the checkpoint", checkpointKey, 0).getModRevision()
+            != checkpointRevision) {
+      newer
+          .values()
+          .removeIf(revision -> revision > targetRevision); // Another writer has taken over.
     }
-    lookFrom(newest);
-    own.clear();
+    startAfter(targetRevision);
+    ownRevisions.clear();
     return new HashMap<>(Maps.transformValues(newer, revision -> false));
   }
 
-  /** Reads the keys as they are now, because a compaction may remove any revision meanwhile. */
+  /**
+   * Reads each page at the current revision, because a fixed revision could be compacted during the
+   * scan.
+   */
   private Map<ByteString, Long> newerKeys() throws InterruptedException {
     Map<ByteString, Long> newer = new HashMap<>();
-    Page.Reader all = pages.at(0, scope, true);
+    Page.Reader reader = pages.at(0, scope, true);
     long keys = 0;
     Page page;
     do {
-      page = all.next();
+      page = reader.next();
       keys += page.items().size();
       page.items().stream()
-          .filter(each -> each.revision() > known)
+          .filter(each -> each.revision() > checkedRevision)
           .forEach(each -> newer.put(each.rest(), each.revision()));
     } while (!page.last());
     scannedKeys = keys;
@@ -269,7 +317,7 @@ final class ForeignWriteDetector implements AutoCloseable {
     if (watch != null) {
       watch.close();
       watch = null;
-      seen.clear();
+      watchedWrites.clear();
     }
   }
 }

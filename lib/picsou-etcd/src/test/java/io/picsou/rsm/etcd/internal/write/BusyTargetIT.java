@@ -66,8 +66,8 @@ class BusyTargetIT {
   }
 
   private Map<ByteString, Boolean> look() throws InterruptedException {
-    writer.read();
-    return writer.others();
+    writer.readCheckpoint();
+    return writer.findForeignWrites();
   }
 
   private void write(int keys) throws InterruptedException {
@@ -75,8 +75,8 @@ class BusyTargetIT {
     for (int i = 0; i < keys; i++) {
       changes.set(bytes("ours/" + ++written), ByteString.EMPTY);
     }
-    ByteString mark = SinkCheckpoint.text(written);
-    assertThat(writer.write("a test", mark, changes, writer.unchanged(changes), List.of()))
+    ByteString mark = SinkCheckpoint.encode(written);
+    assertThat(writer.write("a test", mark, changes, writer.noForeignWrite(changes), List.of()))
         .isEqualTo(Outcome.WRITTEN);
   }
 
@@ -87,7 +87,7 @@ class BusyTargetIT {
     BusyClients busy = new BusyClients(client, "theirs/");
     try (busy) {
       for (int i = 0; i < 50; i++) {
-        found.addAll(writer.others().keySet());
+        found.addAll(writer.findForeignWrites().keySet());
         write(1);
       }
     }
@@ -110,20 +110,20 @@ class BusyTargetIT {
   @Test
   void aKeyThatKeepsChangingIsFoundAlsoIfACompactionPassesTheWriter() throws InterruptedException {
     client.put("theirs/hot", "1");
-    writer.read();
+    writer.readCheckpoint();
     client.compact(client.put("theirs/hot", "2"));
 
-    assertThat(writer.others()).containsOnlyKeys(bytes("theirs/hot"));
+    assertThat(writer.findForeignWrites()).containsOnlyKeys(bytes("theirs/hot"));
   }
 
   @Test
   void keysOfAWriterThatHasJustTakenOverAreNotThoseOfClients() throws InterruptedException {
     client.put("theirs/early", "kept");
-    writer.read();
+    writer.readCheckpoint();
     client.txn(List.of(putOp(MARK.toStringUtf8(), "2"), putOp("ours/next", "v")));
     client.compact(client.revision());
 
-    assertThat(writer.others()).containsOnlyKeys(bytes("theirs/early"));
+    assertThat(writer.findForeignWrites()).containsOnlyKeys(bytes("theirs/early"));
   }
 
   /**
@@ -134,7 +134,7 @@ class BusyTargetIT {
   @Tag("slow")
   void aLargeTargetIsNotReadAgainForAShortHistory() throws InterruptedException {
     while (written < 200_000) {
-      assertThat(writer.others()).isEmpty();
+      assertThat(writer.findForeignWrites()).isEmpty();
       write(2_000);
     }
     assertThat(afterManyWrites("first/")).doesNotContainKey(bytes("first/gone"));
@@ -143,7 +143,7 @@ class BusyTargetIT {
 
   private Map<ByteString, Boolean> afterManyWrites(String prefix) throws InterruptedException {
     client.put(prefix + "gone", "soon");
-    long enough = client.delete(prefix + "gone") + ForeignWriteDetector.LONG_HISTORY;
+    long enough = client.delete(prefix + "gone") + ForeignWriteDetector.MAX_WATCHED_REVISIONS;
     BusyClients busy = new BusyClients(client, prefix);
     try (busy) {
       await().atMost(PATIENCE).until(() -> client.revision() > enough);

@@ -33,15 +33,15 @@ class CheckpointedWriterIT {
       try (EtcdRequests target = new EtcdRequests(config, patience);
           CheckpointedWriter writer =
               new CheckpointedWriter(target, config, MARK, BEGUN, scope, patience)) {
-        writer.read();
-        writer.lookFrom(writer.revision());
+        writer.readCheckpoint();
+        writer.detectForeignWritesAfter(writer.revision());
         assertThat(write(writer, "k", "ours")).isEqualTo(Outcome.WRITTEN);
 
-        assertThat(writer.others()).isEmpty();
+        assertThat(writer.findForeignWrites()).isEmpty();
         client.put("k", "theirs");
         assertThat(write(writer, "k", "ours again")).isEqualTo(Outcome.REFUSED);
         assertThat(client.content()).containsEntry("k", "theirs");
-        assertThat(writer.others()).containsOnlyKeys(EtcdClient.bytes("k"));
+        assertThat(writer.findForeignWrites()).containsOnlyKeys(EtcdClient.bytes("k"));
 
         client.put("other", "theirs");
         assertThat(write(writer, "mine", "ours")).isEqualTo(Outcome.WRITTEN);
@@ -65,12 +65,12 @@ class CheckpointedWriterIT {
           EtcdRequests target = new EtcdRequests(config, patience);
           CheckpointedWriter writer =
               new CheckpointedWriter(target, config, MARK, BEGUN, scope, patience)) {
-        writer.read();
-        writer.lookFrom(writer.revision());
+        writer.readCheckpoint();
+        writer.detectForeignWritesAfter(writer.revision());
         assertThat(write(writer, "copy/k", "ours")).isEqualTo(Outcome.WRITTEN);
         client.put("copy/other", "theirs");
-        writer.read();
-        assertThat(writer.others()).containsOnlyKeys(EtcdClient.bytes("copy/other"));
+        writer.readCheckpoint();
+        assertThat(writer.findForeignWrites()).containsOnlyKeys(EtcdClient.bytes("copy/other"));
         assertThat(write(writer, "copy/k", "ours again")).isEqualTo(Outcome.WRITTEN);
 
         client.put("copy/k", "theirs");
@@ -85,6 +85,6 @@ class CheckpointedWriterIT {
     ChangeSet changes = new ChangeSet();
     changes.set(EtcdClient.bytes(key), EtcdClient.bytes(value));
     ByteString mark = EtcdClient.bytes(value);
-    return writer.write("a test", mark, changes, writer.unchanged(changes), List.of());
+    return writer.write("a test", mark, changes, writer.noForeignWrite(changes), List.of());
   }
 }

@@ -55,15 +55,16 @@ class ConflictScanCheckpointIT {
     KeyIntervals scope = KeyIntervals.ALL.without(List.of(bytes("picsou/")));
     CheckpointedWriter next =
         new CheckpointedWriter(target, config, bytes(MARK), bytes("picsou/begun"), scope, PATIENCE);
-    next.read();
+    next.readCheckpoint();
     return next;
   }
 
   private void write(String key) throws InterruptedException {
-    writer.others();
+    writer.findForeignWrites();
     ChangeSet changes = new ChangeSet();
     changes.set(bytes(key), bytes("v"));
-    assertThat(writer.write("a test", bytes(key), changes, writer.unchanged(changes), List.of()))
+    assertThat(
+            writer.write("a test", bytes(key), changes, writer.noForeignWrite(changes), List.of()))
         .isEqualTo(Outcome.WRITTEN);
   }
 
@@ -74,7 +75,7 @@ class ConflictScanCheckpointIT {
 
   private Set<ByteString> foundByTheNext() throws InterruptedException {
     try (CheckpointedWriter next = open()) {
-      return next.others().keySet();
+      return next.findForeignWrites().keySet();
     }
   }
 
@@ -107,15 +108,15 @@ class ConflictScanCheckpointIT {
     for (int i = 0; i < 5; i++) {
       client.put("lost/" + i, "with the restore");
     }
-    writer.read();
-    writer.others();
+    writer.readCheckpoint();
+    writer.findForeignWrites();
     cluster.restore(backup, true);
     try (EtcdClient restored = new EtcdClient(cluster.endpoint(0))) {
       restored.put("theirs", "kept");
     }
     write("ours/2");
 
-    assertThat(writer.others()).containsOnlyKeys(bytes("theirs"));
+    assertThat(writer.findForeignWrites()).containsOnlyKeys(bytes("theirs"));
     assertThat(foundByTheNext()).containsOnly(bytes("theirs"));
   }
 }
