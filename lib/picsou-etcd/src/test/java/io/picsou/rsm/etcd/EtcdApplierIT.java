@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One target cluster for all tests; each uses a log, and so a progress key, of its own. */
+/** All tests share one target cluster. Each uses its own log name, and thus its own checkpoint. */
 class EtcdApplierIT {
   @TempDir static Path directory;
   private static EtcdCluster cluster;
@@ -75,7 +75,7 @@ class EtcdApplierIT {
   }
 
   @Test
-  void remembersWhatItAppliedTogetherWithTheData() throws InterruptedException {
+  void writesTheCheckpointTogetherWithTheData() throws InterruptedException {
     try (EtcdApplier applier = open("memory")) {
       assertThat(applier.applied()).isZero();
       applier.apply(frame(1, singles("memory/", 300)));
@@ -153,7 +153,7 @@ class EtcdApplierIT {
 
   /** Both get each entry at the same moment, as those of a quiet log do. */
   @Test
-  void anApplierNoticesThatAnotherWasJustAsFar() throws InterruptedException {
+  void detectsAnotherApplierAtTheSameSequence() throws InterruptedException {
     try (EtcdApplier one = open("pace");
         EtcdApplier other = open("pace")) {
       one.apply(frame(1, singles("pace/", 1)));
@@ -181,7 +181,7 @@ class EtcdApplierIT {
 
   /** As if both clusters had been exchanged by mistake. */
   @Test
-  void doesNotChangeAKeyThatOthersHaveWritten() throws InterruptedException {
+  void doesNotOverwriteAForeignKey() throws InterruptedException {
     client.put("theirs/before", "1");
     EtcdConfig config = ReaderRun.config(cluster.endpoint(0));
     try (EtcdApplier applier = EtcdApplier.open(config, "polite")) {
@@ -207,8 +207,8 @@ class EtcdApplierIT {
       applier.flush();
     }
     String[] replace = {EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE};
-    EtcdConfig rude = ReaderRun.config(cluster.endpoint(0), replace);
-    try (EtcdApplier applier = EtcdApplier.open(rude, "polite")) {
+    EtcdConfig replacing = ReaderRun.config(cluster.endpoint(0), replace);
+    try (EtcdApplier applier = EtcdApplier.open(replacing, "polite")) {
       applier.apply(frame(4, List.of(one("theirs/later", "ours"))));
       applier.flush();
     }
@@ -221,7 +221,7 @@ class EtcdApplierIT {
         .containsEntry("theirs/later", "still ours");
   }
 
-  /** Waits as long as a source of the target may answer that it is there. */
+  /** Retries while the sink waits for an answer to its probe for two-way replication. */
   private static void flush(EtcdApplier applier) throws InterruptedException {
     while (true) {
       try {
@@ -234,7 +234,7 @@ class EtcdApplierIT {
   }
 
   @Test
-  void noticesThatItsProgressWasTakenBack() throws InterruptedException {
+  void detectsThatTheCheckpointMovedBackwards() throws InterruptedException {
     try (EtcdApplier applier = open("reset")) {
       applier.apply(frame(1, singles("reset/", 3)));
       applier.flush();
@@ -247,7 +247,7 @@ class EtcdApplierIT {
   }
 
   @Test
-  void entriesThatChangeNothingGoAlongWithTheNextThatDoes() throws InterruptedException {
+  void batchesEmptyEntriesWithTheNextChange() throws InterruptedException {
     EtcdRevision nothing = new EtcdRevision(List.of());
     try (EtcdApplier applier = open("idle")) {
       long before = client.revision();
@@ -271,7 +271,7 @@ class EtcdApplierIT {
 
   @Tag("slow")
   @Test
-  void noticesWithoutAnEntryThatItsTargetWasSetBack() throws InterruptedException {
+  void detectsARestoredTargetWhileIdle() throws InterruptedException {
     try (EtcdApplier applier = open("older")) {
       applier.apply(frame(1, singles("older/", 3)));
       applier.flush();
@@ -300,7 +300,7 @@ class EtcdApplierIT {
   }
 
   @Test
-  void carriesARealLogWithTransactionsOf128Operations(@TempDir Path source)
+  void appliesARealLogWithTransactionsOf128Operations(@TempDir Path source)
       throws InterruptedException {
     try (EtcdCluster a = EtcdCluster.start(source, 1);
         EtcdClient writer = new EtcdClient(a.endpoint(0));

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a cluster knows its clients: by certificates, which its operator renews, and by users, whose
- * rights end at what they need. All of them can name a user before the cluster asks for one.
+ * The security setup of a test cluster: certificates that can be renewed, and users with minimal
+ * permissions. Clients send their user name even before authentication is enabled.
  */
 final class Access {
-  /** Copies from the cluster. */
+  /** The user that replicates from the cluster. */
   static final String READER = "reader";
 
-  /** Copies into the cluster. */
+  /** The user that replicates into the cluster. */
   static final String WRITER = "writer";
 
   private static final String OPERATOR = "root";
@@ -74,18 +74,19 @@ final class Access {
     return settings;
   }
 
-  /** Nobody believes the old certificates any more, once a member has started again. */
+  /** Replaces the certificates. A member rejects the old ones after its next restart. */
   void renew() {
     TestCertificate.renew(directory);
   }
 
-  /** From now on everybody has only the rights that the docs ask for. */
-  void limit(EtcdCluster cluster, Link link) {
+  /** Enables authentication, and gives each user only the permissions that the docs require. */
+  void restrictUsers(EtcdCluster cluster, Link link) {
     if (!Etcdctl.hasUser(cluster, OPERATOR)) {
-      Etcdctl.addUser(cluster, READER, List.of(LogLink.MARKERS), List.of(link.read()));
+      Etcdctl.addUser(cluster, READER, List.of(LogLink.MARKERS), List.of(link.readablePrefix()));
       String copies = link.range.prefix();
-      List<String> others = link.read().equals(copies) ? List.of() : List.of(link.read());
-      Etcdctl.addUser(cluster, WRITER, List.of(copies, Range.MARKS), others);
+      List<String> others =
+          link.readablePrefix().equals(copies) ? List.of() : List.of(link.readablePrefix());
+      Etcdctl.addUser(cluster, WRITER, List.of(copies, Range.RESERVED_PREFIX), others);
       Etcdctl.enableAuthentication(cluster);
     }
   }

@@ -15,23 +15,27 @@ import java.util.Random;
 import java.util.function.Function;
 
 /**
- * The clients of one cluster, which write at random. Their values begin with their tag, and each of
- * their transactions at a target puts one. Not thread-safe.
+ * The clients of one cluster, which write randomly. Their values start with a tag, and each of
+ * their transactions in a target puts at least one value, so that a check can recognize them. Not
+ * thread-safe.
  */
 final class Clients implements AutoCloseable {
   static final String KEYS = "k/";
   private static final int KEY_COUNT = 300;
 
-  /** Fits into a request of 1.5 MB beside what a copy needs. */
+  /**
+   * The largest transaction that fits into a request of 1.5 MB together with the keys of the
+   * replication.
+   */
   private static final int LARGEST = 1_555_000;
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   private final EtcdCluster cluster;
-  private final Runnable makeRoom;
+  private final Runnable freeSpace;
   private final Random random;
 
-  /** Leases that have not ended; whether they are renewed. */
+  /** The live leases, each mapped to whether it is renewed. */
   private final Map<Long, Boolean> leases = new LinkedHashMap<>();
 
   private String tag;
@@ -39,11 +43,11 @@ final class Clients implements AutoCloseable {
   private long written;
 
   /**
-   * @param makeRoom called when the cluster is full
+   * @param freeSpace called when the cluster is full
    */
-  Clients(EtcdCluster cluster, Runnable makeRoom, Random random, String tag) {
+  Clients(EtcdCluster cluster, Runnable freeSpace, Random random, String tag) {
     this.cluster = cluster;
-    this.makeRoom = makeRoom;
+    this.freeSpace = freeSpace;
     this.random = random;
     this.tag = tag;
   }
@@ -52,8 +56,8 @@ final class Clients implements AutoCloseable {
     return tag;
   }
 
-  /** Tells later writes from earlier ones. */
-  void rename(String next) {
+  /** Changes the tag, so that later writes can be distinguished from earlier ones. */
+  void setTag(String next) {
     tag = next;
   }
 
@@ -61,7 +65,7 @@ final class Clients implements AutoCloseable {
   void write(int count) {
     for (int i = 0; i < count; i++) {
       Function<EtcdClient, Long> write = next();
-      ask(write);
+      call(write);
     }
   }
 
@@ -108,7 +112,7 @@ final class Clients implements AutoCloseable {
 
   void put(String key) {
     String value = value();
-    ask(each -> each.put(key, value));
+    call(each -> each.put(key, value));
   }
 
   /** One transaction that puts a key, and deletes another one if that is not null. */
@@ -117,7 +121,7 @@ final class Clients implements AutoCloseable {
     if (deleted != null && !deleted.equals(key)) {
       operations.add(EtcdClient.deleteOp(deleted));
     }
-    ask(each -> each.txn(operations));
+    call(each -> each.txn(operations));
   }
 
   /** One transaction of about so many bytes. */
@@ -127,7 +131,7 @@ final class Clients implements AutoCloseable {
     for (int i = 0; i < keys; i++) {
       operations.add(EtcdClient.putOp(KEYS + "large/" + i, value(bytes / keys)));
     }
-    ask(each -> each.txn(operations));
+    call(each -> each.txn(operations));
   }
 
   /** A transaction of 1 MB, or up to the largest that a request takes. */
@@ -135,14 +139,14 @@ final class Clients implements AutoCloseable {
     writeLarge(1_000_000 + random.nextInt(LARGEST - 1_000_000));
   }
 
-  /** Keys that go when their leases end; some leases are renewed. */
+  /** Puts keys with leases. Some of the leases are renewed, and the others expire. */
   void writeLeased(int count, int seconds) {
     for (int i = 0; i < count; i++) {
       String key = key();
       String value = value();
-      long lease = ask(each -> each.grant(seconds));
+      long lease = call(each -> each.grant(seconds));
       leases.put(lease, random.nextBoolean());
-      ask(
+      call(
           each -> {
             each.put(key, value, lease);
             return true;
@@ -152,17 +156,17 @@ final class Clients implements AutoCloseable {
 
   /** Renews leases; to be called every second. */
   void renew() {
-    leases.entrySet().removeIf(each -> !ask(client -> isAlive(client, each)));
+    leases.entrySet().removeIf(each -> !call(client -> isAlive(client, each)));
   }
 
   private static boolean isAlive(EtcdClient client, Map.Entry<Long, Boolean> lease) {
     return lease.getValue() ? client.renew(lease.getKey()) : client.isAlive(lease.getKey());
   }
 
-  /** Ends all leases, so that no key goes by itself any more. */
+  /** Revokes all leases, so that no key expires any more. */
   void endLeases() {
     renew();
-    leases.keySet().forEach(lease -> ask(client -> end(client, lease)));
+    leases.keySet().forEach(lease -> call(client -> end(client, lease)));
     leases.clear();
   }
 
@@ -173,22 +177,22 @@ final class Clients implements AutoCloseable {
     return true;
   }
 
-  /** Asks a member until it answers: elections take a moment. */
-  <T> T ask(Function<EtcdClient, T> question) {
+  /** Retries a request until it succeeds, for example after a leader election. */
+  <T> T call(Function<EtcdClient, T> request) {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (true) {
       if (client == null) {
         client = cluster.client(0);
       }
       try {
-        return question.apply(client);
+        return request.apply(client);
       } catch (StatusRuntimeException | UncheckedExecutionException e) {
         close();
         if (System.nanoTime() - deadline > 0) {
           throw e;
         }
         if (Status.fromThrowable(e).getCode() == Status.Code.RESOURCE_EXHAUSTED) {
-          makeRoom.run();
+          freeSpace.run();
         }
       }
     }

@@ -1,23 +1,23 @@
 package io.picsou.rsm.etcd.rounds;
 
-/** Closes all, also if some cannot be closed. */
+/** Closes several resources, even if some of them fail to close. */
 final class Closing {
   private Closing() {}
 
-  /** Null stands for what was never opened. */
-  static void all(AutoCloseable... some) {
-    AssertionError trouble = null;
-    for (AutoCloseable each : some) {
+  /** Null elements are skipped. */
+  static void all(AutoCloseable... resources) {
+    AssertionError failure = null;
+    for (AutoCloseable each : resources) {
       try {
         if (each != null) {
           each.close();
         }
       } catch (Exception | AssertionError e) {
-        trouble = new AssertionError("cannot close " + each, e);
+        failure = new AssertionError("cannot close " + each, e);
       }
     }
-    if (trouble != null) {
-      throw trouble;
+    if (failure != null) {
+      throw failure;
     }
   }
 }

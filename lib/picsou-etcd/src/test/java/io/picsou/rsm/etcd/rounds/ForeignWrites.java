@@ -6,12 +6,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What others wrote: the copied keys of the target that its own clients changed last. */
+/** The keys in the target's replicated range that its own clients changed last. */
 final class ForeignWrites {
-  /** By key: how many states the source had then. */
+  /** The number of source states at the time when each key was written. */
   private final Map<String, Integer> keys = new TreeMap<>();
 
-  /** Those that a log may have taken over, because it was allowed to. */
+  /** The keys that a log may have overwritten while it was allowed to. */
   private final Set<String> released = new TreeSet<>();
 
   void add(String key, int sourceStates) {
@@ -27,16 +27,16 @@ final class ForeignWrites {
     return released.contains(key);
   }
 
-  boolean contain(String key) {
+  boolean contains(String key) {
     return keys.containsKey(key);
   }
 
-  boolean containAll(Set<String> some) {
+  boolean containsAll(Set<String> some) {
     return some.size() <= keys.size() && keys.keySet().containsAll(some);
   }
 
-  /** They were replaced, as the user allowed. */
-  void forget(String key) {
+  /** Removes a key that was overwritten with the user's permission. */
+  void remove(String key) {
     keys.remove(key);
   }
 
@@ -48,7 +48,7 @@ final class ForeignWrites {
     return keys.keySet();
   }
 
-  /** Those that the target has in another way than the source. */
+  /** Returns the foreign keys whose value differs from the source's. */
   Set<String> different(SourceStates source, Map<String, String> target) {
     Map<String, String> wanted = source.newest();
     Set<String> found = new TreeSet<>(keys.keySet());
@@ -56,13 +56,13 @@ final class ForeignWrites {
     return found;
   }
 
-  /** Whether the source has changed one of some keys later. */
-  boolean precede(SourceStates source, Set<String> some) {
+  /** Returns whether the source has changed one of these keys after its foreign write. */
+  boolean changedLaterAtSource(SourceStates source, Set<String> some) {
     return some.stream().anyMatch(key -> source.changedSince(keys.get(key), key));
   }
 
   /** Whether the source ever had one of these keys. */
-  boolean touch(SourceStates source) {
+  boolean everWrittenAtSource(SourceStates source) {
     return keys.keySet().stream().anyMatch(key -> source.changedSince(0, key));
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All that a cluster has been through, revision by revision. Long values are shortened. */
+/** The recorded history of a cluster, revision by revision. Long values are shortened. */
 final class History {
   private static final int LONG = 60;
 
@@ -24,7 +24,7 @@ final class History {
    * @param changes values by key; null for deletions
    */
   record Revision(long number, boolean restored, Map<String, String> changes) {
-    /** Changes a copy of the keys in the same way. */
+    /** Applies this revision to a map of keys. */
     void applyTo(Map<String, String> keys) {
       if (restored) {
         keys.clear();
@@ -40,7 +40,7 @@ final class History {
     }
   }
 
-  /** Reads what is new. */
+  /** Reads the revisions since the last call. */
   void read(EtcdClient client) {
     List<Revision> read = new ArrayList<>();
     client.events(last, event -> add(read, event));
@@ -65,13 +65,13 @@ final class History {
   }
 
   private static String text(String key, ByteString value) {
-    return value.size() <= LONG || key.startsWith(Range.MARKS)
+    return value.size() <= LONG || key.startsWith(Range.RESERVED_PREFIX)
         ? value.toStringUtf8()
         : "%s… (%d bytes, %08x)"
             .formatted(value.substring(0, 12).toStringUtf8(), value.size(), value.hashCode());
   }
 
-  /** The cluster was restored. */
+  /** Records that the cluster was restored from a backup. */
   void restart(EtcdClient client) {
     Map<String, String> found = new TreeMap<>();
     last =
@@ -93,7 +93,7 @@ final class History {
     return revisions.get(index);
   }
 
-  /** The keys at the end. */
+  /** Returns the keys at the last recorded revision. */
   Map<String, String> content() {
     return content;
   }

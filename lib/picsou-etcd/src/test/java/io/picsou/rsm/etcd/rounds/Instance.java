@@ -2,14 +2,17 @@ package io.picsou.rsm.etcd.rounds;
 
 import java.util.List;
 
-/** One of several processes that carry changes to a target; here it is a thread or two. */
+/**
+ * One of several processes that replicate to a target. In these tests it consists of one or two
+ * threads.
+ */
 interface Instance {
-  /** Why it has ended by itself; null if it goes on. */
+  /** Returns why it has failed, or null if it is running. */
   Throwable failure();
 
-  /** What it told its user. */
-  List<String> said();
+  /** Returns the messages that it has logged for the operator. */
+  List<String> messages();
 
-  /** Ends it, and waits until it has ended. */
+  /** Stops it, and waits until it has stopped. */
   void stop();
 }

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What carries changes from one site to another: instances of a mirror, or replicas of a log. Each
- * reaches the target by lines of its own. To kill one, its lines are cut for good: then the target
- * sees what it would see after a {@code kill -9}.
+ * Replicates from one site to another, with either the instances of a mirror or the replicas of a
+ * log. Each instance reaches the target through its own proxies. Killing an instance closes them,
+ * so that the target sees the same as after a {@code kill -9}.
  */
 abstract class Link implements AutoCloseable {
   final Site from;
@@ -22,7 +22,7 @@ abstract class Link implements AutoCloseable {
   private final List<Running> killed = new ArrayList<>();
   private boolean replaces;
 
-  private record Running(int number, Instance instance, List<CuttingProxy> lines) {}
+  private record Running(int number, Instance instance, List<CuttingProxy> proxies) {}
 
   Link(Site from, Site to, Range range) {
     this.from = from;
@@ -38,45 +38,45 @@ abstract class Link implements AutoCloseable {
    */
   abstract Instance open(int number, Map<String, String> target, boolean replaces);
 
-  /** The beginning of the keys that its user has to read at the source. */
-  abstract String read();
-
-  /** Whether a revision of the target that has a mark leaves no keys to copy. */
-  abstract boolean isWhole(Revision marked);
-
-  /** Has all keys copied again, if an operator can ask for that. */
-  void askForSnapshot() {}
+  /** Returns the prefix of the keys that its user must be able to read at the source. */
+  abstract String readablePrefix();
 
   /**
-   * Whether it cannot leave things as they are: it has to replace what others wrote, or to stop.
+   * Returns whether the checkpoint in this revision of the target says that all keys are copied.
    */
-  abstract boolean isDisturbed(TargetCheck check);
+  abstract boolean isCopyComplete(Revision revision);
 
-  /** Whether what others wrote is a reason to stop. */
+  /** Requests a snapshot, if this kind of link supports that. */
+  void askForSnapshot() {}
+
+  /** Returns whether a foreign write forces the link either to overwrite it or to stop. */
+  abstract boolean hasConflict(TargetCheck check);
+
+  /** Returns whether the foreign writes are a valid reason to stop. */
   abstract boolean mayStop(TargetCheck check);
 
   /**
    * Starts an instance.
    *
-   * @param replaced whether it may replace what others wrote
+   * @param replaced whether it may overwrite foreign keys
    */
   void start(boolean replaced) {
     replaces = replaced;
-    List<CuttingProxy> lines = new ArrayList<>();
+    List<CuttingProxy> proxies = new ArrayList<>();
     for (int member = 0; member < to.cluster.size(); member++) {
       try {
-        lines.add(new CuttingProxy(to.cluster.port(member), 0));
+        proxies.add(new CuttingProxy(to.cluster.port(member), 0));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
-    String target = lines.stream().map(CuttingProxy::endpoint).collect(Collectors.joining(","));
+    String target = proxies.stream().map(CuttingProxy::endpoint).collect(Collectors.joining(","));
     int number = 0;
     while (isTaken(number)) {
       number++;
     }
     Instance instance = open(number, to.settings(Access.WRITER, target), replaced);
-    running.add(new Running(number, instance, lines));
+    running.add(new Running(number, instance, proxies));
   }
 
   private boolean isTaken(int number) {
@@ -92,20 +92,21 @@ abstract class Link implements AutoCloseable {
   }
 
   /**
-   * All connections to the target break.
+   * Breaks all connections to the target.
    *
-   * @param silently without a sign, as behind a router that has forgotten them
+   * @param silently whether to drop their packets without closing them, as a router does that has
+   *     lost its state
    */
   void disconnect(boolean silently) {
     running.stream()
-        .flatMap(each -> each.lines().stream())
+        .flatMap(each -> each.proxies().stream())
         .forEach(silently ? CuttingProxy::freezeAll : CuttingProxy::cutAll);
   }
 
   /** Kills the instance that was started first. */
   void killOne() {
     Running one = running.remove(0);
-    one.lines().forEach(CuttingProxy::close);
+    one.proxies().forEach(CuttingProxy::close);
     killed.add(one);
   }
 
@@ -115,34 +116,34 @@ abstract class Link implements AutoCloseable {
     }
   }
 
-  /** Ends all instances as a user does. */
+  /** Stops all instances gracefully. */
   void stopAll() {
     running.forEach(each -> each.instance().stop());
-    running.forEach(each -> each.lines().forEach(CuttingProxy::close));
+    running.forEach(each -> each.proxies().forEach(CuttingProxy::close));
     running.clear();
   }
 
-  /** Why nothing is carried any more; null if an instance goes on. */
+  /** Returns why replication has stopped, or null if an instance is still running. */
   Throwable failure() {
     boolean allEnded = running.stream().allMatch(each -> each.instance().failure() != null);
     return allEnded && !running.isEmpty() ? running.get(0).instance().failure() : null;
   }
 
-  /** Whether a running instance told its user something. */
-  boolean says(String text) {
-    return said().stream().anyMatch(line -> line.contains(text));
+  /** Returns whether a running instance has logged this text. */
+  boolean hasLogged(String text) {
+    return messages().stream().anyMatch(line -> line.contains(text));
   }
 
-  /** What the running instances told their users, and why some have ended. */
-  List<String> said() {
-    List<String> said = new ArrayList<>();
+  /** Returns the messages and failures of the running instances. */
+  List<String> messages() {
+    List<String> messages = new ArrayList<>();
     for (Running each : running) {
-      said.addAll(each.instance().said());
+      messages.addAll(each.instance().messages());
       if (each.instance().failure() != null) {
-        said.add(each.instance().failure().toString());
+        messages.add(each.instance().failure().toString());
       }
     }
-    return said;
+    return messages;
   }
 
   @Override

@@ -16,10 +16,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Replicas of a log, each with a source, a topic and a sink. */
 final class LogLink extends Link {
-  static final String MARKS = Range.MARKS + "applied/";
+  static final String APPLIED_PREFIX = Range.RESERVED_PREFIX + "applied/";
 
-  /** What sources write. */
-  static final String MARKERS = MARKS + "snapshot/";
+  /** The prefix of the snapshot markers, which sources write. */
+  static final String MARKERS = APPLIED_PREFIX + "snapshot/";
 
   private final String log;
   private final List<Topic> topics = new ArrayList<>();
@@ -53,9 +53,9 @@ final class LogLink extends Link {
     return EtcdConfig.of(settings);
   }
 
-  /** Takes note of what a replica has read. */
-  void note(Frame run) {
-    for (Entry each : run.entries()) {
+  /** Records what a replica has read, and checks that all replicas read the same entries. */
+  void recordFrame(Frame frame) {
+    for (Entry each : frame.entries()) {
       int hash = Arrays.hashCode(EntryCodec.encode(each));
       Integer others = hashes.putIfAbsent(each.sequence(), hash);
       if (others != null && others != hash && !from.wasRestored()) {
@@ -77,31 +77,31 @@ final class LogLink extends Link {
 
   @Override
   void askForSnapshot() {
-    from.clients.ask(client -> client.put(MARKERS + log, "begin"));
+    from.clients.call(client -> client.put(MARKERS + log, "begin"));
   }
 
   @Override
-  String read() {
+  String readablePrefix() {
     return "";
   }
 
   @Override
-  boolean isWhole(Revision marked) {
-    String mark = marked.changes().get(MARKS + log);
-    if (mark == null) {
+  boolean isCopyComplete(Revision revision) {
+    String checkpoint = revision.changes().get(APPLIED_PREFIX + log);
+    if (checkpoint == null) {
       return false;
     }
-    Map.Entry<Long, Boolean> snapshot = snapshots.floorEntry(Long.parseLong(mark));
+    Map.Entry<Long, Boolean> snapshot = snapshots.floorEntry(Long.parseLong(checkpoint));
     return snapshot == null || !snapshot.getValue();
   }
 
   @Override
-  boolean isDisturbed(TargetCheck check) {
-    return check.others().precede(check.source(), check.disturbed());
+  boolean hasConflict(TargetCheck check) {
+    return check.foreignWrites().changedLaterAtSource(check.source(), check.conflictingKeys());
   }
 
   @Override
   boolean mayStop(TargetCheck check) {
-    return check.others().touch(check.source());
+    return check.foreignWrites().everWrittenAtSource(check.source());
   }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A source that reads a member into a topic, and a sink that applies the topic to the target. */
 final class LogReplica implements Instance {
   private static final Duration TICK = Duration.ofMillis(100);
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final String log;
   private final int number;
@@ -23,7 +23,7 @@ final class LogReplica implements Instance {
   private final EtcdConfig target;
   private final Topic topic;
   private final LogLink link;
-  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final List<String> messages = new CopyOnWriteArrayList<>();
   private final List<Thread> threads;
   private volatile boolean stop;
   private volatile Throwable failure;
@@ -60,12 +60,12 @@ final class LogReplica implements Instance {
   }
 
   private void read() throws InterruptedException {
-    try (EtcdLogReader reader = EtcdLogReader.open(source, log, topic.place())) {
+    try (EtcdLogReader reader = EtcdLogReader.open(source, log, topic.offset())) {
       while (!stop) {
-        Frame run = reader.read(1 << 20, TICK);
-        if (run != null) {
-          link.note(run);
-          topic.add(run, reader.place(run.last()));
+        Frame frame = reader.read(1 << 20, TICK);
+        if (frame != null) {
+          link.recordFrame(frame);
+          topic.add(frame, reader.place(frame.last()));
         }
       }
     }
@@ -74,10 +74,10 @@ final class LogReplica implements Instance {
   private void apply() throws InterruptedException {
     while (!stop) {
       try (StandbyApplier applier =
-          StandbyApplier.of(EtcdApplier.prepare(target, log, PATIENCE), number)) {
+          StandbyApplier.of(EtcdApplier.prepare(target, log, TIMEOUT), number)) {
         apply(applier);
       } catch (SetBackException e) {
-        said.add(e.getMessage());
+        messages.add(e.getMessage());
       }
     }
   }
@@ -88,11 +88,11 @@ final class LogReplica implements Instance {
       try {
         applier.keepUp();
         next = next < 0 ? topic.find(applier.applied() + 1) : next;
-        Frame run = next < 0 ? null : topic.get(next);
-        if (run == null) {
+        Frame frame = next < 0 ? null : topic.get(next);
+        if (frame == null) {
           Thread.sleep(TICK.toMillis());
         } else {
-          applier.apply(run);
+          applier.apply(frame);
           next++;
         }
       } catch (SetBackException e) {
@@ -103,7 +103,7 @@ final class LogReplica implements Instance {
         if (!e.retriable()) {
           throw e;
         }
-        said.add(e.getMessage());
+        messages.add(e.getMessage());
       }
     }
   }
@@ -114,8 +114,8 @@ final class LogReplica implements Instance {
   }
 
   @Override
-  public List<String> said() {
-    return said;
+  public List<String> messages() {
+    return messages;
   }
 
   @Override

@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class MirrorLink extends Link {
   private static final MirrorOptions OPTIONS =
       new MirrorOptions(Path.of("target/rescue"), 0, false);
-  private static final String MARKS = Range.MARKS + "mirror/";
+  private static final String CHECKPOINT_PREFIX = Range.RESERVED_PREFIX + "mirror/";
 
   MirrorLink(Site from, Site to, Range range) {
     super(from, to, range);
@@ -32,28 +32,28 @@ final class MirrorLink extends Link {
   }
 
   @Override
-  String read() {
+  String readablePrefix() {
     return range.prefix();
   }
 
   @Override
-  boolean isWhole(Revision marked) {
-    String mark = marked.changes().get(MARKS + range.prefix());
-    return mark != null && !mark.contains(" copied=<");
+  boolean isCopyComplete(Revision revision) {
+    String checkpoint = revision.changes().get(CHECKPOINT_PREFIX + range.prefix());
+    return checkpoint != null && !checkpoint.contains(" copied=<");
   }
 
   @Override
-  boolean isDisturbed(TargetCheck check) {
-    return !check.disturbed().isEmpty();
+  boolean hasConflict(TargetCheck check) {
+    return !check.conflictingKeys().isEmpty();
   }
 
   @Override
   boolean mayStop(TargetCheck check) {
-    return !check.others().isEmpty();
+    return !check.foreignWrites().isEmpty();
   }
 
   private static final class Run implements Instance {
-    private final List<String> said = new CopyOnWriteArrayList<>();
+    private final List<String> messages = new CopyOnWriteArrayList<>();
     private final Thread thread;
     private volatile boolean stop;
     private volatile Throwable failure;
@@ -65,9 +65,9 @@ final class MirrorLink extends Link {
     }
 
     private void run(MirrorSettings settings) {
-      try (Mirror mirror = new Mirror(settings, OPTIONS, () -> stop, said::add)) {
+      try (Mirror mirror = new Mirror(settings, OPTIONS, () -> stop, messages::add)) {
         mirror.run(false);
-        failure = stop ? null : new AssertionError("it has ended without a word");
+        failure = stop ? null : new AssertionError("the mirror has stopped without an error");
       } catch (InterruptedException | RuntimeException | Error e) {
         failure = e;
       }
@@ -79,8 +79,8 @@ final class MirrorLink extends Link {
     }
 
     @Override
-    public List<String> said() {
-      return said;
+    public List<String> messages() {
+      return messages;
     }
 
     @Override

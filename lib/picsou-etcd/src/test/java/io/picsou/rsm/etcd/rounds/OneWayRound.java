@@ -6,17 +6,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A mirror or a log keeps a target equal to a source, while others write to the target, too. Each
- * state on the way is checked by {@link TargetCheck}.
+ * A mirror or a log keeps a target equal to a source, while other clients also write to the target.
+ * {@link TargetCheck} verifies every intermediate state.
  */
 final class OneWayRound extends Round {
-  /** How many times both are compared until a full cluster gets room. */
-  private static final int ROOM_TICKS = 40;
+  /** A full cluster gets free space after this many comparisons. */
+  private static final int FREE_SPACE_TICKS = 40;
 
-  /** What a user has to do beside allowing it if a snapshot would undo what others wrote. */
+  /** Matches the advice in the error for a snapshot that would undo foreign writes. */
   private static final Pattern DELETE = Pattern.compile("or delete key (\\S+) and set");
 
-  /** What a user has to do before a snapshot if the link the other way has ended. */
+  /**
+   * Matches the advice in the error for a snapshot that the checkpoint of a former reverse link
+   * prevents.
+   */
   private static final Pattern ENDED = Pattern.compile("sink is gone, delete key (\\S+)\\. ");
 
   private final boolean log;
@@ -26,22 +29,22 @@ final class OneWayRound extends Round {
   private Site target;
   private Link link;
   private TargetCheck check;
-  private int turns;
+  private int directionChanges;
   private int ticks;
 
-  OneWayRound(boolean log, long seed, Set<Trouble> allowed) {
+  OneWayRound(boolean log, long seed, Set<Fault> allowed) {
     super(log ? "log" : "mirror", seed, allowed);
     this.log = log;
     this.range = new Range(random.nextInt(3) == 0 ? "" : Clients.KEYS);
     this.replaces = random.nextInt(4) == 0;
-    tell("keys '%s'%s", range.prefix(), replaces ? ", replacing others" : "");
+    describe("keys '%s'%s", range.prefix(), replaces ? ", replacing foreign keys" : "");
   }
 
   @Override
   void start(Path directory) {
-    source = open("a", directory, Trouble.FULL_SOURCE);
-    target = open("b", directory, Trouble.FULL_TARGET);
-    tell("%d members to %d", source.cluster.size(), target.cluster.size());
+    source = open("a", directory, Fault.FULL_SOURCE);
+    target = open("b", directory, Fault.FULL_TARGET);
+    describe("%d members to %d", source.cluster.size(), target.cluster.size());
     source.clients.write(50);
     connect(newLink());
     for (int i = random.nextInt(3) / 2; i >= 0; i--) {
@@ -51,20 +54,20 @@ final class OneWayRound extends Round {
 
   private Link newLink() {
     return log
-        ? new LogLink("log" + turns, source, target, range)
+        ? new LogLink("log" + directionChanges, source, target, range)
         : new MirrorLink(source, target, range);
   }
 
   private void connect(Link next) {
     link = next;
-    look();
+    recordHistories();
     SourceStates states = new SourceStates(source.history, range);
-    check = new TargetCheck(target.history, states, range, link::isWhole);
+    check = new TargetCheck(target.history, states, range, link::isCopyComplete);
   }
 
-  private void look() {
-    target.look();
-    source.look();
+  private void recordHistories() {
+    target.recordHistory();
+    source.recordHistory();
   }
 
   @Override
@@ -88,80 +91,83 @@ final class OneWayRound extends Round {
   }
 
   @Override
-  void pardon() {
-    check.pardon();
+  void allowUnknownStates() {
+    check.allowUnknownStates();
   }
 
   @Override
   boolean settled() {
-    if (++ticks % ROOM_TICKS == 0) {
-      makeRoom();
+    if (++ticks % FREE_SPACE_TICKS == 0) {
+      freeSpace();
     }
     Throwable failure = link.failure();
-    look();
+    recordHistories();
     check.check(target.clients.tag(), link.replaces());
     if (failure != null) {
-      allow(failure);
+      recoverFrom(failure);
       return true;
     }
-    return check.isUpToDate() && !link.isDisturbed(check);
+    return check.isUpToDate() && !link.hasConflict(check);
   }
 
-  private void makeRoom() {
-    if (draws(Trouble.FULL_TARGET) || draws(Trouble.FULL_SOURCE)) {
-      target.makeRoom();
-      source.makeRoom();
+  private void freeSpace() {
+    if (includes(Fault.FULL_TARGET) || includes(Fault.FULL_SOURCE)) {
+      target.freeSpace();
+      source.freeSpace();
     }
   }
 
   @Override
   String difference() {
-    return "it lacks %s; others wrote %s; it says %s"
-        .formatted(check.missing(), check.disturbed(), link.said());
+    return "the target lacks %s; foreign writes: %s; messages: %s"
+        .formatted(check.missing(), check.conflictingKeys(), link.messages());
   }
 
-  /** The link has stopped because of what others wrote. Started again it stops again. */
-  private void allow(Throwable failure) {
+  /**
+   * Handles a link that has stopped because of foreign writes. It must stop again after a restart,
+   * and recover once it may overwrite them.
+   */
+  private void recoverFrom(Throwable failure) {
     Matcher ended = ENDED.matcher(String.valueOf(failure.getMessage()));
     if (ended.find()) {
       link.stopAll();
-      source.forget(ended.group(1));
+      source.deletePrefix(ended.group(1));
       startLink();
       settle();
       return;
     }
-    requireReason(failure);
+    requireValidReason(failure);
     link.stopAll();
     if (random.nextBoolean()) {
-      tell("compacted before the restart");
+      describe("compacted before the restart");
       target.compact();
     }
     link.start(false);
     await("started again, it stops again", () -> link.failure() != null);
-    requireReason(link.failure());
+    requireValidReason(link.failure());
     Matcher advice = DELETE.matcher(link.failure().getMessage());
     link.stopAll();
     if (advice.find()) {
-      target.forget(advice.group(1));
-      check.pardon();
+      target.deletePrefix(advice.group(1));
+      check.allowUnknownStates();
     }
     link.start(true);
     settle();
     link.stopAll();
     if (log) {
-      check.others().release();
+      check.foreignWrites().release();
     } else {
-      check.others().keys().clear();
+      check.foreignWrites().keys().clear();
     }
     startLink();
   }
 
-  private void requireReason(Throwable failure) {
-    look();
+  private void requireValidReason(Throwable failure) {
+    recordHistories();
     check.check(target.clients.tag(), false);
     String message = String.valueOf(failure.getMessage());
     boolean mayStop = link.mayStop(check) && (!link.replaces() || DELETE.matcher(message).find());
-    if (!mayStop || check.others().keys().stream().noneMatch(message::contains)) {
+    if (!mayStop || check.foreignWrites().keys().stream().noneMatch(message::contains)) {
       throw new AssertionError("it has stopped: " + failure, failure);
     }
   }
@@ -175,10 +181,10 @@ final class OneWayRound extends Round {
     if (!log && !stopWithCompleteCopy()) {
       return;
     }
-    exchange();
+    swapSites();
     source.clients.write(random.nextInt(60));
     if (log) {
-      forgetMarks();
+      deleteCheckpoints();
     }
     connect(newLink());
     link.start(true);
@@ -191,31 +197,32 @@ final class OneWayRound extends Round {
   private boolean stopWithCompleteCopy() {
     settle();
     link.stopAll();
-    look();
-    String checkpoint = target.history.content().get(Range.MARKS + "mirror/" + range.prefix());
+    recordHistories();
+    String checkpoint =
+        target.history.content().get(Range.RESERVED_PREFIX + "mirror/" + range.prefix());
     if (checkpoint != null
         && checkpoint.contains(" copied=all ")
         && !checkpoint.endsWith(" partial")) {
       return true;
     }
-    tell("the copy is incomplete");
+    describe("the copy is incomplete");
     startLink();
     return false;
   }
 
-  private void exchange() {
+  private void swapSites() {
     link.stopAll();
     link.close();
     Site old = source;
     source = target;
     target = old;
-    turns++;
-    target.clients.rename(target.clients.tag().charAt(0) + "" + turns + ":");
+    directionChanges++;
+    target.clients.setTag(target.clients.tag().charAt(0) + "" + directionChanges + ":");
   }
 
-  private void forgetMarks() {
-    source.forget(LogLink.MARKS);
-    target.forget(LogLink.MARKS);
+  private void deleteCheckpoints() {
+    source.deletePrefix(LogLink.APPLIED_PREFIX);
+    target.deletePrefix(LogLink.APPLIED_PREFIX);
     source.compact();
   }
 
@@ -229,15 +236,15 @@ final class OneWayRound extends Round {
     settle();
     Link old = link;
     changeDirection();
-    exchange();
+    swapSites();
     if (random.nextBoolean()) {
-      tell("marks are deleted");
-      forgetMarks();
+      describe("checkpoints are deleted");
+      deleteCheckpoints();
     }
     connect(old);
-    check.expectOthers();
+    check.treatExistingKeysAsForeign();
     // An old topic begins with old entries.
-    check.pardon();
+    check.allowUnknownStates();
     source.clients.write(random.nextInt(60));
     startLink();
     settle();

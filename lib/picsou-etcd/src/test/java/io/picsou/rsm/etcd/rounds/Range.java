@@ -4,22 +4,22 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which keys are copied.
+ * The replicated keys.
  *
- * @param prefix of all of them; may be empty
+ * @param prefix their common prefix, which may be empty
  */
 record Range(String prefix) {
-  /** Marks of all tools, and of sources. */
-  static final String MARKS = "picsou/";
+  /** The prefix of all checkpoints and other bookkeeping keys. */
+  static final String RESERVED_PREFIX = "picsou/";
 
-  boolean carries(String key) {
-    return key.startsWith(prefix) && !key.startsWith(MARKS);
+  boolean contains(String key) {
+    return key.startsWith(prefix) && !key.startsWith(RESERVED_PREFIX);
   }
 
-  /** Those of some keys that are copied. */
-  Map<String, String> of(Map<String, String> keys) {
-    Map<String, String> carried = new TreeMap<>(keys);
-    carried.keySet().removeIf(key -> !carries(key));
-    return carried;
+  /** Returns the replicated keys among the given ones. */
+  Map<String, String> filter(Map<String, String> keys) {
+    Map<String, String> replicated = new TreeMap<>(keys);
+    replicated.keySet().removeIf(key -> !contains(key));
+    return replicated;
   }
 }

@@ -9,38 +9,38 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Two sites, what carries changes between them, and some troubles. All that is drawn follows from
- * the seed. In the end both have the same keys.
+ * One randomized test run: two sites, replication between them, and a few faults. The seed
+ * determines all random choices. At the end, both sites must have the same keys.
  */
 abstract class Round implements AutoCloseable {
   /**
-   * How many looks in a row may show nothing new at both sites, and how many there may be at all. A
-   * busy machine makes the looks slow, too, so this says more than a time.
+   * The limits for consecutive polls without any new revision, and for all polls. A busy machine
+   * also slows the polls down, so a count is more reliable than a timeout.
    */
-  private static final int MOST_QUIET_LOOKS = 500;
+  private static final int MAX_IDLE_POLLS = 500;
 
-  private static final int MOST_LOOKS = 5_000;
+  private static final int MAX_POLLS = 5_000;
 
   private static final long TICK_MILLIS = 50;
   private static final long RENEWAL_MILLIS = 700;
-  private static final int MOST_TROUBLES = 4;
+  private static final int MAX_FAULTS = 4;
   private static final String QUOTA = "--quota-backend-bytes=" + (16 << 20);
 
   final Random random;
-  private final List<Trouble> troubles = new ArrayList<>();
-  private final StringBuilder story = new StringBuilder();
+  private final List<Fault> faults = new ArrayList<>();
+  private final StringBuilder description = new StringBuilder();
 
-  Round(String kind, long seed, Set<Trouble> allowed) {
-    // The first numbers of seeds that are close to each other are alike, unless they are spread.
+  Round(String kind, long seed, Set<Fault> allowed) {
+    // Similar seeds give similar first numbers, unless they are scrambled.
     random = new Random(seed * 0x9E3779B97F4A7C15L);
-    tell("%s with seed %d", kind, seed);
-    List<Trouble> all = allowed.stream().sorted().toList();
-    for (int i = random.nextInt(MOST_TROUBLES); i >= 0; i--) {
-      troubles.add(all.get(random.nextInt(all.size())));
+    describe("%s with seed %d", kind, seed);
+    List<Fault> all = allowed.stream().sorted().toList();
+    for (int i = random.nextInt(MAX_FAULTS); i >= 0; i--) {
+      faults.add(all.get(random.nextInt(all.size())));
     }
   }
 
-  /** Starts both sites, and what carries changes between them. */
+  /** Starts both sites and the replication between them. */
   abstract void start(Path directory);
 
   abstract Site source();
@@ -52,34 +52,34 @@ abstract class Round implements AutoCloseable {
   /** Starts another instance of the link. */
   abstract void startLink();
 
-  /** Whether the trouble is over, and both are equal. */
+  /** Returns whether the sites have recovered from all faults and are equal. */
   abstract boolean settled();
 
-  /** The reason to give if that takes too long. */
+  /** Describes how the sites differ, for the message of a timeout. */
   abstract String difference();
 
-  /** Clients turn to the other site. */
+  /** Moves the clients to the other site. */
   abstract void changeDirection();
 
-  /** Clients turn to the other site and back, and then the first link is started again. */
+  /** Moves the clients to the other site and back, and then restarts the first link. */
   void changeDirectionAndBack() {
     changeDirection();
     changeDirection();
   }
 
-  /** For a while the target may show what the source never had. */
-  void pardon() {}
+  /** Allows the target to have states that the source never had, until it has caught up. */
+  void allowUnknownStates() {}
 
-  boolean draws(Trouble trouble) {
-    return troubles.contains(trouble);
+  boolean includes(Fault fault) {
+    return faults.contains(fault);
   }
 
   final void run(Path directory) {
     start(directory);
-    for (Trouble each : troubles) {
-      tell("%s", each);
+    for (Fault each : faults) {
+      describe("%s", each);
       source().clients.write(random.nextInt(40));
-      each.make(this);
+      each.inject(this);
       source().clients.write(random.nextInt(20));
       if (random.nextBoolean()) {
         settle();
@@ -91,22 +91,24 @@ abstract class Round implements AutoCloseable {
   /**
    * Starts a site of one or three members.
    *
-   * @param full the trouble for which it has little room
+   * @param full if the round includes this fault, the site gets a small quota
    */
-  final Site open(String name, Path directory, Trouble full) {
+  final Site open(String name, Path directory, Fault full) {
     Access access =
         new Access(
-            directory.resolve(name), draws(Trouble.NEW_CERTIFICATES), draws(Trouble.LIMITED_USERS));
-    String[] flags = draws(full) ? new String[] {QUOTA} : new String[0];
+            directory.resolve(name),
+            includes(Fault.NEW_CERTIFICATES),
+            includes(Fault.LIMITED_USERS));
+    String[] flags = includes(full) ? new String[] {QUOTA} : new String[0];
     return new Site(name, access, directory, random.nextInt(3) == 0 ? 3 : 1, random, flags);
   }
 
-  final void tell(String what, Object... more) {
-    story.append(story.isEmpty() ? "" : "; ").append(what.formatted(more));
+  final void describe(String what, Object... more) {
+    description.append(description.isEmpty() ? "" : "; ").append(what.formatted(more));
   }
 
-  /** Time goes by, and clients renew their leases. */
-  final void pass(long millis) {
+  /** Waits while the clients renew their leases. */
+  final void waitMillis(long millis) {
     long end = System.nanoTime() + Duration.ofMillis(millis).toNanos();
     for (long left = millis; left > 0; left = (end - System.nanoTime()) / 1_000_000) {
       Threads.sleep(Math.min(left, RENEWAL_MILLIS));
@@ -122,25 +124,25 @@ abstract class Round implements AutoCloseable {
   final void await(String what, BooleanSupplier condition) {
     int quiet = 0;
     int seen = 0;
-    for (int looks = 0; !condition.getAsBoolean(); looks++) {
-      source().look();
-      target().look();
+    for (int polls = 0; !condition.getAsBoolean(); polls++) {
+      source().recordHistory();
+      target().recordHistory();
       int now = source().history.size() + target().history.size();
       quiet = now == seen ? quiet + 1 : 0;
       seen = now;
-      if (quiet > MOST_QUIET_LOOKS || looks > MOST_LOOKS) {
+      if (quiet > MAX_IDLE_POLLS || polls > MAX_POLLS) {
         throw new AssertionError(
-            "not after %d looks, the last %d without any news: %s. %s"
-                .formatted(looks, quiet, what, difference()));
+            "timed out after %d polls, the last %d without a new revision, waiting until: %s. %s"
+                .formatted(polls, quiet, what, difference()));
       }
-      pass(TICK_MILLIS);
+      waitMillis(TICK_MILLIS);
     }
   }
 
-  /** The troubles that this round has drawn. */
+  /** Describes the seed and the faults of this round. */
   @Override
   public final String toString() {
-    return story.toString();
+    return description.toString();
   }
 
   @Override

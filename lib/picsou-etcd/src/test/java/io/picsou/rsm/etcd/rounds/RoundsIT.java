@@ -16,9 +16,9 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Rounds of random trouble between two clusters. {@code -Dpicsou.rounds} says how many, {@code
- * -Dpicsou.seed} where to begin, and {@code -Dpicsou.troubles} names some of {@link Trouble} to
- * draw from.
+ * Injects random faults into the replication between two clusters. {@code -Dpicsou.rounds} sets the
+ * number of rounds, {@code -Dpicsou.seed} the first seed, and {@code -Dpicsou.faults} the
+ * comma-separated values of {@link Fault} to choose from.
  */
 @Tag("random")
 class RoundsIT {
@@ -27,54 +27,55 @@ class RoundsIT {
 
   @TempDir Path directory;
 
-  /** Makes the round of a seed. */
-  private interface Game {
-    Round draw(long seed, Set<Trouble> allowed);
+  /** Creates the round for a seed. */
+  private interface RoundFactory {
+    Round create(long seed, Set<Fault> allowed);
   }
 
   @TestFactory
   Stream<DynamicTest> mirrors() {
     return rounds(
-        (seed, allowed) -> new OneWayRound(false, seed, allowed), EnumSet.allOf(Trouble.class));
+        (seed, allowed) -> new OneWayRound(false, seed, allowed), EnumSet.allOf(Fault.class));
   }
 
   @TestFactory
   Stream<DynamicTest> logs() {
     return rounds(
-        (seed, allowed) -> new OneWayRound(true, seed, allowed), EnumSet.allOf(Trouble.class));
+        (seed, allowed) -> new OneWayRound(true, seed, allowed), EnumSet.allOf(Fault.class));
   }
 
   @TestFactory
   Stream<DynamicTest> bothWays() {
-    return rounds(TwoWayRound::new, TwoWayRound.TROUBLES);
+    return rounds(TwoWayRound::new, TwoWayRound.FAULTS);
   }
 
-  private Stream<DynamicTest> rounds(Game game, Set<Trouble> possible) {
-    Set<Trouble> allowed = EnumSet.copyOf(possible);
-    String names = System.getProperty("picsou.troubles", "");
+  private Stream<DynamicTest> rounds(RoundFactory factory, Set<Fault> possible) {
+    Set<Fault> allowed = EnumSet.copyOf(possible);
+    String names = System.getProperty("picsou.faults", "");
     if (!names.isEmpty()) {
-      allowed.retainAll(Arrays.stream(names.split(",")).map(Trouble::valueOf).toList());
+      allowed.retainAll(Arrays.stream(names.split(",")).map(Fault::valueOf).toList());
     }
     return LongStream.range(SEED, SEED + ROUNDS)
-        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(game, seed, allowed)));
+        .mapToObj(
+            seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(factory, seed, allowed)));
   }
 
-  private void run(Game game, long seed, Set<Trouble> allowed) throws IOException {
+  private void run(RoundFactory factory, long seed, Set<Fault> allowed) throws IOException {
     Path files = Files.createTempDirectory(directory, "round");
     long begin = System.nanoTime();
-    AssertionError wrong = null;
-    Round round = game.draw(seed, allowed);
+    AssertionError failure = null;
+    Round round = factory.create(seed, allowed);
     try (round) {
       round.run(files);
     } catch (RuntimeException | AssertionError e) {
-      wrong = new AssertionError("%s%n%s".formatted(round, e.getMessage()), e);
+      failure = new AssertionError("%s%n%s".formatted(round, e.getMessage()), e);
     }
     Duration took = Duration.ofNanos(System.nanoTime() - begin);
     System.out.printf("%d s, ", took.toSeconds());
-    System.out.println(wrong == null ? round + ": right" : "WRONG: " + wrong.getMessage());
+    System.out.println(failure == null ? round + ": right" : "WRONG: " + failure.getMessage());
     Etcdctl.delete(files);
-    if (wrong != null) {
-      throw wrong;
+    if (failure != null) {
+      throw failure;
     }
   }
 }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
 
-/** A cluster with its clients, and all that it has been through. */
+/** A cluster with its clients and its recorded history. */
 final class Site implements AutoCloseable {
   final EtcdCluster cluster;
   final Clients clients;
@@ -20,7 +20,7 @@ final class Site implements AutoCloseable {
   Site(String name, Access access, Path directory, int members, Random random, String... flags) {
     this.access = access;
     cluster = access.start(members, flags);
-    clients = new Clients(cluster, this::makeRoom, random, name + ":");
+    clients = new Clients(cluster, this::freeSpace, random, name + ":");
     backup = directory.resolve(name + ".backup");
   }
 
@@ -29,12 +29,12 @@ final class Site implements AutoCloseable {
     return access.settings(user, endpoints);
   }
 
-  /** From now on users may only do what they have to. */
+  /** Restricts the users to the permissions that the link needs. */
   void limitUsers(Link link) {
-    access.limit(cluster, link);
+    access.restrictUsers(cluster, link);
   }
 
-  /** Replaces all certificates in their files, and starts one member after the other again. */
+  /** Replaces all certificate files, and restarts the members one by one. */
   void renewCertificates() {
     access.renew();
     for (int member = 0; member < cluster.size(); member++) {
@@ -43,22 +43,22 @@ final class Site implements AutoCloseable {
     }
   }
 
-  /** Takes note of what has happened. */
-  void look() {
-    clients.ask(
+  /** Records the revisions since the last call. */
+  void recordHistory() {
+    clients.call(
         client -> {
           history.read(client);
           return true;
         });
   }
 
-  /** Forgets old revisions. */
+  /** Compacts the history after recording it. */
   void compact() {
-    look();
+    recordHistory();
     long last = history.last();
     if (last > compacted) {
       compacted = last;
-      clients.ask(
+      clients.call(
           client -> {
             client.compact(last);
             return true;
@@ -67,7 +67,7 @@ final class Site implements AutoCloseable {
   }
 
   void backUp() {
-    look();
+    recordHistory();
     delete();
     Etcdctl.save(cluster, backup);
   }
@@ -84,24 +84,24 @@ final class Site implements AutoCloseable {
    * @param sameId whether the cluster keeps its id
    */
   void restore(Site from, boolean sameId) {
-    look();
+    recordHistory();
     clients.close();
     restored = true;
     cluster.restore(from.backup, sameId);
     compacted = 0;
-    clients.ask(
+    clients.call(
         client -> {
           history.restart(client);
           return true;
         });
   }
 
-  /** Whether it may have used revisions twice. */
+  /** Returns whether the cluster may have reused revision numbers. */
   boolean wasRestored() {
     return restored;
   }
 
-  /** Has all members stand still, or go on. */
+  /** Pauses or resumes all members. */
   void pause(boolean wanted) {
     for (int member = 0; member < cluster.size(); member++) {
       if (wanted) {
@@ -122,8 +122,8 @@ final class Site implements AutoCloseable {
     operatorMillis = millis;
   }
 
-  /** Does what an operator does to a full cluster; false if it is not full. */
-  boolean makeRoom() {
+  /** Frees space as an operator would. Returns false if the cluster is not full. */
+  boolean freeSpace() {
     if (!isFull()) {
       return false;
     }
@@ -134,8 +134,8 @@ final class Site implements AutoCloseable {
   }
 
   /** Deletes all keys with a prefix. */
-  void forget(String prefix) {
-    clients.ask(client -> client.deletePrefix(prefix));
+  void deletePrefix(String prefix) {
+    clients.call(client -> client.deletePrefix(prefix));
   }
 
   @Override

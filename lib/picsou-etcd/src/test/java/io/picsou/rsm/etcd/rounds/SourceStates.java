@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the source had: all states of its copied keys, one after the other. */
+/** Iterates over all states that the source's keys have had, in order. */
 final class SourceStates {
   private final History history;
   private final Range range;
@@ -18,7 +18,10 @@ final class SourceStates {
     this.range = range;
   }
 
-  /** Goes on to the next state, and returns the keys that may differ; null if there is none yet. */
+  /**
+   * Advances to the next state, and returns the keys that may have changed. Returns null if there
+   * is no next state yet.
+   */
   Set<String> advance() {
     if (next == history.size()) {
       return null;
@@ -44,7 +47,7 @@ final class SourceStates {
 
   /** The copied keys of the newest state. */
   Map<String, String> newest() {
-    return range.of(history.content());
+    return range.filter(history.content());
   }
 
   /** How many states there are. */
@@ -52,7 +55,7 @@ final class SourceStates {
     return history.size();
   }
 
-  /** Whether a key was changed behind a state. */
+  /** Returns whether a key was changed after the first {@code count} states. */
   boolean changedSince(int count, String key) {
     for (int i = count; i < history.size(); i++) {
       if (history.get(i).restored() || history.get(i).changes().containsKey(key)) {

@@ -9,96 +9,99 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Follows a target through its history: each of its states is one that the source had, overlaid by
- * what others wrote, and what others wrote stays. States of the source come in their order.
+ * Verifies the history of a target. Each of its states must be a state of the source with the
+ * foreign writes on top, the source's states must appear in their original order, and foreign
+ * writes must survive.
  */
 final class TargetCheck {
   private static final int EXAMPLES = 5;
 
   private final History history;
   private final SourceStates source;
-  private final ForeignWrites others = new ForeignWrites();
+  private final ForeignWrites foreignWrites = new ForeignWrites();
   private final Range range;
-  private final Predicate<Revision> isWhole;
+  private final Predicate<Revision> isCopyComplete;
   private final Map<String, String> state;
 
-  /** The keys that the target has in another way than the source had them. */
+  /** The keys in which the target differs from the current state of {@code source}. */
   private final Set<String> different = new TreeSet<>();
 
   private int next;
-  private boolean pardoned;
+  private boolean unknownStatesAllowed;
 
   /**
-   * Begins with what the histories say.
+   * Starts at the end of the recorded history.
    *
-   * @param isWhole whether a revision with a mark leaves no keys to copy
+   * @param isCopyComplete whether the checkpoint in a revision says that all keys are copied
    */
-  TargetCheck(History history, SourceStates source, Range range, Predicate<Revision> isWhole) {
+  TargetCheck(
+      History history, SourceStates source, Range range, Predicate<Revision> isCopyComplete) {
     this.history = history;
     this.source = source;
     this.range = range;
-    this.isWhole = isWhole;
-    this.state = range.of(history.content());
+    this.isCopyComplete = isCopyComplete;
+    this.state = range.filter(history.content());
     this.different.addAll(state.keySet());
     this.next = history.size();
   }
 
-  ForeignWrites others() {
-    return others;
+  ForeignWrites foreignWrites() {
+    return foreignWrites;
   }
 
   SourceStates source() {
     return source;
   }
 
-  /** The keys that others wrote, and that the source has in another way. */
-  Set<String> disturbed() {
-    return others.different(source, state);
+  /** Returns the foreign keys whose value differs from the source's. */
+  Set<String> conflictingKeys() {
+    return foreignWrites.different(source, state);
   }
 
   /** The keys that are in the target now count as foreign keys. */
-  void expectOthers() {
-    state.keySet().forEach(key -> others.add(key, source.count()));
+  void treatExistingKeysAsForeign() {
+    state.keySet().forEach(key -> foreignWrites.add(key, source.count()));
   }
 
-  /** Until the target is up to date, it may show what the source never had. */
-  void pardon() {
-    pardoned = true;
+  /** Allows the target to have states that the source never had, until it is up to date. */
+  void allowUnknownStates() {
+    unknownStatesAllowed = true;
   }
 
   /** Whether nothing is missing in the target. */
   boolean isUpToDate() {
     boolean equal = missing().isEmpty();
-    pardoned &= !equal;
+    unknownStatesAllowed &= !equal;
     return equal;
   }
 
   /**
-   * Checks what is new.
+   * Checks the revisions since the last call.
    *
-   * @param tag of the target's own clients
-   * @param replaces whether their keys may be replaced
+   * @param tag the tag of the target's own clients
+   * @param replaces whether their keys may be overwritten
    */
   void check(String tag, boolean replaces) {
     while (next < history.size()) {
       Revision revision = history.get(next++);
-      boolean marked = changesMark(revision);
+      boolean hasCheckpoint = changesCheckpoint(revision);
       if (revision.restored()) {
         restart(revision);
-      } else if (!marked && wroteAny(revision, tag)) {
+      } else if (!hasCheckpoint && wroteAny(revision, tag)) {
         overlay(revision);
       } else {
         copy(revision, replaces);
-        // What comes without a mark is a part of what follows, or a lease has ended.
-        if (marked && !pardoned && isWhole.test(revision)) {
+        // A revision without a checkpoint is either part of a later one, or an expired lease.
+        if (hasCheckpoint && !unknownStatesAllowed && isCopyComplete.test(revision)) {
           findState(revision);
         }
       }
     }
   }
 
-  private static boolean changesMark(Revision revision) {
-    return revision.changes().keySet().stream().anyMatch(key -> key.startsWith(Range.MARKS));
+  private static boolean changesCheckpoint(Revision revision) {
+    return revision.changes().keySet().stream()
+        .anyMatch(key -> key.startsWith(Range.RESERVED_PREFIX));
   }
 
   private static boolean wroteAny(Revision revision, String tag) {
@@ -106,10 +109,10 @@ final class TargetCheck {
         .anyMatch(value -> value != null && value.startsWith(tag));
   }
 
-  /** An operator has restored the target. What others wrote before the backup is still there. */
+  /** Handles a restore of the target. Foreign writes from before the backup are still there. */
   private void restart(Revision revision) {
-    Map<String, String> found = range.of(revision.changes());
-    others.keys().removeIf(key -> !Objects.equals(found.get(key), state.get(key)));
+    Map<String, String> found = range.filter(revision.changes());
+    foreignWrites.keys().removeIf(key -> !Objects.equals(found.get(key), state.get(key)));
     state.clear();
     state.putAll(found);
     source.rewind();
@@ -122,8 +125,8 @@ final class TargetCheck {
         .changes()
         .forEach(
             (key, value) -> {
-              if (range.carries(key)) {
-                others.add(key, source.count());
+              if (range.contains(key)) {
+                foreignWrites.add(key, source.count());
                 put(key, value);
               }
             });
@@ -134,15 +137,16 @@ final class TargetCheck {
         .changes()
         .forEach(
             (key, value) -> {
-              if (!range.carries(key)) {
-                require(key.startsWith(Range.MARKS), revision, "changes %s", key);
+              if (!range.contains(key)) {
+                require(key.startsWith(Range.RESERVED_PREFIX), revision, "changes %s", key);
                 return;
               }
-              if (others.contain(key) && !Objects.equals(state.get(key), value)) {
-                // A key that others deleted may come back.
-                boolean allowed = replaces || !state.containsKey(key) || others.mayBeReplaced(key);
-                require(allowed, revision, "replaces %s, which others wrote", key);
-                others.forget(key);
+              if (foreignWrites.contains(key) && !Objects.equals(state.get(key), value)) {
+                // A key that another client deleted may be written again.
+                boolean allowed =
+                    replaces || !state.containsKey(key) || foreignWrites.mayBeReplaced(key);
+                require(allowed, revision, "replaces %s, which is a foreign key", key);
+                foreignWrites.remove(key);
               }
               put(key, value);
             });
@@ -168,7 +172,7 @@ final class TargetCheck {
   private void findState(Revision revision) {
     Set<String> least = new TreeSet<>(different);
     String nearest = source.toString();
-    while (!others.containAll(different)) {
+    while (!foreignWrites.containsAll(different)) {
       Set<String> changed = source.advance();
       require(
           changed != null,
@@ -176,7 +180,7 @@ final class TargetCheck {
           "is no state of the source: %s is nearest, but for %s",
           nearest,
           some(least));
-      changed.stream().filter(range::carries).forEach(this::compare);
+      changed.stream().filter(range::contains).forEach(this::compare);
       if (different.size() < least.size()) {
         least = new TreeSet<>(different);
         nearest = source.toString();
@@ -188,22 +192,24 @@ final class TargetCheck {
     return keys.stream().limit(EXAMPLES).toList() + " of " + keys.size() + " keys";
   }
 
-  private static void require(boolean right, Revision revision, String what, Object... more) {
-    if (!right) {
-      Map<String, String> marks = new TreeMap<>(revision.changes());
-      marks.keySet().removeIf(key -> !key.startsWith(Range.MARKS));
+  private static void require(boolean condition, Revision revision, String what, Object... more) {
+    if (!condition) {
+      Map<String, String> checkpoints = new TreeMap<>(revision.changes());
+      checkpoints.keySet().removeIf(key -> !key.startsWith(Range.RESERVED_PREFIX));
       throw new AssertionError(
-          "revision %d of the target, with the marks %s, ".formatted(revision.number(), marks)
+          "revision %d of the target, with the checkpoints %s, "
+                  .formatted(revision.number(), checkpoints)
               + what.formatted(more));
     }
   }
 
-  /** The copied keys that still differ from the source, but for those that others wrote. */
+  /** Returns the replicated keys that still differ from the source, except for foreign keys. */
   Set<String> missing() {
     Map<String, String> wanted = source.newest();
     Set<String> keys = new TreeSet<>(wanted.keySet());
     keys.addAll(state.keySet());
-    keys.removeIf(key -> others.contain(key) || Objects.equals(wanted.get(key), state.get(key)));
+    keys.removeIf(
+        key -> foreignWrites.contains(key) || Objects.equals(wanted.get(key), state.get(key)));
     return keys;
   }
 }

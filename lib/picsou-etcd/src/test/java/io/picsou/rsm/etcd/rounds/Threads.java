@@ -1,6 +1,6 @@
 package io.picsou.rsm.etcd.rounds;
 
-/** Waits for threads, but not for ever. */
+/** Sleeps and joins threads, with a timeout and without checked exceptions. */
 final class Threads {
   private static final long LIMIT_MILLIS = 60_000;
 
@@ -23,9 +23,9 @@ final class Threads {
       throw new IllegalStateException("interrupted while waiting for " + thread.getName(), e);
     }
     if (thread.isAlive()) {
-      AssertionError trouble = new AssertionError(thread.getName() + " does not end");
-      trouble.setStackTrace(thread.getStackTrace());
-      throw trouble;
+      AssertionError failure = new AssertionError(thread.getName() + " does not end");
+      failure.setStackTrace(thread.getStackTrace());
+      throw failure;
     }
   }
 }

@@ -9,23 +9,23 @@ import java.util.List;
 /** A replica's copy of the log, and how far its source has read. Thread-safe. */
 final class Topic {
   private final List<Frame> frames = new ArrayList<>();
-  private EtcdPlace place = EtcdPlace.START;
+  private EtcdPlace offset = EtcdPlace.START;
 
-  synchronized EtcdPlace place() {
-    return place;
+  synchronized EtcdPlace offset() {
+    return offset;
   }
 
-  /** Adds what was read. A snapshot that starts in it begins a frame. */
-  synchronized void add(Frame run, EtcdPlace next) {
-    Frame left = run;
-    for (Entry each : run.entries()) {
+  /** Appends entries. Each snapshot among them starts a new frame. */
+  synchronized void add(Frame frame, EtcdPlace next) {
+    Frame left = frame;
+    for (Entry each : frame.entries()) {
       if (each.isStart() && each.sequence() > left.first()) {
         frames.add(left.slice(left.first(), each.sequence() - 1));
         left = left.slice(each.sequence(), left.last());
       }
     }
     frames.add(left);
-    place = next;
+    offset = next;
   }
 
   /** A frame; null if there is none yet. */
@@ -33,16 +33,19 @@ final class Topic {
     return index < frames.size() ? frames.get(index) : null;
   }
 
-  /** The first frame from which a target that lacks an entry can go on; -1 if there is none. */
-  synchronized int find(long lacking) {
+  /**
+   * Returns the index of the frame from which a target that needs this sequence number can resume,
+   * or -1.
+   */
+  synchronized int find(long nextSequence) {
     for (int i = 0; i < frames.size(); i++) {
       Frame each = frames.get(i);
-      if (each.first() <= lacking && lacking <= each.last()) {
+      if (each.first() <= nextSequence && nextSequence <= each.last()) {
         return i;
       }
     }
     for (int i = 0; i < frames.size(); i++) {
-      if (frames.get(i).isStart() && frames.get(i).first() > lacking) {
+      if (frames.get(i).isStart() && frames.get(i).first() > nextSequence) {
         return i;
       }
     }

@@ -6,48 +6,50 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Two clusters feed each other by logs, and clients of both change the same keys. */
+/**
+ * Two clusters replicate to each other through logs, and the clients of both change the same keys.
+ */
 final class TwoWayRound extends Round {
-  /** Those that keep history, which two logs need. */
-  static final Set<Trouble> TROUBLES =
+  /** The faults that preserve the history, which two-way replication needs. */
+  static final Set<Fault> FAULTS =
       EnumSet.of(
-          Trouble.MANY_WRITES,
-          Trouble.HOT_KEY,
-          Trouble.LEASES,
-          Trouble.SLOW_TARGET,
-          Trouble.SILENT_TARGET,
-          Trouble.LARGE_AMONG_SMALL,
-          Trouble.SOURCE_MEMBER_AWAY,
-          Trouble.TARGET_MEMBER_AWAY,
-          Trouble.KILLED,
-          Trouble.ANOTHER_INSTANCE,
-          Trouble.OTHERS_WITH_THE_SAME_KEYS,
-          Trouble.OTHERS_AT_THE_SAME_MOMENT,
-          Trouble.OTHERS_WHILE_STOPPED,
-          Trouble.CHANGED_DIRECTION);
+          Fault.MANY_WRITES,
+          Fault.HOT_KEY,
+          Fault.LEASES,
+          Fault.SLOW_TARGET,
+          Fault.SILENT_TARGET,
+          Fault.LARGE_AMONG_SMALL,
+          Fault.SOURCE_MEMBER_OFFLINE,
+          Fault.TARGET_MEMBER_OFFLINE,
+          Fault.KILLED,
+          Fault.ANOTHER_INSTANCE,
+          Fault.FOREIGN_WRITES_TO_SAME_KEYS,
+          Fault.CONCURRENT_FOREIGN_WRITE,
+          Fault.FOREIGN_WRITES_WHILE_STOPPED,
+          Fault.CHANGED_DIRECTION);
 
   private static final Range RANGE = new Range("");
 
-  /** How many times both were equal in a row before they count as settled. */
+  /** The sites count as settled after this many consecutive comparisons find them equal. */
   private static final int QUIET_TICKS = 10;
 
   private final Site[] sites = new Site[2];
   private final Link[] links = new Link[2];
 
-  /** Which of the two is the source of what happens now. */
+  /** The index of the site that is currently the source for faults and writes. */
   private int side;
 
   private int equal;
 
-  TwoWayRound(long seed, Set<Trouble> allowed) {
+  TwoWayRound(long seed, Set<Fault> allowed) {
     super("both ways", seed, allowed);
   }
 
   @Override
   void start(Path directory) {
-    sites[0] = open("a", directory, Trouble.FULL_SOURCE);
-    sites[1] = open("b", directory, Trouble.FULL_TARGET);
-    tell("%d members and %d", sites[0].cluster.size(), sites[1].cluster.size());
+    sites[0] = open("a", directory, Fault.FULL_SOURCE);
+    sites[1] = open("b", directory, Fault.FULL_TARGET);
+    describe("%d members and %d", sites[0].cluster.size(), sites[1].cluster.size());
     for (side = 0; side < 2; side++) {
       source().clients.write(30);
       links[side] = new LogLink("log" + side, source(), target(), RANGE);
@@ -91,14 +93,14 @@ final class TwoWayRound extends Round {
         throw new AssertionError("it has stopped: " + each.failure(), each.failure());
       }
     }
-    sites[0].look();
-    sites[1].look();
+    sites[0].recordHistory();
+    sites[1].recordHistory();
     equal = content(0).equals(content(1)) ? equal + 1 : 0;
     return equal >= QUIET_TICKS;
   }
 
   private Map<String, String> content(int site) {
-    return RANGE.of(sites[site].history.content());
+    return RANGE.filter(sites[site].history.content());
   }
 
   @Override
@@ -107,7 +109,7 @@ final class TwoWayRound extends Round {
     different.addAll(content(0).entrySet());
     different.removeAll(content(1).entrySet());
     return "only one side has %s; they say %s and %s"
-        .formatted(different.stream().limit(5).toList(), links[0].said(), links[1].said());
+        .formatted(different.stream().limit(5).toList(), links[0].messages(), links[1].messages());
   }
 
   @Override

@@ -29,11 +29,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A writer learns of every key that the target's clients write, and at little cost. */
+/** A writer detects every key that the target's clients write, and does so cheaply. */
 class BusyTargetIT {
-  private static final ByteString MARK = bytes("picsou/mark");
-  private static final ByteString BEGUN = bytes("picsou/begun");
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final ByteString CHECKPOINT = bytes("picsou/mark");
+  private static final ByteString SCAN_CHECKPOINT = bytes("picsou/begun");
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private EtcdCluster cluster;
   private EtcdClient client;
@@ -48,11 +48,16 @@ class BusyTargetIT {
     client = new EtcdClient(cluster.endpoint(0));
     proxy = new CuttingProxy(cluster.port(0), 1);
     EtcdConfig config = ReaderRun.config(proxy.endpoint(), EtcdConfig.STALL_TIMEOUT, "60000");
-    target = new EtcdRequests(config, PATIENCE);
+    target = new EtcdRequests(config, TIMEOUT);
     writer =
         new CheckpointedWriter(
-            target, config, MARK, BEGUN, KeyIntervals.ALL.without(List.of(MARK, BEGUN)), PATIENCE);
-    assertThat(look()).isEmpty();
+            target,
+            config,
+            CHECKPOINT,
+            SCAN_CHECKPOINT,
+            KeyIntervals.ALL.without(List.of(CHECKPOINT, SCAN_CHECKPOINT)),
+            TIMEOUT);
+    assertThat(findForeignWrites()).isEmpty();
     write(1);
   }
 
@@ -65,7 +70,7 @@ class BusyTargetIT {
     cluster.close();
   }
 
-  private Map<ByteString, Boolean> look() throws InterruptedException {
+  private Map<ByteString, Boolean> findForeignWrites() throws InterruptedException {
     writer.readCheckpoint();
     return writer.findForeignWrites();
   }
@@ -75,8 +80,9 @@ class BusyTargetIT {
     for (int i = 0; i < keys; i++) {
       changes.set(bytes("ours/" + ++written), ByteString.EMPTY);
     }
-    ByteString mark = SinkCheckpoint.encode(written);
-    assertThat(writer.write("a test", mark, changes, writer.noForeignWrite(changes), List.of()))
+    ByteString checkpoint = SinkCheckpoint.encode(written);
+    assertThat(
+            writer.write("a test", checkpoint, changes, writer.noForeignWrite(changes), List.of()))
         .isEqualTo(Outcome.WRITTEN);
   }
 
@@ -91,7 +97,7 @@ class BusyTargetIT {
         write(1);
       }
     }
-    found.addAll(look().keySet());
+    found.addAll(findForeignWrites().keySet());
 
     assertThat(found.stream().map(ByteString::toStringUtf8)).hasSameElementsAs(busy.keys());
     assertThat(proxy.connections()).as("one for requests, one for the watch").isEqualTo(2);
@@ -99,12 +105,13 @@ class BusyTargetIT {
 
   @Test
   void aKeyFromJustBeforeTheLastTransactionIsFoundWithoutHistory() throws InterruptedException {
-    assertThat(look()).isEmpty();
+    assertThat(findForeignWrites()).isEmpty();
     client.put("theirs/before", "kept");
     write(1);
     client.compact(client.put("theirs/behind", "kept"));
 
-    assertThat(look()).containsOnlyKeys(bytes("theirs/before"), bytes("theirs/behind"));
+    assertThat(findForeignWrites())
+        .containsOnlyKeys(bytes("theirs/before"), bytes("theirs/behind"));
   }
 
   @Test
@@ -120,15 +127,16 @@ class BusyTargetIT {
   void keysOfAWriterThatHasJustTakenOverAreNotThoseOfClients() throws InterruptedException {
     client.put("theirs/early", "kept");
     writer.readCheckpoint();
-    client.txn(List.of(putOp(MARK.toStringUtf8(), "2"), putOp("ours/next", "v")));
+    client.txn(List.of(putOp(CHECKPOINT.toStringUtf8(), "2"), putOp("ours/next", "v")));
     client.compact(client.revision());
 
     assertThat(writer.findForeignWrites()).containsOnlyKeys(bytes("theirs/early"));
   }
 
   /**
-   * Clients go on while the writer looks through a large target. If it did so again for their
-   * revisions, it would never do anything else. Only the history shows deletions.
+   * Clients keep writing while the writer scans a large target. If their revisions triggered
+   * another scan, it would never do anything else. Only a watch finds deletions, which shows here
+   * which method was used.
    */
   @Test
   @Tag("slow")
@@ -146,9 +154,9 @@ class BusyTargetIT {
     long enough = client.delete(prefix + "gone") + ForeignWriteDetector.MAX_WATCHED_REVISIONS;
     BusyClients busy = new BusyClients(client, prefix);
     try (busy) {
-      await().atMost(PATIENCE).until(() -> client.revision() > enough);
+      await().atMost(TIMEOUT).until(() -> client.revision() > enough);
     }
-    Map<ByteString, Boolean> found = look();
+    Map<ByteString, Boolean> found = findForeignWrites();
     assertThat(busy.keys()).allMatch(key -> found.containsKey(bytes(key)));
     return found;
   }

@@ -19,7 +19,7 @@ class ChangeSetTest {
   }
 
   @Test
-  void keepTheLastChangeOfEachKey() {
+  void keepsTheLastChangeOfEachKey() {
     set("b", "1");
     set("a", "1");
     ChangeSet later = new ChangeSet();
@@ -31,7 +31,7 @@ class ChangeSetTest {
   }
 
   @Test
-  void countOnlyWhatIsLeft() {
+  void doesNotCountOverwrittenValues() {
     set("a", "x".repeat(1_000));
     long large = changes.bytes();
     set("a", "x");
@@ -39,7 +39,7 @@ class ChangeSetTest {
   }
 
   @Test
-  void areSplitByBytesOnlyAndInOrder() {
+  void splitsBySizeAndKeepsTheOrder() {
     for (String key : List.of("a", "b", "c")) {
       set(key, "x".repeat(1_000));
     }

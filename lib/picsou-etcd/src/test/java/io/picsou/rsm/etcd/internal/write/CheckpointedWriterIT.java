@@ -19,20 +19,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointedWriterIT {
-  private static final ByteString MARK = EtcdClient.bytes("picsou/mark");
-  private static final ByteString BEGUN = EtcdClient.bytes("picsou/begun");
+  private static final ByteString CHECKPOINT = EtcdClient.bytes("picsou/mark");
+  private static final ByteString SCAN_CHECKPOINT = EtcdClient.bytes("picsou/begun");
 
-  /** A client is quicker than the writer: it writes after the writer has looked for such writes. */
+  /** A client writes after the check for foreign writes, but before the transaction. */
   @Test
   void refusesToReplaceWhatAClientHasJustWritten(@TempDir Path directory) throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
         EtcdClient client = new EtcdClient(cluster.endpoint(0))) {
       EtcdConfig config = ReaderRun.config(cluster.endpoint(0));
-      Duration patience = Duration.ofSeconds(20);
-      KeyIntervals scope = KeyIntervals.ALL.without(List.of(MARK, BEGUN));
-      try (EtcdRequests target = new EtcdRequests(config, patience);
+      Duration timeout = Duration.ofSeconds(20);
+      KeyIntervals scope = KeyIntervals.ALL.without(List.of(CHECKPOINT, SCAN_CHECKPOINT));
+      try (EtcdRequests target = new EtcdRequests(config, timeout);
           CheckpointedWriter writer =
-              new CheckpointedWriter(target, config, MARK, BEGUN, scope, patience)) {
+              new CheckpointedWriter(target, config, CHECKPOINT, SCAN_CHECKPOINT, scope, timeout)) {
         writer.readCheckpoint();
         writer.detectForeignWritesAfter(writer.revision());
         assertThat(write(writer, "k", "ours")).isEqualTo(Outcome.WRITTEN);
@@ -51,7 +51,7 @@ class CheckpointedWriterIT {
 
   /** Its user may read and write its own keys only, so it cannot watch what clients write. */
   @Test
-  void doesSoEvenIfItsUserMayNotWatchAll(@TempDir Path directory) throws Exception {
+  void protectsForeignWritesWithoutPermissionToWatch(@TempDir Path directory) throws Exception {
     Map<String, String> operator = Map.of(EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret");
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1, operator)) {
       Etcdctl.addUser(cluster, "writer", List.of("copy/", "picsou/"), List.of());
@@ -59,12 +59,12 @@ class CheckpointedWriterIT {
       EtcdConfig config =
           ReaderRun.config(
               cluster.endpoint(0), EtcdConfig.USER, "writer", EtcdConfig.PASSWORD, "secret");
-      Duration patience = Duration.ofSeconds(20);
+      Duration timeout = Duration.ofSeconds(20);
       KeyIntervals scope = KeyIntervals.ofPrefixes(List.of(EtcdClient.bytes("copy/")));
       try (EtcdClient client = cluster.client(0);
-          EtcdRequests target = new EtcdRequests(config, patience);
+          EtcdRequests target = new EtcdRequests(config, timeout);
           CheckpointedWriter writer =
-              new CheckpointedWriter(target, config, MARK, BEGUN, scope, patience)) {
+              new CheckpointedWriter(target, config, CHECKPOINT, SCAN_CHECKPOINT, scope, timeout)) {
         writer.readCheckpoint();
         writer.detectForeignWritesAfter(writer.revision());
         assertThat(write(writer, "copy/k", "ours")).isEqualTo(Outcome.WRITTEN);
@@ -84,7 +84,7 @@ class CheckpointedWriterIT {
       throws InterruptedException {
     ChangeSet changes = new ChangeSet();
     changes.set(EtcdClient.bytes(key), EtcdClient.bytes(value));
-    ByteString mark = EtcdClient.bytes(value);
-    return writer.write("a test", mark, changes, writer.noForeignWrite(changes), List.of());
+    ByteString checkpoint = EtcdClient.bytes(value);
+    return writer.write("a test", checkpoint, changes, writer.noForeignWrite(changes), List.of());
   }
 }

@@ -22,10 +22,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A writer that takes over finds the keys of clients, and none of its predecessors. */
+/**
+ * A writer that takes over finds the keys of clients, and does not mistake its predecessors' keys
+ * for foreign ones.
+ */
 class ConflictScanCheckpointIT {
-  private static final String MARK = "picsou/mark";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String CHECKPOINT = "picsou/mark";
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
   private EtcdCluster cluster;
@@ -37,7 +40,7 @@ class ConflictScanCheckpointIT {
   void start() throws InterruptedException {
     cluster = EtcdCluster.start(directory.resolve("etcd"), 1);
     client = new EtcdClient(cluster.endpoint(0));
-    target = new EtcdRequests(ReaderRun.config(cluster.endpoint(0)), PATIENCE);
+    target = new EtcdRequests(ReaderRun.config(cluster.endpoint(0)), TIMEOUT);
     writer = open();
     write("ours/1");
   }
@@ -54,7 +57,8 @@ class ConflictScanCheckpointIT {
     EtcdConfig config = ReaderRun.config(cluster.endpoint(0));
     KeyIntervals scope = KeyIntervals.ALL.without(List.of(bytes("picsou/")));
     CheckpointedWriter next =
-        new CheckpointedWriter(target, config, bytes(MARK), bytes("picsou/begun"), scope, PATIENCE);
+        new CheckpointedWriter(
+            target, config, bytes(CHECKPOINT), bytes("picsou/begun"), scope, TIMEOUT);
     next.readCheckpoint();
     return next;
   }
@@ -69,7 +73,7 @@ class ConflictScanCheckpointIT {
   }
 
   private long writeAsAnOlderRelease(String key) {
-    client.txn(List.of(putOp(MARK, key), putOp(key, "v")));
+    client.txn(List.of(putOp(CHECKPOINT, key), putOp(key, "v")));
     return client.revision();
   }
 
@@ -90,7 +94,7 @@ class ConflictScanCheckpointIT {
   }
 
   @Test
-  void afterAnOlderReleaseThatLeftTheNoteAsItWas() throws InterruptedException {
+  void afterAnOlderReleaseThatDidNotUpdateIt() throws InterruptedException {
     writeAsAnOlderRelease("ours/2");
     client.put("theirs", "kept");
     writeAsAnOlderRelease("ours/3");
@@ -100,7 +104,7 @@ class ConflictScanCheckpointIT {
     assertThat(foundByTheNext()).doesNotContain(bytes("ours/1"), bytes("ours/2"), bytes("ours/3"));
   }
 
-  /** The mark is as the writer has left it, but revisions that it has seen are used again. */
+  /** The checkpoint is unchanged, but revision numbers that the writer has seen are reused. */
   @Test
   void afterARestoreThatOnlyTookBackWritesOfClients() throws InterruptedException {
     Path backup = directory.resolve("backup");

@@ -35,11 +35,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Three appliers of one log take turns at random, beside a client of the target. None may take the
- * log's keys for the client's, and none may forget one of the client's.
+ * Three appliers of one log take over from each other at random, while a client writes to the
+ * target. No applier may mistake a replicated key for a foreign one, or forget a foreign key.
  */
 @Tag("random")
-class ApplierTurnsIT {
+class ApplierTakeoverIT {
   private static final long FIRST = Long.getLong("picsou.first", 1);
   private static final int HISTORIES = 4 * Integer.getInteger("picsou.rounds", 1);
 
@@ -60,7 +60,7 @@ class ApplierTurnsIT {
   }
 
   @TestFactory
-  Stream<DynamicTest> allKnowWhoseKeysAreWhose() {
+  Stream<DynamicTest> allAppliersAgreeOnTheForeignKeys() {
     return LongStream.range(FIRST, FIRST + HISTORIES)
         .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(seed)));
   }
@@ -79,7 +79,7 @@ class ApplierTurnsIT {
             .toList();
     BusyClients busy = new BusyClients(client, "theirs/");
     try (busy;
-        EtcdApplier applier = Turns.open()) {
+        EtcdApplier applier = Scenario.open()) {
       applier.apply(Frame.of(List.of(Entry.of(1, new EtcdRevision(puts).encode()))));
       applier.flush();
     }
@@ -87,7 +87,7 @@ class ApplierTurnsIT {
     assertKnownToTheNextApplier(busy.keys());
   }
 
-  /** The keys of the clients lie among those that the part is about. */
+  /** The clients' keys are inside the interval that the chunk covers. */
   @ParameterizedTest
   @CsvSource({"fail, 1", "fail, 300", "replace, 300"})
   @Timeout(60)
@@ -99,7 +99,7 @@ class ApplierTurnsIT {
     BusyClients busy = new BusyClients(client, "theirs/");
     try (busy;
         EtcdApplier applier = EtcdApplier.open(config, "log")) {
-      applier.apply(Frame.of(List.of(Entry.of(1, Turns.part(source)))));
+      applier.apply(Frame.of(List.of(Entry.of(1, Scenario.chunk(source)))));
       assertThat(applier.applied()).isEqualTo(1);
     }
     assertThat(client.content()).containsAllEntriesOf(source);
@@ -111,47 +111,50 @@ class ApplierTurnsIT {
     }
   }
 
-  /** The applier has not heard from the target since the client wrote, and then ends. */
+  /** The applier gets no response between the client's write and its own last transaction. */
   @Test
-  void aKeyFromJustBeforeTheLastTransactionOutlivesItsApplierAndTheHistory() throws Exception {
+  void aForeignKeyFromJustBeforeTheLastTransactionSurvivesATakeoverAndACompaction()
+      throws Exception {
     clear();
-    try (Turns turns = new Turns(0);
-        EtcdApplier first = Turns.open()) {
-      turns.apply(first, Turns.change("ours/0", "v"));
-      turns.clientWrites();
-      turns.apply(first, Turns.change("ours/1", "v"));
-      Turns.compact();
-      turns.appliers.add(Turns.open());
-      turns.check();
+    try (Scenario scenario = new Scenario(0);
+        EtcdApplier first = Scenario.open()) {
+      scenario.apply(first, Scenario.change("ours/0", "v"));
+      scenario.clientWrites();
+      scenario.apply(first, Scenario.change("ours/1", "v"));
+      Scenario.compact();
+      scenario.appliers.add(Scenario.open());
+      scenario.check();
     }
   }
 
-  /** The list has only beginnings of so many keys, and the history no longer tells their author. */
+  /**
+   * The set stores only prefixes for so many keys, and the history no longer shows who wrote them.
+   */
   @Test
   void oneOfVeryManyKeysOfClientsIsNotReplacedAfterACompaction() throws Exception {
     clear();
-    try (Turns turns = new Turns(0);
-        EtcdApplier applier = Turns.open()) {
-      turns.apply(applier, Turns.change("ours/0", "v"));
+    try (Scenario scenario = new Scenario(0);
+        EtcdApplier applier = Scenario.open()) {
+      scenario.apply(applier, Scenario.change("ours/0", "v"));
       for (int i = 0; i < 11; i++) {
         String prefix = "theirs/" + i + "/";
         client.txn(
             IntStream.range(0, 100).mapToObj(k -> EtcdClient.putOp(prefix + k, "kept")).toList());
       }
       applier.refresh();
-      turns.apply(applier, Turns.change("ours/0", "w"));
-      Turns.compact();
-      turns.apply(applier, Turns.change("ours/0", "still the log's"));
+      scenario.apply(applier, Scenario.change("ours/0", "w"));
+      Scenario.compact();
+      scenario.apply(applier, Scenario.change("ours/0", "still the log's"));
 
-      assertThatThrownBy(() -> turns.apply(applier, Turns.change("theirs/0/0", "lost")))
+      assertThatThrownBy(() -> scenario.apply(applier, Scenario.change("theirs/0/0", "lost")))
           .hasMessageContaining("no source");
       assertThat(client.content()).containsEntry("theirs/0/0", "kept");
     }
   }
 
   private static void assertKnownToTheNextApplier(List<String> theirs) throws InterruptedException {
-    try (EtcdApplier next = Turns.open()) {
-      next.apply(Frame.of(List.of(Entry.of(2, Turns.change("ours/0", "w")))));
+    try (EtcdApplier next = Scenario.open()) {
+      next.apply(Frame.of(List.of(Entry.of(2, Scenario.change("ours/0", "w")))));
       next.flush();
     }
     ForeignKeySet known = ForeignKeySet.parse(client.content().get("picsou/applied/others/log"));
@@ -164,22 +167,22 @@ class ApplierTurnsIT {
 
   private static void run(long seed) throws InterruptedException {
     clear();
-    try (Turns turns = new Turns(seed)) {
-      turns.play();
-      turns.check();
+    try (Scenario scenario = new Scenario(seed)) {
+      scenario.play();
+      scenario.check();
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError("-Dpicsou.first=" + seed + ": " + e.getMessage(), e);
     }
   }
 
-  private static final class Turns implements AutoCloseable {
+  private static final class Scenario implements AutoCloseable {
     private final SplittableRandom random;
     private final List<EtcdApplier> appliers = new ArrayList<>();
     private final List<Entry> log = new ArrayList<>();
     private final Map<String, String> source = new TreeMap<>();
     private final Map<String, String> theirs = new TreeMap<>();
 
-    Turns(long seed) {
+    Scenario(long seed) {
       random = new SplittableRandom(seed);
     }
 
@@ -200,7 +203,7 @@ class ApplierTurnsIT {
           case 1, 2 -> appliers.get(who).refresh();
           case 3, 4 -> clientWrites();
           case 5, 6 -> compact();
-          default -> apply(appliers.get(who), draw());
+          default -> apply(appliers.get(who), randomPayload());
         }
         if (step == rush) {
           besideBusyClients(appliers.get(who));
@@ -211,9 +214,9 @@ class ApplierTurnsIT {
     private void besideBusyClients(EtcdApplier applier) throws InterruptedException {
       BusyClients busy = new BusyClients(client, "theirs/busy/");
       try (busy) {
-        apply(applier, draw());
+        apply(applier, randomPayload());
         source.put("ours/missed", "v");
-        apply(appliers.get(random.nextInt(appliers.size())), part(source));
+        apply(appliers.get(random.nextInt(appliers.size())), chunk(source));
       }
       busy.keys().forEach(key -> theirs.put(key, BusyClients.VALUE));
     }
@@ -229,12 +232,12 @@ class ApplierTurnsIT {
       client.put(key, "kept");
     }
 
-    /** A change, a revision that changes nothing, or a part of a snapshot. */
-    private byte[] draw() {
+    /** Returns a change, an empty revision or a snapshot chunk. */
+    private byte[] randomPayload() {
       String key = "ours/" + random.nextInt(3);
       return switch (random.nextInt(7)) {
         case 0, 1 -> new EtcdRevision(List.of()).encode();
-        case 2 -> part(source);
+        case 2 -> chunk(source);
         case 3 -> {
           source.remove(key);
           yield change(key, null);
@@ -251,11 +254,11 @@ class ApplierTurnsIT {
       return new EtcdRevision(List.of(only)).encode();
     }
 
-    private static byte[] part(Map<String, String> source) {
+    private static byte[] chunk(Map<String, String> source) {
       List<Page.Item> items = new ArrayList<>();
       source.forEach((key, value) -> items.add(new Page.Item(bytes(key), bytes(value), 0)));
-      KeyIntervals carried = KeyIntervals.ofPrefixes(List.of(bytes("ours/"), bytes("theirs/")));
-      return new SnapshotPart(carried, new KeyInterval(bytes(""), bytes("")), items).encode();
+      KeyIntervals replicated = KeyIntervals.ofPrefixes(List.of(bytes("ours/"), bytes("theirs/")));
+      return new SnapshotPart(replicated, new KeyInterval(bytes(""), bytes("")), items).encode();
     }
 
     /** Adds an entry to the log, and gives the whole log to an applier. */
@@ -268,7 +271,7 @@ class ApplierTurnsIT {
     /** A snapshot would delete every key of the client that its applier has forgotten. */
     void check() throws InterruptedException {
       for (EtcdApplier each : appliers) {
-        apply(each, part(source));
+        apply(each, chunk(source));
       }
       List<String> keys = List.copyOf(theirs.keySet());
       byte[] clash = change(keys.get(random.nextInt(keys.size())), "lost");

@@ -4,28 +4,30 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** What may happen in a round, beside writes. Most of them begin while changes are on their way. */
-enum Trouble {
+/**
+ * The faults and workloads that a round can inject. Most of them start while changes are in flight.
+ */
+enum Fault {
   MANY_WRITES(round -> round.source().clients.write(150)),
   HOT_KEY(round -> round.source().clients.writeHot(200)),
   LEASES(
       round -> {
         round.source().clients.writeLeased(12, 2);
-        round.pass(round.random.nextInt(4_000));
+        round.waitMillis(round.random.nextInt(4_000));
       }),
   COMPACTION(round -> round.source().compact()),
   COMPACTED_TARGET(round -> round.target().compact()),
-  SLOW_TARGET(Trouble::slowTarget),
+  SLOW_TARGET(Fault::slowTarget),
   SILENT_TARGET(
       round -> {
         round.target().pause(true);
         round.source().clients.write(20);
-        round.pass(round.random.nextInt(8_000));
+        round.waitMillis(round.random.nextInt(8_000));
         round.target().pause(false);
       }),
-  LARGE_AMONG_SMALL(Trouble::largeAmongSmall),
-  FULL_TARGET(Trouble::fullTarget),
-  FULL_SOURCE(Trouble::fullSource),
+  LARGE_AMONG_SMALL(Fault::largeAmongSmall),
+  FULL_TARGET(Fault::fullTarget),
+  FULL_SOURCE(Fault::fullSource),
   LOST_CONNECTIONS(
       round -> {
         round.link().disconnect(round.random.nextBoolean());
@@ -38,39 +40,39 @@ enum Trouble {
         round.source().limitUsers(round.link());
         round.target().limitUsers(round.link());
       }),
-  SOURCE_MEMBER_AWAY(round -> memberAway(round, round.source(), false)),
-  SOURCE_MEMBER_AWAY_IN_COMPACTION(round -> memberAway(round, round.source(), true)),
-  TARGET_MEMBER_AWAY(round -> memberAway(round, round.target(), false)),
+  SOURCE_MEMBER_OFFLINE(round -> memberOffline(round, round.source(), false)),
+  SOURCE_MEMBER_OFFLINE_IN_COMPACTION(round -> memberOffline(round, round.source(), true)),
+  TARGET_MEMBER_OFFLINE(round -> memberOffline(round, round.target(), false)),
   RESTORED_SOURCE(round -> restoredSource(round, true)),
   RESTORED_SOURCE_WITH_OTHER_ID(round -> restoredSource(round, false)),
-  RESTORED_TARGET(Trouble::restoredTarget),
-  SEEDED_TARGET(Trouble::seededTarget),
+  RESTORED_TARGET(Fault::restoredTarget),
+  SEEDED_TARGET(Fault::seededTarget),
   KILLED(
       round -> {
         round.link().killOne();
         round.source().clients.write(round.random.nextInt(30));
         round.startLink();
       }),
-  STOPPED_IN_COMPACTION(Trouble::stoppedInCompaction),
+  STOPPED_IN_COMPACTION(Fault::stoppedInCompaction),
   ASKED_FOR_SNAPSHOT(round -> round.link().askForSnapshot()),
   ANOTHER_INSTANCE(Round::startLink),
-  OTHERS_OUTSIDE(
+  FOREIGN_WRITE_OUTSIDE_RANGE(
       round -> {
         if (!round.link().range.prefix().isEmpty()) {
           round.target().clients.put("z/" + round.random.nextInt(9));
         }
       }),
-  OTHERS_WITH_OWN_KEYS(
+  FOREIGN_WRITE_TO_OWN_KEY(
       round -> {
         if (round.random.nextBoolean()) {
-          round.settle(); // else the first copy may not have begun
+          round.settle(); // Otherwise the first copy may not have started.
         }
         round.target().clients.put(Clients.KEYS + "own/" + round.random.nextInt(9));
         round.source().clients.write(round.random.nextInt(30));
       }),
-  OTHERS_WITH_THE_SAME_KEYS(Trouble::sameKeys),
-  OTHERS_AT_THE_SAME_MOMENT(Trouble::sameMoment),
-  OTHERS_WHILE_STOPPED(
+  FOREIGN_WRITES_TO_SAME_KEYS(Fault::sameKeys),
+  CONCURRENT_FOREIGN_WRITE(Fault::sameMoment),
+  FOREIGN_WRITES_WHILE_STOPPED(
       round -> {
         round.link().killAll();
         sameKeys(round);
@@ -92,11 +94,11 @@ enum Trouble {
 
   private final Consumer<Round> action;
 
-  Trouble(Consumer<Round> action) {
+  Fault(Consumer<Round> action) {
     this.action = action;
   }
 
-  void make(Round round) {
+  void inject(Round round) {
     action.accept(round);
   }
 
@@ -104,21 +106,23 @@ enum Trouble {
     for (int i = 0; i < 6; i++) {
       round.target().pause(true);
       round.source().clients.write(10);
-      round.pass(300);
+      round.waitMillis(300);
       round.target().pause(false);
-      round.pass(20);
+      round.waitMillis(20);
     }
   }
 
-  /** A change is on its way while others come, which could share a transaction. */
+  /**
+   * While one change is in flight, large and small ones queue up that could share a transaction.
+   */
   private static void largeAmongSmall(Round round) {
     Clients clients = round.source().clients;
     for (int i = 0; i < 3; i++) {
       clients.put(clients.key());
-      round.pass(200);
+      round.waitMillis(200);
       round.target().pause(true);
       clients.put(clients.key());
-      round.pass(200);
+      round.waitMillis(200);
       for (int more = round.random.nextInt(4); more >= 0; more--) {
         clients.writeLarge(round.random.nextInt(200_000));
       }
@@ -128,20 +132,20 @@ enum Trouble {
     }
   }
 
-  /** The source changes a few keys until that is too much for the target. */
+  /** The source rewrites a few keys until the target's quota is exhausted. */
   private static void fullTarget(Round round) {
     for (int i = 0; i < FILLING; i++) {
       round.source().clients.writeLarge(300_000);
     }
-    round.pass(round.random.nextInt(6_000));
+    round.waitMillis(round.random.nextInt(6_000));
     if (round.target().isFull()) {
-      round.await("it says that the target is full", () -> round.link().says("space"));
+      round.await("it says that the target is full", () -> round.link().hasLogged("space"));
     }
-    round.target().makeRoom();
+    round.target().freeSpace();
     round.settle();
   }
 
-  /** Neither clients nor sources can write there until its operator comes. */
+  /** Neither clients nor source tasks can write to the source until its operator frees space. */
   private static void fullSource(Round round) {
     Site source = round.source();
     source.delayOperator(round.random.nextInt(6_000));
@@ -151,8 +155,11 @@ enum Trouble {
     source.delayOperator(0);
   }
 
-  /** The first member stays if there are others. */
-  private static void memberAway(Round round, Site site, boolean compacts) {
+  /**
+   * Kills and restarts a member. The first member is spared if there are others, because the
+   * clients use it.
+   */
+  private static void memberOffline(Round round, Site site, boolean compacts) {
     EtcdCluster cluster = site.cluster;
     int member = cluster.size() == 1 ? 0 : 1 + round.random.nextInt(cluster.size() - 1);
     int writes = round.random.nextInt(60);
@@ -169,18 +176,18 @@ enum Trouble {
 
   private static void restoredSource(Round round, boolean sameId) {
     if (!sameId) {
-      // A log knows a cluster again if the backup is from after its start.
+      // A log recognizes a restored cluster only if the backup was taken after the log started.
       round.settle();
     }
     Site source = round.source();
     source.backUp();
     source.clients.write(round.random.nextInt(40));
-    round.pass(round.random.nextInt(1_000));
+    round.waitMillis(round.random.nextInt(1_000));
     source.clients.endLeases();
     source.restore(source, sameId);
     if (round.link().instances() > 1) {
-      // Replicas of a log that were not as far yet cannot tell that revisions are used again.
-      round.pardon();
+      // Replicas that had not read that far cannot detect that revisions are reused.
+      round.allowUnknownStates();
     }
   }
 
@@ -188,11 +195,14 @@ enum Trouble {
     Site target = round.target();
     target.backUp();
     round.source().clients.write(round.random.nextInt(40));
-    round.pass(round.random.nextInt(1_000));
+    round.waitMillis(round.random.nextInt(1_000));
     target.restore(target, true);
   }
 
-  /** Its keys still have the leases of the source, and nobody renews them there. */
+  /**
+   * Restores the target from a backup of the source. Its keys keep their leases, which nobody
+   * renews there.
+   */
   private static void seededTarget(Round round) {
     Site source = round.source();
     round.settle();
@@ -201,9 +211,9 @@ enum Trouble {
     source.backUp();
     source.clients.write(round.random.nextInt(10));
     round.target().restore(source, false);
-    round.pardon();
+    round.allowUnknownStates();
     round.link().start(true);
-    round.pass(LEASE_SECONDS * 1_000 + 2_000);
+    round.waitMillis(LEASE_SECONDS * 1_000 + 2_000);
     round.settle();
   }
 
@@ -218,33 +228,36 @@ enum Trouble {
     round.startLink();
   }
 
-  /** A write of others and the link's wait side by side at the target, which takes either first. */
+  /**
+   * A foreign write and a replicated write both wait at the paused target, which may process either
+   * first.
+   */
   private static void sameMoment(Round round) {
-    Clients others = round.target().clients;
+    Clients targetClients = round.target().clients;
     String busy = round.source().clients.key();
-    others.ask(client -> client.isAlive(1)); // so they are connected
+    targetClients.call(client -> client.isAlive(1)); // Opens their connection.
     round.settle();
     round.target().pause(true);
-    CompletableFuture<Void> theirs = CompletableFuture.runAsync(() -> others.put(busy));
-    round.pass(100);
+    CompletableFuture<Void> theirs = CompletableFuture.runAsync(() -> targetClients.put(busy));
+    round.waitMillis(100);
     round.source().clients.put(busy);
-    round.pass(300);
+    round.waitMillis(300);
     round.target().pause(false);
     theirs.join();
   }
 
-  /** Others write any keys, or one that the source writes again and again. */
+  /** The target's clients write random keys, or a key that the source keeps writing. */
   private static void sameKeys(Round round) {
-    Clients others = round.target().clients;
+    Clients targetClients = round.target().clients;
     Clients clients = round.source().clients;
     String busy = clients.key();
     for (int i = round.random.nextInt(4); i >= 0; i--) {
       clients.put(busy);
       if (round.random.nextBoolean()) {
-        others.put(busy);
+        targetClients.put(busy);
         clients.put(busy);
       } else {
-        others.putAndDelete(others.key(), others.key());
+        targetClients.putAndDelete(targetClients.key(), targetClients.key());
         clients.write(round.random.nextInt(30));
       }
     }
