@@ -1,11 +1,12 @@
 package io.picsou.connect.sink;
 
+import io.picsou.connect.sink.internal.partition.PartitionTasks;
 import org.apache.kafka.connect.sink.SinkTask;
 
 /** Applies one partition, which is a replica's copy of the log, and stands by with the others. */
 public final class EtcdSinkTasks extends PartitionTasks {
   @Override
-  SinkTask newTask(int partition) {
+  protected SinkTask newTask(int partition) {
     return new EtcdSinkTask(partition);
   }
 }

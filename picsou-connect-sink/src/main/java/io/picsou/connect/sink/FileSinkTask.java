@@ -1,5 +1,6 @@
 package io.picsou.connect.sink;
 
+import io.picsou.connect.sink.internal.apply.FileTarget;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.file.FileConfig;
 import org.apache.kafka.common.config.AbstractConfig;

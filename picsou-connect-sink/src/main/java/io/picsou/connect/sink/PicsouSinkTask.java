@@ -1,6 +1,15 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.PluginVersion;
+import io.picsou.connect.sink.internal.link.HistoryReplay;
+import io.picsou.connect.sink.internal.link.Priming;
+import io.picsou.connect.sink.internal.link.Sender;
+import io.picsou.connect.sink.internal.link.StallWatch;
+import io.picsou.connect.sink.internal.link.StartSearch;
+import io.picsou.connect.sink.internal.metrics.SinkHealth;
+import io.picsou.connect.sink.internal.topic.RecordEntries;
+import io.picsou.connect.sink.internal.topic.StrayRecords;
+import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.transport.LinkConfig;
 import io.picsou.transport.metrics.Shown;

@@ -1,6 +1,7 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.ReplicaTasks;
+import io.picsou.connect.sink.internal.partition.PartitionTasks;
 import io.picsou.core.cluster.Cluster;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -9,12 +10,12 @@ import org.apache.kafka.connect.sink.SinkTask;
 /** Is one sender for each partition: partition i is sender i's copy of the log. */
 public final class PicsouSinkTasks extends PartitionTasks {
   @Override
-  SinkTask newTask(int partition) {
+  protected SinkTask newTask(int partition) {
     return new PicsouSinkTask(PicsouSinkTask.SHARED_OFFER_WAIT);
   }
 
   @Override
-  Map<String, String> settings(Map<String, String> shared, int partition) {
+  protected Map<String, String> settings(Map<String, String> shared, int partition) {
     Cluster sending =
         PicsouSinkConnector.link(PicsouSinkConnector.SETTINGS.parse(shared)).link().sending();
     if (partition >= sending.size()) {

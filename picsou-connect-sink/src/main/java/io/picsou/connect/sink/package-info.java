@@ -1,5 +1,13 @@
 /**
- * The sink connectors: the log in a topic goes out over a link, or is applied to a log file or an
- * etcd cluster, in sequence order; offsets are committed only up to what is safe there.
+ * The sink connectors. Each reads a log from a topic and passes it on in sequence order: over a
+ * link, or into an etcd cluster, a log file or a user's state machine. Offsets are committed only
+ * for entries that are durable at the destination.
+ *
+ * <p>Partition i of the topic is replica i's complete copy of the log. {@link PicsouSinkTask} and
+ * the subclasses of {@link ApplierSinkTask} each handle one partition. {@link PicsouSinkTasks} and
+ * {@link EtcdSinkTasks} run one such task for every partition that the worker assigns.
+ *
+ * <p>Connect clusters store the names of the connector and task classes, so these must not change.
+ * The helpers are in the packages below {@code internal}.
  */
 package io.picsou.connect.sink;

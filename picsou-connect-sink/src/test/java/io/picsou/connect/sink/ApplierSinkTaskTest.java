@@ -3,6 +3,9 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.sink.internal.apply.Outage;
+import io.picsou.connect.sink.internal.apply.TopicSearch;
+import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
@@ -74,7 +77,7 @@ class ApplierSinkTaskTest {
     run();
     worker.append(9, 10);
     worker.rounds(2);
-    now += HistoryReplay.END_PAUSE.toNanos();
+    now += TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
 
     assertThatThrownBy(worker::round)
         .isInstanceOf(ConnectException.class)
@@ -122,7 +125,7 @@ class ApplierSinkTaskTest {
     worker.rounds(3);
     target.silent = true;
     worker.rounds(2);
-    now += HistoryReplay.END_PAUSE.toNanos();
+    now += TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
     worker.round();
     target.silent = false;
     worker.rounds(2);
@@ -224,7 +227,7 @@ class ApplierSinkTaskTest {
     worker.round();
     worker.commit();
     worker.rounds(20);
-    now += HistoryReplay.END_PAUSE.toNanos();
+    now += TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
 
     assertThatThrownBy(worker::round)
         .isInstanceOf(ConnectException.class)

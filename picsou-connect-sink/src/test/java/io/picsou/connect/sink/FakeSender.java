@@ -1,5 +1,6 @@
 package io.picsou.connect.sink;
 
+import io.picsou.connect.sink.internal.link.Sender;
 import io.picsou.core.entry.Frame;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -23,10 +23,10 @@ import org.apache.kafka.connect.sink.SinkTask;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /** A worker with one topic partition and one sink task, single-stepped by the test. */
-final class FakeWorker implements SinkTaskContext {
+public final class FakeWorker implements SinkTaskContext {
   static final TopicPartition PARTITION = new TopicPartition("log", 0);
 
-  final TreeMap<Long, SinkRecord> topic = new TreeMap<>();
+  public final TreeMap<Long, SinkRecord> topic = new TreeMap<>();
   final List<Long> seeks = new ArrayList<>();
 
   /** Offsets of records that the task could not take. */
@@ -39,14 +39,14 @@ final class FakeWorker implements SinkTaskContext {
 
   long position;
   long committed;
-  boolean paused;
-  long timeout = -1;
-  boolean commitRequested;
+  public boolean paused;
+  public long timeout = -1;
+  public boolean commitRequested;
   private Long rewind;
   private SinkTask task;
 
   /** Starts a task and assigns it the partition. */
-  void run(SinkTask toRun, Map<String, String> settings) {
+  public void run(SinkTask toRun, Map<String, String> settings) {
     task = toRun;
     task.initialize(this);
     task.start(settings);
@@ -134,7 +134,7 @@ final class FakeWorker implements SinkTaskContext {
     return offsets;
   }
 
-  static SinkRecord record(long offset, Entry entry) {
+  public static SinkRecord record(long offset, Entry entry) {
     ConnectHeaders headers = new ConnectHeaders();
     headers.addString(EntryHeaders.SEQUENCE, Long.toString(entry.sequence()));
     headers.addString(EntryHeaders.RSM, "a");
@@ -144,7 +144,7 @@ final class FakeWorker implements SinkTaskContext {
     return record(offset, entry.payload(), headers);
   }
 
-  static SinkRecord record(long offset, Object value, ConnectHeaders headers) {
+  public static SinkRecord record(long offset, Object value, ConnectHeaders headers) {
     return new SinkRecord(
         "log",
         0,

@@ -3,6 +3,8 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
+import io.picsou.connect.sink.internal.link.HistoryReplay;
+import io.picsou.connect.sink.internal.topic.TopicLog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -305,7 +307,7 @@ class HistoryReplayTest {
     sender.want(lacked, lacked);
     now.addAndGet(HistoryReplay.PAUSE.toNanos());
     worker.rounds(20);
-    now.addAndGet(HistoryReplay.END_PAUSE.toNanos());
+    now.addAndGet(TopicLog.END_OF_TOPIC_TIMEOUT.toNanos());
     worker.rounds(2);
     return sender.gone.get(lacked);
   }

@@ -1,0 +1,120 @@
+package io.picsou.connect.sink.internal.link;
+
+import io.picsou.core.entry.Frame;
+import io.picsou.transport.LinkConfig;
+import io.picsou.transport.SenderEndpoint;
+import io.picsou.transport.metrics.Figures;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** What a sink task needs of {@link SenderEndpoint}; methods mean what they mean there. */
+public interface Sender extends AutoCloseable {
+  /** Opens a sender. */
+  @FunctionalInterface
+  interface Opener {
+    Sender open(LinkConfig config, long after);
+  }
+
+  boolean offer(Frame run, Duration timeout) throws InterruptedException;
+
+  long taken();
+
+  long quacked();
+
+  long historyWanted();
+
+  /** Waits until a receiver needs old entries; returns 0 if none does in time. */
+  long awaitHistoryWanted(Duration timeout) throws InterruptedException;
+
+  void history(Frame run) throws InterruptedException;
+
+  void historyGone(long sequence, long... starts) throws InterruptedException;
+
+  Throwable failure();
+
+  String status();
+
+  /** For the worker's metrics; the endpoint itself shows them over JMX. */
+  default List<Figures> figures() {
+    return List.of();
+  }
+
+  @Override
+  void close();
+
+  /** Opens a real endpoint. */
+  static Sender open(LinkConfig config, long after) {
+    SenderEndpoint endpoint =
+        SenderEndpoint.open(config.link(), config.replica(), config.options(), after);
+    Semaphore progress = new Semaphore(0);
+    endpoint.onProgress(
+        () -> {
+          progress.drainPermits(); // one is enough
+          progress.release();
+        });
+    return new Sender() {
+      @Override
+      public boolean offer(Frame run, Duration timeout) throws InterruptedException {
+        return endpoint.offer(run, timeout);
+      }
+
+      @Override
+      public long taken() {
+        return endpoint.taken();
+      }
+
+      @Override
+      public long quacked() {
+        return endpoint.quacked();
+      }
+
+      @Override
+      public long historyWanted() {
+        return endpoint.historyWanted();
+      }
+
+      @Override
+      public long awaitHistoryWanted(Duration timeout) throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        progress.drainPermits();
+        while (endpoint.historyWanted() == 0
+            && progress.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          // something else has changed
+        }
+        return endpoint.historyWanted();
+      }
+
+      @Override
+      public void history(Frame run) throws InterruptedException {
+        endpoint.history(run);
+      }
+
+      @Override
+      public void historyGone(long sequence, long... starts) throws InterruptedException {
+        endpoint.historyGone(sequence, starts);
+      }
+
+      @Override
+      public Throwable failure() {
+        return endpoint.failure();
+      }
+
+      @Override
+      public List<Figures> figures() {
+        return endpoint.figures();
+      }
+
+      @Override
+      public String status() {
+        return endpoint.status();
+      }
+
+      @Override
+      public void close() {
+        endpoint.close();
+      }
+    };
+  }
+}

@@ -1,0 +1,205 @@
+package io.picsou.connect.sink.internal.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.picsou.connect.sink.FakeWorker;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.sink.SinkTask;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class PartitionTasksTest {
+  private static final TopicPartition ZERO = new TopicPartition("log", 0);
+  private static final TopicPartition ONE = new TopicPartition("log", 1);
+  private static final Map<String, String> SETTINGS = Map.of("topics", "log");
+
+  private final FakeWorker worker = new FakeWorker();
+  private final Map<Integer, Part> parts = new LinkedHashMap<>();
+  private final PartitionTasks tasks =
+      new PartitionTasks() {
+        @Override
+        protected SinkTask newTask(int partition) {
+          return new Part();
+        }
+
+        @Override
+        protected Map<String, String> settings(Map<String, String> shared, int partition) {
+          Map<String, String> own = new HashMap<>(shared);
+          own.put("partition", Integer.toString(partition));
+          return own;
+        }
+      };
+
+  /** Notes what it is given. */
+  private final class Part extends SinkTask {
+    final List<Long> offsets = new ArrayList<>();
+    long pause = 100;
+    RuntimeException failure;
+    boolean stopped;
+
+    /** Up to where all is safe; -1 if it does not say. */
+    long safe = Long.MAX_VALUE;
+
+    @Override
+    public String version() {
+      return "1";
+    }
+
+    @Override
+    public void start(Map<String, String> props) {
+      parts.put(Integer.parseInt(props.get("partition")), this);
+    }
+
+    @Override
+    public void put(Collection<SinkRecord> records) {
+      records.forEach(record -> offsets.add(record.kafkaOffset()));
+      context.timeout(pause);
+      if (failure != null) {
+        throw failure;
+      }
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAndMetadata> preCommit(
+        Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
+      if (safe < 0) {
+        return Map.of();
+      }
+      Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+      currentOffsets.forEach(
+          (partition, current) ->
+              offsets.put(partition, new OffsetAndMetadata(Math.min(safe, current.offset()))));
+      return offsets;
+    }
+
+    @Override
+    public void stop() {
+      stopped = true;
+    }
+  }
+
+  @BeforeEach
+  void start() {
+    tasks.initialize(worker);
+    tasks.start(SETTINGS);
+    tasks.open(List.of(ZERO, ONE));
+  }
+
+  private static SinkRecord from(int partition, long offset) {
+    return new SinkRecord("log", partition, null, null, null, new byte[1], offset);
+  }
+
+  @Test
+  void eachGetsTheRecordsOfItsPartition() {
+    tasks.put(List.of(from(0, 7), from(1, 3), from(0, 8)));
+    assertThat(parts.get(0).offsets).containsExactly(7L, 8L);
+    assertThat(parts.get(1).offsets).containsExactly(3L);
+  }
+
+  @Test
+  void theWorkerCallsAgainWhenTheFirstOfThemWants() {
+    parts.get(1).pause = 5;
+    tasks.put(List.of());
+    assertThat(worker.timeout).isEqualTo(5);
+    parts.get(1).pause = 300;
+    tasks.put(List.of());
+    assertThat(worker.timeout).isEqualTo(100);
+  }
+
+  @Test
+  void onesFailureIsToldWhenAllHadTheirTurnAndTheWorstOne() {
+    parts.get(0).failure = new RetriableException("away");
+    assertThatThrownBy(() -> tasks.put(List.of(from(1, 3)))).hasMessage("away");
+    assertThat(parts.get(1).offsets).containsExactly(3L);
+
+    parts.get(1).failure = new ConnectException("broken");
+    assertThatThrownBy(() -> tasks.put(List.of())).hasMessage("broken");
+  }
+
+  /** One may have asked for other records meanwhile, and must not take these for them. */
+  @Test
+  void onlyTheOneThatFailedGetsItsRecordsAgain() {
+    List<SinkRecord> batch = new ArrayList<>(List.of(from(0, 7), from(1, 3)));
+    parts.get(0).failure = new RetriableException("away");
+    assertThatThrownBy(() -> tasks.put(batch)).hasMessage("away");
+    batch.add(from(1, 4)); // the worker may have read on where a task has resumed
+    assertThatThrownBy(() -> tasks.put(batch)).hasMessage("away");
+    parts.get(0).failure = null;
+    tasks.put(batch);
+
+    assertThat(parts.get(0).offsets).containsExactly(7L, 7L, 7L);
+    assertThat(parts.get(1).offsets).containsExactly(3L, 4L);
+    tasks.put(batch);
+    assertThat(parts.get(1).offsets).as("read anew").containsExactly(3L, 4L, 3L, 4L);
+  }
+
+  @Test
+  void partitionsComeAndGoOneByOne() {
+    worker.paused = true;
+    tasks.close(List.of(ZERO));
+    assertThat(parts.get(0).stopped).isTrue();
+    assertThat(parts.get(1).stopped).isFalse();
+
+    tasks.open(List.of(ZERO));
+    assertThat(worker.paused).as("the worker remembers a pause, the new task does not").isFalse();
+    assertThat(parts.get(0).stopped).isFalse();
+  }
+
+  @Test
+  void eachCommitsItsPartition() {
+    Map<TopicPartition, OffsetAndMetadata> offsets =
+        Map.of(ZERO, new OffsetAndMetadata(4), ONE, new OffsetAndMetadata(9));
+    assertThat(tasks.preCommit(offsets)).isEqualTo(offsets);
+  }
+
+  /** The worker would fill the gap with the place that it was last sent to. */
+  @Test
+  void aPartitionWithNothingNewStaysWhereItWas() {
+    tasks.put(List.of(from(0, 7), from(0, 8), from(1, 3)));
+    parts.get(0).safe = -1;
+
+    assertThat(tasks.preCommit(offsets(9, 4))).isEqualTo(offsets(7, 4));
+    parts.get(0).safe = 8;
+    assertThat(tasks.preCommit(offsets(9, 4))).isEqualTo(offsets(8, 4));
+    parts.get(0).safe = -1;
+    assertThat(tasks.preCommit(offsets(20, 6))).isEqualTo(offsets(8, 6));
+    parts.get(1).safe = -1;
+    assertThat(tasks.preCommit(offsets(20, 6))).isEmpty();
+  }
+
+  @Test
+  void commitsNothingWhileOneReadsOldEntriesAndAllSoonAfter() {
+    assertThat(tasks.preCommit(offsets(50, 4))).isEqualTo(offsets(50, 4));
+    tasks.put(List.of());
+    assertThat(worker.commitRequested).isFalse();
+
+    parts.get(0).safe = -1;
+    assertThat(tasks.preCommit(offsets(2, 9))).isEmpty();
+    tasks.put(List.of());
+    assertThat(worker.commitRequested).isTrue();
+    assertThat(tasks.preCommit(offsets(60, 9))).isEqualTo(offsets(50, 9));
+  }
+
+  @Test
+  void commitsAPartitionThatGoesElsewhereWithoutTheOthers() {
+    tasks.preCommit(offsets(50, 4));
+
+    Map<TopicPartition, OffsetAndMetadata> leaving = Map.of(ONE, new OffsetAndMetadata(6));
+    assertThat(tasks.preCommit(leaving)).isEqualTo(leaving);
+  }
+
+  private static Map<TopicPartition, OffsetAndMetadata> offsets(long zero, long one) {
+    return Map.of(ZERO, new OffsetAndMetadata(zero), ONE, new OffsetAndMetadata(one));
+  }
+}
