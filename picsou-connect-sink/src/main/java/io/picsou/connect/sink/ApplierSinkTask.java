@@ -3,11 +3,11 @@ package io.picsou.connect.sink;
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.sink.internal.apply.Outage;
-import io.picsou.connect.sink.internal.apply.TopicSearch;
-import io.picsou.connect.sink.internal.metrics.SinkHealth;
-import io.picsou.connect.sink.internal.topic.RecordEntries;
-import io.picsou.connect.sink.internal.topic.StrayRecords;
+import io.picsou.connect.sink.internal.apply.FailureThrottle;
+import io.picsou.connect.sink.internal.apply.ResumeOffsetSearch;
+import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
+import io.picsou.connect.sink.internal.topic.RecordDecoder;
+import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
@@ -47,13 +47,13 @@ abstract class ApplierSinkTask extends SinkTask {
 
   private final ConnectorSettings settings;
   private final LongSupplier nanoTime;
-  private final Outage outage = new Outage();
-  private final SinkHealth health;
+  private final FailureThrottle outage = new FailureThrottle();
+  private final SinkTaskMetrics health;
   private AbstractConfig config;
-  private RecordEntries entries;
-  private StrayRecords strays;
+  private RecordDecoder entries;
+  private RecordFilter strays;
   private TopicLog log;
-  private TopicSearch search;
+  private ResumeOffsetSearch search;
 
   /** The worker's position when it was last told without a record having come; 0 if not. */
   private long position;
@@ -79,7 +79,7 @@ abstract class ApplierSinkTask extends SinkTask {
   ApplierSinkTask(ConnectorSettings settings, LongSupplier nanoTime) {
     this.settings = settings;
     this.nanoTime = nanoTime;
-    this.health = new SinkHealth(nanoTime);
+    this.health = new SinkTaskMetrics(nanoTime);
   }
 
   /**
@@ -102,8 +102,8 @@ abstract class ApplierSinkTask extends SinkTask {
   @Override
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
-    entries = new RecordEntries(config.getString(RsmSettings.ID));
-    strays = new StrayRecords(context, props);
+    entries = new RecordDecoder(config.getString(RsmSettings.ID));
+    strays = new RecordFilter(context, props);
     context.timeout(TICK.toMillis());
     reset();
     health.add(metrics());
@@ -112,7 +112,7 @@ abstract class ApplierSinkTask extends SinkTask {
 
   private void reset() {
     log = new TopicLog(RUN_BYTES);
-    search = new TopicSearch();
+    search = new ResumeOffsetSearch();
     position = 0;
     aligned = false;
     missing = null;
@@ -171,7 +171,7 @@ abstract class ApplierSinkTask extends SinkTask {
       if (entries.rsm().isEmpty()) {
         throw new ConnectException(
             "%s has no header that names its log. Name the log in the setting %s."
-                .formatted(RecordEntries.place(record), RsmSettings.ID));
+                .formatted(RecordDecoder.place(record), RsmSettings.ID));
       }
       log.take(run, record);
       search.saw(run, record);
@@ -220,7 +220,7 @@ abstract class ApplierSinkTask extends SinkTask {
     long now = nanoTime.getAsLong();
     if (position > applied) {
       long offset = search.lookBack(position, now);
-      if (offset != TopicSearch.NOWHERE) {
+      if (offset != ResumeOffsetSearch.NOWHERE) {
         context.offset(log.partition(), Math.max(offset, strays.linkStart()));
       }
     }

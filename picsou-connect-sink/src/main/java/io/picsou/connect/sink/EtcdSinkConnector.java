@@ -10,7 +10,7 @@ import org.apache.kafka.common.config.ConfigDef;
 /**
  * Applies the log of an etcd cluster to another one: each revision whole, in order, exactly once.
  */
-public final class EtcdSinkConnector extends SingleTaskSinkConnector {
+public final class EtcdSinkConnector extends AbstractSinkConnector {
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(
           RecordSettings.sink(),

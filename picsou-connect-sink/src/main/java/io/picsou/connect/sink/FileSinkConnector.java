@@ -8,7 +8,7 @@ import io.picsou.rsm.file.FileConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Writes a log to a file: byte for byte the file that its entries were read from. */
-public final class FileSinkConnector extends SingleTaskSinkConnector {
+public final class FileSinkConnector extends AbstractSinkConnector {
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(
           RecordSettings.sink(),

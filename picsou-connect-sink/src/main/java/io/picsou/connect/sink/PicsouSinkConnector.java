@@ -16,7 +16,7 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
  * The sending end of a link at one replica of the sending cluster: transmits this replica's share
  * of the log in a topic, and commits offsets up to the contiguous QUACK.
  */
-public final class PicsouSinkConnector extends SingleTaskSinkConnector {
+public final class PicsouSinkConnector extends AbstractSinkConnector {
   static final String ON_STALL = "picsou.on.stall";
   static final String STALL_TIMEOUT = "picsou.stall.timeout.ms";
 

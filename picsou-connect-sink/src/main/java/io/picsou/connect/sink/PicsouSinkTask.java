@@ -2,13 +2,13 @@ package io.picsou.connect.sink;
 
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
-import io.picsou.connect.sink.internal.link.Priming;
+import io.picsou.connect.sink.internal.link.IdlePartitionRewinder;
 import io.picsou.connect.sink.internal.link.Sender;
-import io.picsou.connect.sink.internal.link.StallWatch;
-import io.picsou.connect.sink.internal.link.StartSearch;
-import io.picsou.connect.sink.internal.metrics.SinkHealth;
-import io.picsou.connect.sink.internal.topic.RecordEntries;
-import io.picsou.connect.sink.internal.topic.StrayRecords;
+import io.picsou.connect.sink.internal.link.SnapshotStartSearch;
+import io.picsou.connect.sink.internal.link.StallMonitor;
+import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
+import io.picsou.connect.sink.internal.topic.RecordDecoder;
+import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.transport.LinkConfig;
@@ -47,15 +47,15 @@ public final class PicsouSinkTask extends SinkTask {
   private final Sender.Opener opener;
   private final LongSupplier nanoTime;
   private final Duration offerWait;
-  private final SinkHealth health;
+  private final SinkTaskMetrics health;
   private LinkConfig link;
   private Duration stallTimeout;
-  private RecordEntries entries;
-  private StrayRecords strays;
+  private RecordDecoder entries;
+  private RecordFilter strays;
   private TopicLog log;
   private HistoryReplay replay;
-  private StallWatch stall;
-  private Priming priming;
+  private StallMonitor stall;
+  private IdlePartitionRewinder priming;
   private boolean paused;
   private volatile Shown shown = Shown.NOTHING;
   private volatile Sender sender;
@@ -78,7 +78,7 @@ public final class PicsouSinkTask extends SinkTask {
     this.offerWait = offerWait;
     this.opener = opener;
     this.nanoTime = nanoTime;
-    this.health = new SinkHealth(nanoTime);
+    this.health = new SinkTaskMetrics(nanoTime);
   }
 
   @Override
@@ -91,16 +91,16 @@ public final class PicsouSinkTask extends SinkTask {
     AbstractConfig config = PicsouSinkConnector.SETTINGS.parse(props);
     link = PicsouSinkConnector.link(config);
     stallTimeout = PicsouSinkConnector.stallTimeout(config);
-    entries = new RecordEntries(link.link().sending().id());
-    strays = new StrayRecords(context, props);
+    entries = new RecordDecoder(link.link().sending().id());
+    strays = new RecordFilter(context, props);
     reset();
     health.start(context, props);
   }
 
   private void reset() {
     log = new TopicLog(link.options().batching().batchBytes());
-    stall = new StallWatch(link.link().id(), stallTimeout);
-    priming = new Priming();
+    stall = new StallMonitor(link.link().id(), stallTimeout);
+    priming = new IdlePartitionRewinder();
     replay = null;
   }
 
@@ -156,7 +156,7 @@ public final class PicsouSinkTask extends SinkTask {
     LOG.info("link {}: sending entries after sequence {}", link.link().id(), after);
     Sender opened = opener.open(link, after);
     boolean liars = link.link().sending().thresholds().r() > 0;
-    StartSearch starts = new StartSearch(liars);
+    SnapshotStartSearch starts = new SnapshotStartSearch(liars);
     replay = new HistoryReplay(opened, log, starts, this::seek, nanoTime.getAsLong());
     shown = WorkerMetrics.show(SinkTaskContext.class, context, opened.figures());
     sender = opened;

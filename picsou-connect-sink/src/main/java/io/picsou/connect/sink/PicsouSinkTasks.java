@@ -1,14 +1,14 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.ReplicaTasks;
-import io.picsou.connect.sink.internal.partition.PartitionTasks;
+import io.picsou.connect.sink.internal.partition.PerPartitionSinkTask;
 import io.picsou.core.cluster.Cluster;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkTask;
 
 /** Is one sender for each partition: partition i is sender i's copy of the log. */
-public final class PicsouSinkTasks extends PartitionTasks {
+public final class PicsouSinkTasks extends PerPartitionSinkTask {
   @Override
   protected SinkTask newTask(int partition) {
     return new PicsouSinkTask(PicsouSinkTask.SHARED_OFFER_WAIT);

@@ -10,7 +10,7 @@ import io.picsou.rsm.EntryApplierFactory;
  * Applies a log to any replicated state machine, with a class of the user's own that knows how
  * (docs/own-state-machine.md).
  */
-public final class RsmSinkConnector extends SingleTaskSinkConnector {
+public final class RsmSinkConnector extends AbstractSinkConnector {
   static final OwnClass<EntryApplierFactory> APPLIER =
       new OwnClass<>(OwnClass.APPLIER, EntryApplierFactory.class, "applies the entries");
 

@@ -3,8 +3,8 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.sink.internal.apply.Outage;
-import io.picsou.connect.sink.internal.apply.TopicSearch;
+import io.picsou.connect.sink.internal.apply.FailureThrottle;
+import io.picsou.connect.sink.internal.apply.ResumeOffsetSearch;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
@@ -246,7 +246,7 @@ class ApplierSinkTaskTest {
       worker.commit();
       worker.position = 1000;
     }
-    now += TopicSearch.SILENCE.toNanos();
+    now += ResumeOffsetSearch.SILENCE.toNanos();
 
     assertThatThrownBy(() -> worker.round())
         .isInstanceOf(RetriableException.class)
@@ -284,7 +284,7 @@ class ApplierSinkTaskTest {
     assertThat(worker.paused).isTrue();
     assertThat(worker.timeout).isEqualTo(ApplierSinkTask.TICK.toMillis());
 
-    now += Outage.REPEAT.toNanos();
+    now += FailureThrottle.REPEAT.toNanos();
     assertThatThrownBy(worker::round).isInstanceOf(RetriableException.class);
     target.trouble = null;
     worker.rounds(2);

@@ -63,7 +63,7 @@ public final class HistoryReplay {
 
   private final Sender sender;
   private final TopicLog log;
-  private final StartSearch starts;
+  private final SnapshotStartSearch starts;
   private final LongConsumer seek;
   private final OffsetIndex index = new OffsetIndex();
   private final List<Frame> run = new ArrayList<>();
@@ -94,7 +94,7 @@ public final class HistoryReplay {
    * @param seek has the worker go on reading from an offset
    */
   public HistoryReplay(
-      Sender sender, TopicLog log, StartSearch starts, LongConsumer seek, long nowNanos) {
+      Sender sender, TopicLog log, SnapshotStartSearch starts, LongConsumer seek, long nowNanos) {
     this.sender = sender;
     this.log = log;
     this.starts = starts;

@@ -32,7 +32,7 @@ public final class TopicLog {
   private final int runBytes;
   private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
   private final List<Frame> run = new ArrayList<>();
-  private final OffsetRuns offsets = new OffsetRuns();
+  private final CommitOffsets offsets = new CommitOffsets();
   private TopicPartition partition;
   private long gatheredBytes;
 
@@ -122,7 +122,7 @@ public final class TopicLog {
     if (sequence > last + 1 && !entries.isStart()) {
       throw new ConnectException(
           "%s is entry %d, but entry %d belongs there: entries are missing in the topic. It must"
-                  .formatted(RecordEntries.place(record), sequence, last + 1)
+                  .formatted(RecordDecoder.place(record), sequence, last + 1)
               + " have one writer, neither compaction nor skipped records; rewrite it from the"
               + " log.");
     }
@@ -162,7 +162,7 @@ public final class TopicLog {
     }
     throw new ConnectException(
         "%s has %s=%s, which is no entry before %d. Check the setting header.converter."
-            .formatted(RecordEntries.place(record), EntryHeaders.GAP, value, entries.first()));
+            .formatted(RecordDecoder.place(record), EntryHeaders.GAP, value, entries.first()));
   }
 
   /** Makes what was gathered a run, to be called after the last record of a batch. */

@@ -19,15 +19,15 @@ import org.apache.kafka.connect.sink.SinkTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class PartitionTasksTest {
+class PerPartitionSinkTaskTest {
   private static final TopicPartition ZERO = new TopicPartition("log", 0);
   private static final TopicPartition ONE = new TopicPartition("log", 1);
   private static final Map<String, String> SETTINGS = Map.of("topics", "log");
 
   private final FakeWorker worker = new FakeWorker();
   private final Map<Integer, Part> parts = new LinkedHashMap<>();
-  private final PartitionTasks tasks =
-      new PartitionTasks() {
+  private final PerPartitionSinkTask tasks =
+      new PerPartitionSinkTask() {
         @Override
         protected SinkTask newTask(int partition) {
           return new Part();

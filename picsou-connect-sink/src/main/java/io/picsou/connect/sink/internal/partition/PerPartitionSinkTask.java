@@ -20,7 +20,7 @@ import org.apache.kafka.connect.sink.SinkTask;
  * Runs a task of its own for each partition that the worker assigns: partition i of a log's topic
  * is replica i's copy of the log. Partitions come and go one by one.
  */
-public abstract class PartitionTasks extends SinkTask {
+public abstract class PerPartitionSinkTask extends SinkTask {
   private final Map<TopicPartition, SinkTask> tasks = new ConcurrentHashMap<>();
 
   /** Records that their tasks have taken, but that the worker gives again. */

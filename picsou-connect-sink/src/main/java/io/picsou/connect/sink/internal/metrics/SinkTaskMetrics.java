@@ -1,6 +1,5 @@
 package io.picsou.connect.sink.internal.metrics;
 
-
 import io.picsou.transport.internal.StallMetrics;
 import io.picsou.transport.metrics.Backlog;
 import io.picsou.transport.metrics.Lag;
@@ -22,7 +21,7 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
  * Knows how far a sink is behind its topic, and shows it. The task's thread tells it; any thread
  * may ask.
  */
-public final class SinkHealth {
+public final class SinkTaskMetrics {
   /**
    * What a sink shows.
    *
@@ -48,7 +47,7 @@ public final class SinkHealth {
   private volatile long safe;
   private volatile long successNanos;
 
-  public SinkHealth(LongSupplier nanoTime) {
+  public SinkTaskMetrics(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 

@@ -8,13 +8,13 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
 
 /** Checks that all records are entries of the same replicated state machine. */
-final class RecordOwner {
+final class RsmIdValidator {
   private String rsm;
 
   /**
    * @param rsm the id that the records must have; if empty, the first record tells
    */
-  RecordOwner(String rsm) {
+  RsmIdValidator(String rsm) {
     this.rsm = rsm;
   }
 

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * What the sink connectors have in common. Partition i of a log's topic is replica i's copy, and
  * any number of tasks share the partitions; or the connector is one replica, and one task.
  */
-abstract class SingleTaskSinkConnector extends SinkConnector {
-  private static final Logger LOG = LoggerFactory.getLogger(SingleTaskSinkConnector.class);
+abstract class AbstractSinkConnector extends SinkConnector {
+  private static final Logger LOG = LoggerFactory.getLogger(AbstractSinkConnector.class);
 
   private final ConnectorSettings settings;
   private final Class<? extends Task> single;
@@ -30,7 +30,7 @@ abstract class SingleTaskSinkConnector extends SinkConnector {
    * @param single the task of a connector that is one replica
    * @param shared the task that takes any partitions, or null if there can only be one
    */
-  SingleTaskSinkConnector(
+  AbstractSinkConnector(
       ConnectorSettings settings, Class<? extends Task> single, Class<? extends Task> shared) {
     this.settings = settings;
     this.single = single;

@@ -1,7 +1,7 @@
 package io.picsou.connect.sink.internal.apply;
 
 import io.picsou.connect.sink.internal.topic.OffsetIndex;
-import io.picsou.connect.sink.internal.topic.RecordEntries;
+import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
  * supposes. Offsets and sequences differ: the end of a transaction takes up an offset, and records
  * may repeat. So each record that comes tells how far back to go next. Not thread-safe.
  */
-public final class TopicSearch {
+public final class ResumeOffsetSearch {
   /** How long no record may come from a place in the topic before the search counts as in vain. */
   public static final Duration SILENCE = Duration.ofSeconds(30);
 
@@ -47,7 +47,7 @@ public final class TopicSearch {
   public void saw(Frame entries, SinkRecord record) {
     index.add(entries.first(), record.kafkaOffset());
     if (place == null) {
-      place = RecordEntries.place(record);
+      place = RecordDecoder.place(record);
       firstSequence = entries.first();
       firstOffset = record.kafkaOffset();
     }

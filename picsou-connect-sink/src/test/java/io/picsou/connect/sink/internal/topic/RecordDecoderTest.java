@@ -16,10 +16,10 @@ import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 
-class RecordEntriesTest {
+class RecordDecoderTest {
   private static final byte[] PAYLOAD = {1, 2};
 
-  private final RecordEntries entries = new RecordEntries("");
+  private final RecordDecoder entries = new RecordDecoder("");
 
   @Test
   void takesTheBytesAsTheyAre() {

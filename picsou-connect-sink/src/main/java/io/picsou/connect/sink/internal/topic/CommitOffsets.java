@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
  * one, and jump where a transaction ended; a run is a stretch without a jump. What was asked for is
  * forgotten, so this is as large as the entries that are under way at most.
  */
-final class OffsetRuns {
+final class CommitOffsets {
   private static final long UNKNOWN = -1;
 
   private static final class Run {

@@ -21,7 +21,7 @@ import org.apache.kafka.connect.storage.SimpleHeaderConverter;
 import org.apache.kafka.connect.storage.StringConverter;
 
 /** Headers pass through Connect's own header converters, as between a source and a sink. */
-class RecordOwnerTest {
+class RsmIdValidatorTest {
   private static final HeaderConverter SIMPLE = new SimpleHeaderConverter();
 
   @Provide
@@ -37,8 +37,8 @@ class RecordOwnerTest {
   void everyIdSurvives(@ForAll("ids") String id) {
     for (HeaderConverter converter :
         new HeaderConverter[] {SIMPLE, new StringConverter(), json()}) {
-      RecordOwner told = new RecordOwner("");
-      RecordOwner set = new RecordOwner(id);
+      RsmIdValidator told = new RsmIdValidator("");
+      RsmIdValidator set = new RsmIdValidator(id);
       ConnectHeaders headers = pass(converter, EntryHeaders.rsm(id));
 
       assertThat(told.check(headers)).isNull();
@@ -49,7 +49,7 @@ class RecordOwnerTest {
 
   @Property
   void differentIdsAreDifferent(@ForAll("ids") String id, @ForAll("ids") String other) {
-    String problem = new RecordOwner(other).check(pass(SIMPLE, EntryHeaders.rsm(id)));
+    String problem = new RsmIdValidator(other).check(pass(SIMPLE, EntryHeaders.rsm(id)));
 
     if (!encodable(id).equals(other) && !seenBefore(id).equals(other)) {
       assertThat(problem).contains("rsm.id");
@@ -61,23 +61,23 @@ class RecordOwnerTest {
   void recordsWithThePlainIdAloneAreAccepted(@ForAll("ids") String id) {
     ConnectHeaders headers = pass(SIMPLE, Map.of(EntryHeaders.RSM, id));
 
-    assertThat(new RecordOwner(encodable(id)).check(headers)).isNull();
-    assertThat(new RecordOwner(seenBefore(id)).check(headers)).isNull();
+    assertThat(new RsmIdValidator(encodable(id)).check(headers)).isNull();
+    assertThat(new RsmIdValidator(seenBefore(id)).check(headers)).isNull();
   }
 
   /** Such a sink was set up when the header was all that there was to match. */
   @Example
   void aSinkThatWasToldTheConvertedIdGoesOn() {
-    assertThat(new RecordOwner("1").check(pass(SIMPLE, EntryHeaders.rsm("01")))).isNull();
-    assertThat(new RecordOwner("01").check(pass(SIMPLE, EntryHeaders.rsm("1")))).isNotNull();
-    assertThat(new RecordOwner("001").check(pass(SIMPLE, EntryHeaders.rsm("01")))).isNotNull();
+    assertThat(new RsmIdValidator("1").check(pass(SIMPLE, EntryHeaders.rsm("01")))).isNull();
+    assertThat(new RsmIdValidator("01").check(pass(SIMPLE, EntryHeaders.rsm("1")))).isNotNull();
+    assertThat(new RsmIdValidator("001").check(pass(SIMPLE, EntryHeaders.rsm("01")))).isNotNull();
   }
 
   @Property
   void sequencesSurvive(@ForAll @LongRange(min = 1) long sequence) {
     ConnectHeaders headers = pass(SIMPLE, Map.of(EntryHeaders.SEQUENCE, Long.toString(sequence)));
 
-    assertThat(new RecordEntries("").of(FakeWorker.record(3, null, headers)).sequence())
+    assertThat(new RecordDecoder("").of(FakeWorker.record(3, null, headers)).sequence())
         .isEqualTo(sequence);
   }
 
@@ -89,7 +89,7 @@ class RecordOwnerTest {
             Map.of(EntryHeaders.SEQUENCE, "1", EntryHeaders.OWN + "h", EntryHeaders.toText(value)));
 
     assertThat(
-            new RecordEntries("").of(FakeWorker.record(3, null, headers)).headers().get(0).value())
+            new RecordDecoder("").of(FakeWorker.record(3, null, headers)).headers().get(0).value())
         .isEqualTo(value);
   }
 

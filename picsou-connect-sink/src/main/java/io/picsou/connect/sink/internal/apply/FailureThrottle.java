@@ -6,7 +6,7 @@ import java.time.Duration;
  * Trouble of a target that passes by itself: the worker is told of it at once, and then once in a
  * while, because it logs each time. Not thread-safe.
  */
-public final class Outage {
+public final class FailureThrottle {
   /** The pause between two reports. */
   public static final Duration REPEAT = Duration.ofMinutes(1);
 

@@ -10,15 +10,15 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
-class OffsetRunsTest {
+class CommitOffsetsTest {
   @Test
   void knowsNothingAtFirst() {
-    assertThat(new OffsetRuns().behind(5)).isEqualTo(-1);
+    assertThat(new CommitOffsets().behind(5)).isEqualTo(-1);
   }
 
   @Test
   void aStretchWithoutJumpsIsOneRun() {
-    OffsetRuns runs = new OffsetRuns();
+    CommitOffsets runs = new CommitOffsets();
     for (long i = 0; i < 100_000; i++) {
       runs.add(i + 1, i);
     }
@@ -31,7 +31,7 @@ class OffsetRunsTest {
   void isTheOffsetBehindTheLastRecordNotAbove(
       @ForAll @Size(min = 1, max = 50) List<@IntRange(min = 1, max = 3) Integer> jumps,
       @ForAll @Size(max = 10) List<@IntRange(min = 0, max = 20) Integer> advances) {
-    OffsetRuns runs = new OffsetRuns();
+    CommitOffsets runs = new CommitOffsets();
     List<Long> offsets = new ArrayList<>();
     long offset = 100;
     for (int i = 0; i < jumps.size(); i++) {

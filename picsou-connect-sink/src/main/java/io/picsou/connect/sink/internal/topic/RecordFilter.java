@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * of other producers if {@code errors.tolerance=all} allows it. No entry is lost by that: {@link
  * TopicLog} still detects a missing one.
  */
-public final class StrayRecords {
-  private static final Logger LOG = LoggerFactory.getLogger(StrayRecords.class);
+public final class RecordFilter {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordFilter.class);
 
   private final boolean skips;
   private final ErrantRecordReporter reporter;
@@ -35,7 +35,7 @@ public final class StrayRecords {
   private long reported = -1;
 
   /** Made when a task starts, with its settings. */
-  public StrayRecords(SinkTaskContext context, Map<String, String> settings) {
+  public RecordFilter(SinkTaskContext context, Map<String, String> settings) {
     this.skips = RecordSettings.toleratesErrors(settings);
     this.link = RecordSettings.linkHeader(settings.getOrDefault(RecordSettings.LINK_ID, ""));
     this.reporter = skips ? context.errantRecordReporter() : null;
@@ -44,10 +44,10 @@ public final class StrayRecords {
   /** The records that are to be taken: all, unless strays are skipped. */
   public Collection<SinkRecord> without(Collection<SinkRecord> given) {
     Collection<SinkRecord> records = link == null ? given : ofThisLink(given);
-    if (!skips || records.stream().noneMatch(StrayRecords::isStray)) {
+    if (!skips || records.stream().noneMatch(RecordFilter::isStray)) {
       return records;
     }
-    records.stream().filter(StrayRecords::isStray).forEach(this::report);
+    records.stream().filter(RecordFilter::isStray).forEach(this::report);
     return records.stream().filter(each -> !isStray(each)).toList();
   }
 
@@ -67,7 +67,7 @@ public final class StrayRecords {
         own.add(record);
       } else {
         if (linkStart == 0) {
-          LOG.info("{} is of another link. Skipping such records", RecordEntries.place(record));
+          LOG.info("{} is of another link. Skipping such records", RecordDecoder.place(record));
         }
         linkStart = Math.max(linkStart, record.kafkaOffset() + 1);
       }
@@ -86,7 +86,7 @@ public final class StrayRecords {
     if (stray.kafkaOffset() <= reported) {
       return;
     }
-    String what = RecordEntries.place(stray) + " is no entry of the log, and is skipped";
+    String what = RecordDecoder.place(stray) + " is no entry of the log, and is skipped";
     if (reporter != null) {
       reporter.report(stray, new DataException(what));
     }

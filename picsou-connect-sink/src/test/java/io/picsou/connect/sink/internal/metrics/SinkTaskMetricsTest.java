@@ -18,12 +18,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class SinkHealthTest {
+class SinkTaskMetricsTest {
   private static final String NAME = "my, \"sink\" *";
 
   private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
   private final AtomicLong nanos = new AtomicLong();
-  private final SinkHealth health = new SinkHealth(nanos::get);
+  private final SinkTaskMetrics health = new SinkTaskMetrics(nanos::get);
 
   @BeforeEach
   void start() {

@@ -10,7 +10,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
  * go on there. Remembers what it found last: several receivers may lack the same. A long search
  * takes several turns.
  */
-public final class StartSearch {
+public final class SnapshotStartSearch {
   /** The most that is read in one turn. */
   static final long BUDGET_BYTES = 64L << 20;
 
@@ -39,7 +39,7 @@ public final class StartSearch {
    * @param all whether to find all starts up to the front of the topic instead of one. Where
    *     senders may lie, several of them have to name the same start
    */
-  public StartSearch(boolean all) {
+  public SnapshotStartSearch(boolean all) {
     this.all = all;
   }
 

@@ -10,7 +10,7 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
  * record tells where the stream is, and so opens the link; without this, a sender that comes up
  * when there is nothing new could not help receivers that are behind.
  */
-public final class Priming {
+public final class IdlePartitionRewinder {
   /** How far back the first attempt goes. The end of a transaction takes up an offset, too. */
   private static final long FIRST_STEP = 8;
 

@@ -1,6 +1,6 @@
 package io.picsou.connect.sink.internal.link;
 
-import io.picsou.connect.sink.internal.metrics.SinkHealth;
+import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,11 +12,11 @@ import org.slf4j.LoggerFactory;
  * Watches that a link gets on: warns while entries wait and none is QUACKed, and fails the task
  * when that lasts too long, if the user wants it.
  */
-public final class StallWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
+public final class StallMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(StallMonitor.class);
 
   /** The pause before the first warning; each further one is twice as long. */
-  static final Duration FIRST_PAUSE = SinkHealth.STALL_THRESHOLD;
+  static final Duration FIRST_PAUSE = SinkTaskMetrics.STALL_THRESHOLD;
 
   /** The longest pause between two warnings. */
   static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
@@ -31,7 +31,7 @@ public final class StallWatch {
   /**
    * @param timeout when to fail; zero for never
    */
-  public StallWatch(String link, Duration timeout) {
+  public StallMonitor(String link, Duration timeout) {
     this.link = link;
     this.timeoutNanos = timeout.toNanos();
   }

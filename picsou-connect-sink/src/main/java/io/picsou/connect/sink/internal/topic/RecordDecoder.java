@@ -16,21 +16,21 @@ import org.apache.kafka.connect.sink.SinkRecord;
  * Makes records into entries, as {@link EntryHeaders} says. Whatever is not such a record is
  * refused by its topic, partition and offset: skipping it would leave a gap in the log.
  */
-public final class RecordEntries {
+public final class RecordDecoder {
   /**
    * Entries of single records lie behind each other in arrays of this size, so nobody has to join
    * them. Collectors do not treat so little as humongous, however small the heap.
    */
   private static final int BLOCK_BYTES = 256 << 10;
 
-  private final RecordOwner owner;
+  private final RsmIdValidator owner;
   private ByteBuffer block = ByteBuffer.allocate(0);
 
   /**
    * @param rsm whose entries the records must be; if empty, the first record tells
    */
-  public RecordEntries(String rsm) {
-    this.owner = new RecordOwner(rsm);
+  public RecordDecoder(String rsm) {
+    this.owner = new RsmIdValidator(rsm);
   }
 
   /** Whose entries the records are; empty if that is not known yet. */
