@@ -14,32 +14,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the sink connectors have in common. Partition i of a log's topic is replica i's copy, and
- * any number of tasks share the partitions; or the connector is one replica, and one task.
+ * The base class of the sink connectors. Partition i of the topic is replica i's copy of the log. A
+ * connector either lets any number of tasks share the partitions, or acts as a single replica with
+ * one task.
  */
 abstract class AbstractSinkConnector extends SinkConnector {
   private static final Logger LOG = LoggerFactory.getLogger(AbstractSinkConnector.class);
 
   private final ConnectorSettings settings;
-  private final Class<? extends Task> single;
-  private final Class<? extends Task> shared;
+  private final Class<? extends Task> singleReplicaTask;
+  private final Class<? extends Task> perPartitionTask;
   private Map<String, String> properties;
-  private boolean isSingle;
+  private boolean isSingleReplica;
 
   /**
-   * @param single the task of a connector that is one replica
-   * @param shared the task that takes any partitions, or null if there can only be one
+   * @param singleReplicaTask the task class of a connector that acts as a single replica
+   * @param perPartitionTask the task class that accepts any partitions, or null if there is none
    */
   AbstractSinkConnector(
-      ConnectorSettings settings, Class<? extends Task> single, Class<? extends Task> shared) {
+      ConnectorSettings settings,
+      Class<? extends Task> singleReplicaTask,
+      Class<? extends Task> perPartitionTask) {
     this.settings = settings;
-    this.single = single;
-    this.shared = shared;
+    this.singleReplicaTask = singleReplicaTask;
+    this.perPartitionTask = perPartitionTask;
   }
 
-  /** Whether the settings make the connector one replica. */
-  boolean isSingle(AbstractConfig config) {
-    return shared == null;
+  /** Returns true if the connector acts as a single replica with these settings. */
+  boolean isSingleReplica(AbstractConfig config) {
+    return perPartitionTask == null;
   }
 
   @Override
@@ -59,18 +62,18 @@ abstract class AbstractSinkConnector extends SinkConnector {
 
   @Override
   public final void start(Map<String, String> props) {
-    isSingle = isSingle(settings.parse(props));
+    isSingleReplica = isSingleReplica(settings.parse(props));
     properties = Map.copyOf(props);
   }
 
   @Override
   public final Class<? extends Task> taskClass() {
-    return isSingle ? single : shared;
+    return isSingleReplica ? singleReplicaTask : perPartitionTask;
   }
 
   @Override
   public final List<Map<String, String>> taskConfigs(int maxTasks) {
-    if (!isSingle) {
+    if (!isSingleReplica) {
       return Collections.nCopies(maxTasks, properties);
     }
     if (maxTasks > 1) {
@@ -81,6 +84,6 @@ abstract class AbstractSinkConnector extends SinkConnector {
 
   @Override
   public final void stop() {
-    // Nothing runs but the task.
+    // The connector holds no resources.
   }
 }

@@ -31,44 +31,51 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the log in a topic to a target, exactly once: the target remembers what was applied, and
- * decides where in the topic to go on. Only what it has is committed. While it is away, a batch
- * waits here, the partition is paused, and no call holds up the worker for long.
+ * Applies the log in one topic partition to a target, exactly once.
+ *
+ * <p>The target records the last entry that it applied. That record, not the committed offset,
+ * determines where the task resumes: if the target is behind the consumer, the task seeks
+ * backwards. Offsets are committed only for entries that are durable in the target.
+ *
+ * <p>While the target is unreachable, the task holds one batch and pauses the partition. No call
+ * blocks the worker for long.
  */
 abstract class ApplierSinkTask extends SinkTask {
-  /** How often the worker is to call {@link #put} when it has no records. */
-  static final Duration TICK = Duration.ofSeconds(1);
+  /** How long the worker may poll before it calls {@link #put} without records. */
+  static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The longest that a target that is away holds up one {@link #put}. */
-  static final Duration PATIENCE = Duration.ofSeconds(1);
+  /** How long one {@link #put} waits for a target that does not respond. */
+  static final Duration TARGET_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(ApplierSinkTask.class);
-  private static final int RUN_BYTES = 1 << 20;
+  private static final int FRAME_BYTES = 1 << 20;
 
   private final ConnectorSettings settings;
   private final LongSupplier nanoTime;
-  private final FailureThrottle outage = new FailureThrottle();
-  private final SinkTaskMetrics health;
+  private final FailureThrottle throttle = new FailureThrottle();
+  private final SinkTaskMetrics taskMetrics;
   private AbstractConfig config;
-  private RecordDecoder entries;
-  private RecordFilter strays;
+  private RecordDecoder decoder;
+  private RecordFilter filter;
   private TopicLog log;
   private ResumeOffsetSearch search;
 
-  /** The worker's position when it was last told without a record having come; 0 if not. */
-  private long position;
+  /** The consumer's position as reported before any record arrived, or 0 if it is unknown. */
+  private long idlePosition;
 
-  /** Whether the log goes on where the target is. */
+  /** True once the entries in the log are known to follow those in the target without a gap. */
   private boolean aligned;
 
-  /** Why no entry can be applied before a snapshot starts; null if that is not so. */
-  private ConnectException missing;
+  /**
+   * Set if the topic no longer has the entry that the target needs. The task then skips to the next
+   * snapshot, and throws this exception if the topic has none.
+   */
+  private ConnectException missingEntries;
 
-  /** Whether the partition is paused. */
-  private boolean held;
+  private boolean paused;
 
-  /** Whose entries the target was opened for. */
-  private String openedFor = "";
+  /** The ID of the state machine for which the target was opened. */
+  private String targetRsm = "";
 
   private volatile EntryApplier applier;
 
@@ -79,17 +86,18 @@ abstract class ApplierSinkTask extends SinkTask {
   ApplierSinkTask(ConnectorSettings settings, LongSupplier nanoTime) {
     this.settings = settings;
     this.nanoTime = nanoTime;
-    this.health = new SinkTaskMetrics(nanoTime);
+    this.taskMetrics = new SinkTaskMetrics(nanoTime);
   }
 
   /**
-   * Opens the target, without waiting for a server: its first answer is waited for later.
+   * Opens the target. It must not wait for a server to respond.
    *
-   * @param rsm whose entries come; empty while that is not known, and nothing is applied yet
+   * @param rsm the ID of the state machine that the entries come from. It is empty while the ID is
+   *     unknown, and no entries are applied during that time
    */
   abstract EntryApplier open(AbstractConfig parsed, String rsm) throws InterruptedException;
 
-  /** Further metrics of this kind of sink; any thread may call the suppliers. */
+  /** Returns additional metrics of this kind of sink. Any thread may call the suppliers. */
   List<Supplier<? extends Record>> metrics() {
     return List.of();
   }
@@ -102,62 +110,62 @@ abstract class ApplierSinkTask extends SinkTask {
   @Override
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
-    entries = new RecordDecoder(config.getString(RsmSettings.ID));
-    strays = new RecordFilter(context, props);
-    context.timeout(TICK.toMillis());
+    decoder = new RecordDecoder(config.getString(RsmSettings.ID));
+    filter = new RecordFilter(context, props);
+    context.timeout(POLL_TIMEOUT.toMillis());
     reset();
-    health.add(metrics());
-    health.start(context, props);
+    taskMetrics.setTaskMetrics(metrics());
+    taskMetrics.start(context, props);
   }
 
   private void reset() {
-    log = new TopicLog(RUN_BYTES);
+    log = new TopicLog(FRAME_BYTES);
     search = new ResumeOffsetSearch();
-    position = 0;
+    idlePosition = 0;
     aligned = false;
-    missing = null;
+    missingEntries = null;
   }
 
-  /** Asks for a commit because that tells the worker's position, with or without records. */
+  /** Requests a commit, because {@link #preCommit} reveals the position even on an idle topic. */
   @Override
   public final void open(Collection<TopicPartition> partitions) {
     log.assign(partitions);
-    partitions.forEach(health::open);
-    hold(false);
+    partitions.forEach(taskMetrics::open);
+    setPaused(false);
     context.requestCommit();
   }
 
   @Override
-  public final void put(Collection<SinkRecord> given) {
-    Collection<SinkRecord> records = strays.without(given);
-    context.timeout(TICK.toMillis());
+  public final void put(Collection<SinkRecord> batch) {
+    Collection<SinkRecord> records = filter.apply(batch);
+    context.timeout(POLL_TIMEOUT.toMillis());
     try {
-      take(records);
-      health.read(records, log.next() - 1, log.last());
-      serve(search.isAtEnd(held || !records.isEmpty(), nanoTime.getAsLong()));
+      enqueue(records);
+      taskMetrics.recordsRead(records, log.next() - 1, log.last());
+      advance(search.isAtEnd(paused || !records.isEmpty(), nanoTime.getAsLong()));
       if (applier == null) {
-        health.idle();
+        taskMetrics.idle();
       } else {
-        health.succeeded(applier.applied());
+        taskMetrics.succeeded(applier.applied());
       }
-      outage.ended();
-      health.stalled(null);
-      hold(false);
+      throttle.reset();
+      taskMetrics.setStallReason(null);
+      setPaused(false);
     } catch (SetBackException e) {
       LOG.warn("{}. The task does that automatically", e.getMessage());
       closeTarget();
       context.timeout(1);
     } catch (UnansweredException e) {
       LOG.debug("{}", e.getMessage());
-      health.failed(e.getMessage());
-      hold(waitsForTarget());
+      taskMetrics.failed(e.getMessage());
+      setPaused(hasPendingEntries());
     } catch (RsmException e) {
       if (!e.retriable()) {
         throw SinkErrors.of(e);
       }
-      health.failed(e.getMessage());
-      hold(waitsForTarget());
-      if (outage.tells(nanoTime.getAsLong())) {
+      taskMetrics.failed(e.getMessage());
+      setPaused(hasPendingEntries());
+      if (throttle.shouldReport(nanoTime.getAsLong())) {
         throw SinkErrors.of(e);
       }
     } catch (InterruptedException e) {
@@ -165,67 +173,75 @@ abstract class ApplierSinkTask extends SinkTask {
     }
   }
 
-  private void take(Collection<SinkRecord> records) {
+  private void enqueue(Collection<SinkRecord> records) {
     for (SinkRecord record : records) {
-      Frame run = entries.run(record);
-      if (entries.rsm().isEmpty()) {
+      Frame frame = decoder.toFrame(record);
+      if (decoder.rsm().isEmpty()) {
         throw new ConnectException(
             "%s has no header that names its log. Name the log in the setting %s."
-                .formatted(RecordDecoder.place(record), RsmSettings.ID));
+                .formatted(RecordDecoder.describe(record), RsmSettings.ID));
       }
-      log.take(run, record);
-      search.saw(run, record);
+      log.append(frame, record);
+      search.observe(frame, record);
     }
-    log.endRun();
+    log.endFrame();
   }
 
-  private void serve(boolean atEnd) throws InterruptedException {
-    if (log.isNew() && position == 0 && applier == null) {
+  /**
+   * Does the next step: probes an idle topic, skips towards a snapshot, or applies entries.
+   *
+   * @param atEnd whether the consumer has reached the end of the topic
+   */
+  private void advance(boolean atEnd) throws InterruptedException {
+    if (log.isUninitialized() && idlePosition == 0 && applier == null) {
       return;
     }
-    EntryApplier open = target();
-    open.keepUp();
-    if (log.isNew()) {
-      lookBack(open.applied());
-    } else if (missing != null && !log.dropToStart()) {
+    EntryApplier target = openTarget();
+    target.keepUp();
+    if (log.isUninitialized()) {
+      rewindIdle(target.applied());
+    } else if (missingEntries != null && !log.skipToSnapshot()) {
       if (atEnd) {
         closeTarget();
-        throw missing;
+        throw missingEntries;
       }
-    } else if (aligned || align(open)) {
-      missing = null;
-      apply(open);
+    } else if (aligned || align(target)) {
+      missingEntries = null;
+      apply(target);
     }
   }
 
-  /** The open target. It is opened anew when the first record tells whose entries come. */
-  private EntryApplier target() throws InterruptedException {
-    String rsm = entries.rsm();
-    if (!rsm.equals(openedFor)) {
+  /** Returns the target, and reopens it when the first record reveals the state machine's ID. */
+  private EntryApplier openTarget() throws InterruptedException {
+    String rsm = decoder.rsm();
+    if (!rsm.equals(targetRsm)) {
       closeTarget();
     }
     if (applier == null) {
       applier = open(config, rsm);
-      openedFor = rsm;
+      targetRsm = rsm;
     }
     return applier;
   }
 
   /**
-   * Has old records read again while none has come: without one, nobody would notice that a target
-   * was set up anew. A target with as many entries as the topic has offsets seems to lack nothing.
-   * Where records pack entries, or sequences are times, the next record tells whether that is so.
+   * Seeks backwards while no record has arrived. Otherwise an emptied or restored target would go
+   * unnoticed on an idle topic.
+   *
+   * <p>The seek is skipped if the target has at least as many entries as the topic has offsets.
+   * That is only an estimate when records hold several entries or sequence numbers are timestamps.
+   * The next new record then reveals any gap.
    */
-  private void lookBack(long applied) {
+  private void rewindIdle(long applied) {
     long now = nanoTime.getAsLong();
-    if (position > applied) {
-      long offset = search.lookBack(position, now);
-      if (offset != ResumeOffsetSearch.NOWHERE) {
-        context.offset(log.partition(), Math.max(offset, strays.linkStart()));
+    if (idlePosition > applied) {
+      long offset = search.rewindIdle(idlePosition, now);
+      if (offset != ResumeOffsetSearch.NO_OFFSET) {
+        context.offset(log.partition(), Math.max(offset, filter.linkStartOffset()));
       }
     }
-    position = 0;
-    if (search.inVain(applied, now)) {
+    idlePosition = 0;
+    if (search.hasTimedOut(applied, now)) {
       throw new RsmException(
           "The target needs entry %d next, but no record comes when %s is read again from there."
                   .formatted(applied + 1, log.partition())
@@ -237,21 +253,24 @@ abstract class ApplierSinkTask extends SinkTask {
     }
   }
 
-  /** Whether the log goes on where the target is; if not, the worker goes back in the topic. */
-  private boolean align(EntryApplier open) {
-    long wanted = open.applied() + 1;
-    aligned = log.continues(open.applied());
+  /**
+   * Returns true if the target can apply the queued entries. Otherwise it seeks backwards, or
+   * discards the entries if the search has failed.
+   */
+  private boolean align(EntryApplier target) {
+    long wanted = target.applied() + 1;
+    aligned = log.canResumeAfter(target.applied());
     if (aligned) {
-      search.found();
+      search.reset();
       return true;
     }
     long offset;
     try {
-      offset = search.before(wanted, log.partition().topic(), nanoTime.getAsLong());
+      offset = search.nextOffset(wanted, log.partition().topic(), nanoTime.getAsLong());
     } catch (ConnectException e) {
       // A snapshot may follow.
-      missing = e;
-      aligned = log.dropToStart();
+      missingEntries = e;
+      aligned = log.skipToSnapshot();
       return aligned;
     }
     LOG.info(
@@ -261,33 +280,35 @@ abstract class ApplierSinkTask extends SinkTask {
         log.next(),
         offset);
     TopicPartition partition = log.partition();
-    log = new TopicLog(RUN_BYTES);
+    log = new TopicLog(FRAME_BYTES);
     log.assign(Set.of(partition));
-    context.offset(partition, Math.max(offset, strays.linkStart()));
+    context.offset(partition, Math.max(offset, filter.linkStartOffset()));
     return false;
   }
 
-  /** Applies what waits. What fails stays here, and is tried again. */
-  private void apply(EntryApplier open) throws InterruptedException {
-    for (Frame run = log.peek(); run != null; run = log.peek()) {
-      open.apply(run);
+  /** Applies the queued frames. A frame that fails stays in the queue, and is retried. */
+  private void apply(EntryApplier target) throws InterruptedException {
+    for (Frame frame = log.peek(); frame != null; frame = log.peek()) {
+      target.apply(frame);
       log.remove();
     }
-    open.keepUp();
+    target.keepUp();
   }
 
-  /** A task that has applied all its records reads one more batch, or it could not show a lag. */
-  private boolean waitsForTarget() {
-    return aligned ? log.peek() != null : !log.isNew();
+  /**
+   * Returns true if entries are waiting for the target, so that the partition should be paused. A
+   * task without any reads one more batch, because it could not report its lag otherwise.
+   */
+  private boolean hasPendingEntries() {
+    return aligned ? log.peek() != null : !log.isUninitialized();
   }
 
-  /** Keeps the worker from reading on while something waits here. */
-  private void hold(boolean wanted) {
-    if (wanted == held) {
+  private void setPaused(boolean pause) {
+    if (pause == paused) {
       return;
     }
-    held = wanted;
-    if (wanted) {
+    paused = pause;
+    if (pause) {
       context.pause(log.partition());
     } else {
       context.resume(log.partition());
@@ -297,34 +318,34 @@ abstract class ApplierSinkTask extends SinkTask {
   @Override
   public final Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
-    if (log.isNew()) {
-      currentOffsets.values().forEach(each -> position = each.offset());
+    if (log.isUninitialized()) {
+      currentOffsets.values().forEach(each -> idlePosition = each.offset());
     }
-    EntryApplier open = applier;
-    return open == null || !aligned ? Map.of() : log.safe(open.applied());
+    EntryApplier target = applier;
+    return target == null || !aligned ? Map.of() : log.offsetsToCommit(target.applied());
   }
 
-  /** The partition goes elsewhere; if it comes back, it starts from what was committed. */
+  /** The partition is revoked. If it is assigned again, reading starts at the committed offset. */
   @Override
   public final void close(Collection<TopicPartition> partitions) {
-    health.close();
+    taskMetrics.close();
     closeTarget();
     reset();
   }
 
-  /** May be called by any thread. */
+  /** Any thread may call this method. */
   @Override
   public final void stop() {
-    health.close();
+    taskMetrics.close();
     closeTarget();
   }
 
   private void closeTarget() {
-    EntryApplier open = applier;
+    EntryApplier target = applier;
     applier = null;
     aligned = false;
-    if (open != null) {
-      open.close();
+    if (target != null) {
+      target.close();
     }
   }
 }

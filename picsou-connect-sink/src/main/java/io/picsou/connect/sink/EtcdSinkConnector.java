@@ -8,7 +8,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Applies the log of an etcd cluster to another one: each revision whole, in order, exactly once.
+ * Applies the log of one etcd cluster to another, revision by revision, in order and exactly once.
  */
 public final class EtcdSinkConnector extends AbstractSinkConnector {
   static final ConnectorSettings SETTINGS =

@@ -13,7 +13,10 @@ import org.apache.kafka.common.config.AbstractConfig;
 public final class EtcdSinkTask extends ApplierSinkTask {
   private final int rank;
 
-  /** Kept, because its files may be half renewed when the target is opened again. */
+  /**
+   * Parsed only once, because the certificate files may be in the middle of a rotation when the
+   * target is reopened.
+   */
   private EtcdConfig etcd;
 
   private volatile Supplier<StandbyHealth> health = () -> StandbyHealth.UNKNOWN;
@@ -24,9 +27,10 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   }
 
   /**
-   * Makes one of several tasks that apply the same log.
+   * Creates one of several tasks that apply the same log.
    *
-   * @param rank the higher, the later it takes over from one that has died
+   * @param rank the standby order: a task with a higher rank waits longer before it takes over from
+   *     a failed one
    */
   EtcdSinkTask(int rank) {
     super(EtcdSinkConnector.SETTINGS);
@@ -38,7 +42,7 @@ public final class EtcdSinkTask extends ApplierSinkTask {
     if (etcd == null) {
       etcd = new EtcdConfig(config);
     }
-    EtcdApplier applier = EtcdApplier.prepare(etcd, rsm, PATIENCE);
+    EtcdApplier applier = EtcdApplier.prepare(etcd, rsm, TARGET_TIMEOUT);
     health =
         () ->
             new StandbyHealth(

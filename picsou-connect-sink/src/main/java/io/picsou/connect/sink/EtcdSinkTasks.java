@@ -3,7 +3,10 @@ package io.picsou.connect.sink;
 import io.picsou.connect.sink.internal.partition.PerPartitionSinkTask;
 import org.apache.kafka.connect.sink.SinkTask;
 
-/** Applies one partition, which is a replica's copy of the log, and stands by with the others. */
+/**
+ * Runs an {@link EtcdSinkTask} for each assigned partition. All partitions hold the same log, so
+ * one task applies it and the others stand by.
+ */
 public final class EtcdSinkTasks extends PerPartitionSinkTask {
   @Override
   protected SinkTask newTask(int partition) {

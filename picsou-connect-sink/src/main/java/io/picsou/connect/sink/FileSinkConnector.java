@@ -7,7 +7,7 @@ import io.picsou.connect.config.SettingsGroup;
 import io.picsou.rsm.file.FileConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Writes a log to a file: byte for byte the file that its entries were read from. */
+/** Writes a log to a file. If the source is a log file, the result is a byte-for-byte copy. */
 public final class FileSinkConnector extends AbstractSinkConnector {
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(

@@ -13,8 +13,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 
 /**
- * The sending end of a link at one replica of the sending cluster: transmits this replica's share
- * of the log in a topic, and commits offsets up to the contiguous QUACK.
+ * The sending side of a link. Each sender transmits its share of the log in a topic, and commits
+ * offsets only for entries that are QUACKed.
  */
 public final class PicsouSinkConnector extends AbstractSinkConnector {
   static final String ON_STALL = "picsou.on.stall";
@@ -56,16 +56,16 @@ public final class PicsouSinkConnector extends AbstractSinkConnector {
   }
 
   @Override
-  boolean isSingle(AbstractConfig config) {
+  boolean isSingleReplica(AbstractConfig config) {
     return !link(config).isWholeSide();
   }
 
-  /** Reads the link, of which this connector is on the sending side. */
+  /** Parses the link's settings from the point of view of the sending side. */
   static LinkConfig link(AbstractConfig config) {
     return new LinkConfig(config, Side.SENDING);
   }
 
-  /** After which time without progress the task fails; zero for never. */
+  /** Returns the time without progress after which the task fails, or zero if it never does. */
   static Duration stallTimeout(AbstractConfig config) {
     return config.getString(ON_STALL).equalsIgnoreCase(FAIL)
         ? Duration.ofMillis(config.getLong(STALL_TIMEOUT))

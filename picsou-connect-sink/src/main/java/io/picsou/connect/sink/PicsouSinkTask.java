@@ -28,36 +28,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers the log in a topic to the sending end of a link, and lets offsets be committed up to the
- * contiguous QUACK. When the link's window is full, what is left of the batch waits here and the
- * partition is paused.
+ * One sender of a link. It offers the log in a topic partition to a {@link Sender}, and commits
+ * offsets only for entries that are QUACKed. When the send window is full, the task holds the rest
+ * of the batch and pauses the partition.
+ *
+ * <p>The sender is opened when the first record arrives, because it needs that record's sequence
+ * number.
  */
 public final class PicsouSinkTask extends SinkTask {
-  /** The longest that one {@link #put} waits for room in the window. */
+  /** How long one {@link #put} waits for space in the send window. */
   static final Duration OFFER_WAIT = Duration.ofMillis(500);
 
-  /** The same for one of several partitions, which must not hold up the others for long. */
+  /** A shorter wait for a task that shares the worker's thread with other partitions. */
   static final Duration SHARED_OFFER_WAIT = Duration.ofMillis(100);
 
-  /** How often the worker is to call {@link #put} when it has no records. */
-  static final Duration TICK = Duration.ofMillis(250);
+  /** How long the worker may poll before it calls {@link #put} without records. */
+  static final Duration POLL_TIMEOUT = Duration.ofMillis(250);
 
   private static final Logger LOG = LoggerFactory.getLogger(PicsouSinkTask.class);
 
   private final Sender.Opener opener;
   private final LongSupplier nanoTime;
   private final Duration offerWait;
-  private final SinkTaskMetrics health;
+  private final SinkTaskMetrics taskMetrics;
   private LinkConfig link;
   private Duration stallTimeout;
-  private RecordDecoder entries;
-  private RecordFilter strays;
+  private RecordDecoder decoder;
+  private RecordFilter filter;
   private TopicLog log;
   private HistoryReplay replay;
   private StallMonitor stall;
-  private IdlePartitionRewinder priming;
+  private IdlePartitionRewinder rewinder;
   private boolean paused;
-  private volatile Shown shown = Shown.NOTHING;
+  private volatile Shown linkMetrics = Shown.NOTHING;
   private volatile Sender sender;
   private volatile boolean stopped;
 
@@ -78,7 +81,7 @@ public final class PicsouSinkTask extends SinkTask {
     this.offerWait = offerWait;
     this.opener = opener;
     this.nanoTime = nanoTime;
-    this.health = new SinkTaskMetrics(nanoTime);
+    this.taskMetrics = new SinkTaskMetrics(nanoTime);
   }
 
   @Override
@@ -91,44 +94,44 @@ public final class PicsouSinkTask extends SinkTask {
     AbstractConfig config = PicsouSinkConnector.SETTINGS.parse(props);
     link = PicsouSinkConnector.link(config);
     stallTimeout = PicsouSinkConnector.stallTimeout(config);
-    entries = new RecordDecoder(link.link().sending().id());
-    strays = new RecordFilter(context, props);
+    decoder = new RecordDecoder(link.link().sending().id());
+    filter = new RecordFilter(context, props);
     reset();
-    health.start(context, props);
+    taskMetrics.start(context, props);
   }
 
   private void reset() {
     log = new TopicLog(link.options().batching().batchBytes());
     stall = new StallMonitor(link.link().id(), stallTimeout);
-    priming = new IdlePartitionRewinder();
+    rewinder = new IdlePartitionRewinder();
     replay = null;
   }
 
-  /** The worker remembers a pause while the partition was away. */
+  /** Resumes the partition, because the worker keeps a pause across a rebalance. */
   @Override
   public void open(Collection<TopicPartition> partitions) {
     log.assign(partitions);
-    pause(false);
-    partitions.forEach(health::open);
+    setPaused(false);
+    partitions.forEach(taskMetrics::open);
     context.requestCommit();
   }
 
   @Override
-  public void put(Collection<SinkRecord> given) {
-    Collection<SinkRecord> records = strays.without(given);
+  public void put(Collection<SinkRecord> batch) {
+    Collection<SinkRecord> records = filter.apply(batch);
     try {
       if (replay != null && replay.ownsBatch()) {
         replay(records);
       } else {
-        take(records);
+        enqueue(records);
       }
-      Sender open = sender;
-      if (open != null) {
-        drain(open);
-        supervise(open);
+      Sender current = sender;
+      if (current != null) {
+        drain(current);
+        supervise(current);
       } else {
-        health.idle();
-        priming.rewind(context);
+        taskMetrics.idle();
+        rewinder.rewind(context);
       }
     } catch (IllegalStateException e) {
       if (!stopped) {
@@ -139,26 +142,26 @@ public final class PicsouSinkTask extends SinkTask {
     }
   }
 
-  private void take(Collection<SinkRecord> records) {
+  private void enqueue(Collection<SinkRecord> records) {
     for (SinkRecord record : records) {
-      Frame run = entries.run(record);
-      if (log.isNew()) {
-        connect(TopicLog.before(run, record));
+      Frame frame = decoder.toFrame(record);
+      if (log.isUninitialized()) {
+        connect(TopicLog.precedingSequence(frame, record));
       }
-      log.take(run, record);
-      replay.saw(run, record);
+      log.append(frame, record);
+      replay.observe(frame, record);
     }
-    log.endRun();
-    health.read(records, log.next() - 1, log.last());
+    log.endFrame();
+    taskMetrics.recordsRead(records, log.next() - 1, log.last());
   }
 
   private void connect(long after) {
     LOG.info("link {}: sending entries after sequence {}", link.link().id(), after);
     Sender opened = opener.open(link, after);
-    boolean liars = link.link().sending().thresholds().r() > 0;
-    SnapshotStartSearch starts = new SnapshotStartSearch(liars);
-    replay = new HistoryReplay(opened, log, starts, this::seek, nanoTime.getAsLong());
-    shown = WorkerMetrics.show(SinkTaskContext.class, context, opened.figures());
+    boolean byzantineSenders = link.link().sending().thresholds().r() > 0;
+    SnapshotStartSearch snapshots = new SnapshotStartSearch(byzantineSenders);
+    replay = new HistoryReplay(opened, log, snapshots, this::seek, nanoTime.getAsLong());
+    linkMetrics = WorkerMetrics.show(SinkTaskContext.class, context, opened.figures());
     sender = opened;
     if (stopped) {
       disconnect();
@@ -166,44 +169,44 @@ public final class PicsouSinkTask extends SinkTask {
   }
 
   private void seek(long offset) {
-    context.offset(log.partition(), Math.max(offset, strays.linkStart()));
-    pause(false);
+    context.offset(log.partition(), Math.max(offset, filter.linkStartOffset()));
+    setPaused(false);
   }
 
   private void replay(Collection<SinkRecord> records) throws InterruptedException {
     for (SinkRecord record : records) {
-      if (!replay.take(entries.run(record), record, nanoTime.getAsLong())) {
+      if (!replay.accept(decoder.toFrame(record), record, nanoTime.getAsLong())) {
         break;
       }
     }
     replay.endBatch(nanoTime.getAsLong());
   }
 
-  /** Offers what waits, as far as the window allows. */
-  private void drain(Sender open) throws InterruptedException {
+  /** Offers the queued frames until the send window is full. */
+  private void drain(Sender current) throws InterruptedException {
     long deadline = nanoTime.getAsLong() + offerWait.toNanos();
-    Frame run = log.peek();
-    while (run != null) {
+    Frame frame = log.peek();
+    while (frame != null) {
       long left = Math.max(0, deadline - nanoTime.getAsLong());
-      if (!open.offer(run, Duration.ofNanos(left))) {
+      if (!current.offer(frame, Duration.ofNanos(left))) {
         break;
       }
       log.remove();
-      run = log.peek();
+      frame = log.peek();
     }
-    if (!replay.isAway()) {
-      pause(run != null);
+    if (!replay.isActive()) {
+      setPaused(frame != null);
     }
-    // With something waiting the next call shall come at once: it is the offer that waits.
-    boolean soon = replay.isBusy(nanoTime.getAsLong());
-    Duration tick = soon ? HistoryReplay.SHORTEST_PAUSE : TICK;
-    context.timeout(run == null ? tick.toMillis() : 1);
+    // If frames are queued, the worker should call again immediately. The offer does the waiting.
+    boolean replaySoon = replay.isBusy(nanoTime.getAsLong());
+    Duration pollTimeout = replaySoon ? HistoryReplay.MIN_BACKOFF : POLL_TIMEOUT;
+    context.timeout(frame == null ? pollTimeout.toMillis() : 1);
   }
 
-  private void pause(boolean wanted) {
-    if (wanted != paused) {
-      paused = wanted;
-      if (wanted) {
+  private void setPaused(boolean pause) {
+    if (pause != paused) {
+      paused = pause;
+      if (pause) {
         context.pause(log.partition());
       } else {
         context.resume(log.partition());
@@ -211,54 +214,56 @@ public final class PicsouSinkTask extends SinkTask {
     }
   }
 
-  private void supervise(Sender open) throws InterruptedException {
-    Throwable cause = open.failure();
+  private void supervise(Sender current) throws InterruptedException {
+    Throwable cause = current.failure();
     if (cause != null) {
       throw SinkErrors.endpoint(link.link().id(), cause);
     }
     long now = nanoTime.getAsLong();
-    health.confirmed(open.quacked(), log.last());
-    stall.check(open, log.last(), now);
-    health.stalled(stall.reason(now));
-    replay.leaveIfWanted(now);
+    taskMetrics.acknowledged(current.quacked(), log.last());
+    stall.check(current, log.last(), now);
+    taskMetrics.setStallReason(stall.reason(now));
+    replay.startIfRequested(now);
   }
 
   @Override
   public Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
-    Sender open = sender;
-    if (open == null) {
-      priming.at(currentOffsets);
+    Sender current = sender;
+    if (current == null) {
+      rewinder.setPositions(currentOffsets);
       context.timeout(1);
       return Map.of();
     }
-    // While the worker reads old entries it takes any newer offset for a mistake.
-    return replay.isAway() ? Map.of() : priming.onlyNew(log.safe(open.quacked()));
+    // During a replay, the worker would reject the offset, because it is ahead of the consumer.
+    return replay.isActive()
+        ? Map.of()
+        : rewinder.withoutCommitted(log.offsetsToCommit(current.quacked()));
   }
 
-  /** The partition goes elsewhere; if it comes back, it starts from what was committed. */
+  /** The partition is revoked. If it is assigned again, reading starts at the committed offset. */
   @Override
   public void close(Collection<TopicPartition> partitions) {
-    health.close();
+    taskMetrics.close();
     disconnect();
     reset();
   }
 
-  /** May be called by any thread. */
+  /** Any thread may call this method. */
   @Override
   public void stop() {
     stopped = true;
-    health.close();
+    taskMetrics.close();
     disconnect();
   }
 
   private void disconnect() {
-    Sender open = sender;
+    Sender current = sender;
     sender = null;
-    if (open != null) {
-      shown.close();
-      open.close();
-      LOG.info("link {}: stopped sending\n{}", link.link().id(), open.status());
+    if (current != null) {
+      linkMetrics.close();
+      current.close();
+      LOG.info("link {}: stopped sending\n{}", link.link().id(), current.status());
     }
   }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkTask;
 
-/** Is one sender for each partition: partition i is sender i's copy of the log. */
+/** Runs one sender for each assigned partition. Partition i is sender i's copy of the log. */
 public final class PicsouSinkTasks extends PerPartitionSinkTask {
   @Override
   protected SinkTask newTask(int partition) {

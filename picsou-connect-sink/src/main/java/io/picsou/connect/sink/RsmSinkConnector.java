@@ -7,8 +7,8 @@ import io.picsou.connect.config.RsmSettings;
 import io.picsou.rsm.EntryApplierFactory;
 
 /**
- * Applies a log to any replicated state machine, with a class of the user's own that knows how
- * (docs/own-state-machine.md).
+ * Applies a log to any replicated state machine, with an applier class that the user provides. See
+ * docs/own-state-machine.md.
  */
 public final class RsmSinkConnector extends AbstractSinkConnector {
   static final OwnClass<EntryApplierFactory> APPLIER =

@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** Applies entries with a class of the user's own. */
+/** Applies entries with the user's applier class. */
 public final class RsmSinkTask extends ApplierSinkTask {
   /** Called by the worker. */
   public RsmSinkTask() {

@@ -44,15 +44,15 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void losesNothingWhenTheTargetIsAway() {
+  void losesNothingWhileTheTargetIsUnreachable() {
     run();
     worker.append(1, 20);
-    target.trouble = new RsmException("away", true, null);
+    target.failure = new RsmException("away", true, null);
     assertThatThrownBy(worker::round).isInstanceOf(RetriableException.class).hasMessage("away");
     assertThat(worker.commit()).isEmpty();
 
     // The worker puts the same batch again.
-    target.trouble = null;
+    target.failure = null;
     worker.round();
 
     assertThat(target.applied).isEqualTo(20);
@@ -60,10 +60,10 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void failsForGoodWhenTheTargetRefuses() {
+  void failsPermanentlyWhenTheTargetRejectsAnEntry() {
     run();
     worker.append(1, 20);
-    target.trouble = RsmException.fatal("bad entry");
+    target.failure = RsmException.fatal("bad entry");
 
     assertThatThrownBy(worker::round)
         .isInstanceOf(ConnectException.class)
@@ -72,7 +72,7 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void refusesATopicThatStartsBehindTheTarget() {
+  void rejectsATopicThatStartsAfterTheTargetsNextEntry() {
     target.applied = 3;
     run();
     worker.append(9, 10);
@@ -87,7 +87,7 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void goesOnBehindAGapIfASnapshotStartsThere() {
+  void resumesAfterAGapIfASnapshotStartsThere() {
     target.applied = 3;
     run();
     worker.appendStart(1_000);
@@ -116,18 +116,20 @@ class ApplierSinkTaskTest {
     assertThat(target.first).isEqualTo(501);
   }
 
-  /** It gets none while the worker reads other partitions, or while it has paused its own. */
+  /**
+   * A task gets empty batches while the worker reads other partitions, or while its own is paused.
+   */
   @Test
   void waitsForASnapshotThoughSomeCallsBringNoRecords() {
     target.applied = 3;
     run();
     worker.append(9, 100);
     worker.rounds(3);
-    target.silent = true;
+    target.unresponsive = true;
     worker.rounds(2);
     now += TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
     worker.round();
-    target.silent = false;
+    target.unresponsive = false;
     worker.rounds(2);
     worker.appendStart(101);
     worker.round();
@@ -136,7 +138,7 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void noticesARestoredTargetBehindASnapshot() {
+  void detectsARestoredTargetAfterASnapshot() {
     long start = 1_700_000_000_000_000L;
     target.applied = start + 10;
     worker.appendStart(start);
@@ -151,7 +153,7 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void nothingComesNothingIsCommitted() {
+  void commitsNothingWithoutRecords() {
     run();
     worker.round();
 
@@ -159,7 +161,7 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void appliesAgainWhatATargetThatWasSetUpAnewLacksThoughNothingNewComes() {
+  void refillsAnEmptiedTargetOnAnIdleTopic() {
     worker.append(1, 1000);
     worker.committed = 1000;
     run();
@@ -172,7 +174,7 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void findsTheWayBackThroughOffsetsWithoutRecords() {
+  void seeksBackAcrossTransactionMarkers() {
     worker.append(1, 1);
     for (long sequence = 2; sequence <= 300; sequence++) {
       worker.appendMarker(sequence);
@@ -189,7 +191,7 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void leavesTheTopicAloneWhenNothingIsMissing() {
+  void doesNotSeekWhenNothingIsMissing() {
     worker.append(1, 1000);
     worker.committed = 1000;
     target.applied = 1000;
@@ -201,9 +203,9 @@ class ApplierSinkTaskTest {
     assertThat(worker.seeks).isEmpty();
   }
 
-  /** Then a topic has fewer offsets than the log has entries. */
+  /** With packed records, the topic has fewer offsets than the log has entries. */
   @Test
-  void goesOnInTheMiddleOfAPackedRecord() {
+  void resumesInTheMiddleOfAPackedRecord() {
     worker.pack = 30;
     worker.append(1, 1000);
     worker.committed = worker.topic.lastKey() + 1;
@@ -238,7 +240,7 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void saysThatTargetAndTopicAreBothEmpty() {
+  void reportsThatTargetAndTopicAreBothEmpty() {
     worker.committed = 1000;
     run();
     for (int i = 0; i < 10; i++) {
@@ -246,7 +248,7 @@ class ApplierSinkTaskTest {
       worker.commit();
       worker.position = 1000;
     }
-    now += ResumeOffsetSearch.SILENCE.toNanos();
+    now += ResumeOffsetSearch.NO_RECORDS_TIMEOUT.toNanos();
 
     assertThatThrownBy(() -> worker.round())
         .isInstanceOf(RetriableException.class)
@@ -255,7 +257,7 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void goesBackByItselfWhenTheTargetIsSetBackMeanwhile() {
+  void seeksBackWhenTheTargetIsRestoredWhileTheTaskRuns() {
     run();
     worker.append(1, 600);
     worker.rounds(2);
@@ -275,31 +277,31 @@ class ApplierSinkTaskTest {
   }
 
   @Test
-  void tellsOfTroubleThatLastsOnceAMinuteAndReadsNothingMeanwhile() {
+  void reportsAnOutageOnceAMinuteAndPausesThePartition() {
     run();
     worker.append(1, 20);
-    target.trouble = new RsmException("away", true, null);
+    target.failure = new RsmException("away", true, null);
     assertThatThrownBy(worker::round).isInstanceOf(RetriableException.class);
     worker.rounds(50);
     assertThat(worker.paused).isTrue();
-    assertThat(worker.timeout).isEqualTo(ApplierSinkTask.TICK.toMillis());
+    assertThat(worker.timeout).isEqualTo(ApplierSinkTask.POLL_TIMEOUT.toMillis());
 
-    now += FailureThrottle.REPEAT.toNanos();
+    now += FailureThrottle.REPORT_INTERVAL.toNanos();
     assertThatThrownBy(worker::round).isInstanceOf(RetriableException.class);
-    target.trouble = null;
+    target.failure = null;
     worker.rounds(2);
 
     assertThat(worker.paused).isFalse();
     assertThat(target.applied).isEqualTo(20);
   }
 
-  /** Else it would never learn that it lags, and would show that it is 0 entries behind. */
+  /** Otherwise the task would never see the new records, and would report a lag of 0. */
   @Test
-  void readsOneBatchIfItsTargetWentAwayWhileNothingWaited() {
+  void readsOneBatchIfTheTargetBecomesUnreachableWhileIdle() {
     run();
     worker.append(1, 20);
     worker.round();
-    target.silent = true;
+    target.unresponsive = true;
     worker.rounds(3);
 
     worker.batch = 5;
@@ -308,7 +310,7 @@ class ApplierSinkTaskTest {
     assertThat(worker.position).isEqualTo(25);
     assertThat(worker.paused).isTrue();
 
-    target.silent = false;
+    target.unresponsive = false;
     worker.rounds(10);
     assertThat(target.applied).isEqualTo(40);
   }
@@ -332,17 +334,16 @@ class ApplierSinkTaskTest {
 
   private static final class Target implements EntryApplier {
     long applied;
-    RsmException trouble;
+    RsmException failure;
     boolean closed;
     boolean setBack;
 
-    /** Whether it leaves the task waiting for an answer. */
-    boolean silent;
+    boolean unresponsive;
 
-    /** Whose entries it was opened for last. */
+    /** The state machine ID with which the target was last opened. */
     String rsm;
 
-    /** The first entry that was new to it since it was opened. */
+    /** The first new entry that the target applied since it was opened. */
     long first;
 
     private long buffered;
@@ -354,8 +355,8 @@ class ApplierSinkTaskTest {
 
     @Override
     public void apply(Frame run) {
-      if (trouble != null) {
-        throw trouble;
+      if (failure != null) {
+        throw failure;
       }
       if (first == 0 && run.last() > applied) {
         first = Math.max(run.first(), applied + 1);
@@ -367,7 +368,7 @@ class ApplierSinkTaskTest {
 
     @Override
     public void keepUp() {
-      if (silent) {
+      if (unresponsive) {
         throw new UnansweredException("no answer yet");
       }
       if (setBack) {

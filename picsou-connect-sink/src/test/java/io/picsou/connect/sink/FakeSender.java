@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Takes entries up to a window and a queue before it, and has its acknowledgments and wishes set by
- * the test.
+ * A sender that accepts entries until its window and its queue are full. The test sets the
+ * acknowledgments and the receivers' requests for old entries.
  */
 final class FakeSender implements Sender {
-  final List<Long> helped = new ArrayList<>();
+  final List<Long> replayed = new ArrayList<>();
 
-  /** What is gone from the topic, and the starts behind it. */
+  /** The entries reported as missing from the topic, with the snapshot starts after them. */
   final Map<Long, long[]> gone = new TreeMap<>();
 
   long window = Long.MAX_VALUE;
@@ -25,8 +25,8 @@ final class FakeSender implements Sender {
   long wanted;
   long wantedTo;
 
-  /** Up to where a receiver asks for the next entry once it has taken those before. */
-  long goesOnTo;
+  /** Up to this entry, the receiver requests the next entry as soon as it has the previous one. */
+  long requestsUpTo;
 
   private long given;
   boolean closed;
@@ -45,7 +45,7 @@ final class FakeSender implements Sender {
       throw new IllegalStateException("sender 0 is closed");
     }
     if (run.first() != offered + 1 && (run.first() <= offered || !run.isStart())) {
-      throw new IllegalArgumentException(run + " offered behind " + offered);
+      throw new IllegalArgumentException(run + " offered after " + offered);
     }
     if (run.last() - quacked - queue > window) {
       return false;
@@ -65,7 +65,7 @@ final class FakeSender implements Sender {
   }
 
   /** Has a receiver ask for old entries. */
-  void want(long first, long last) {
+  void requestHistory(long first, long last) {
     wanted = first;
     wantedTo = last;
   }
@@ -77,8 +77,8 @@ final class FakeSender implements Sender {
 
   @Override
   public long awaitHistoryWanted(Duration timeout) {
-    if (wanted == 0 && given < goesOnTo && !timeout.isZero()) {
-      want(given + 1, given + 1);
+    if (wanted == 0 && given < requestsUpTo && !timeout.isZero()) {
+      requestHistory(given + 1, given + 1);
     }
     return wanted;
   }
@@ -88,7 +88,7 @@ final class FakeSender implements Sender {
     given = run.last();
     for (long sequence = run.first(); sequence <= run.last(); sequence++) {
       if (sequence == wanted) {
-        helped.add(sequence);
+        replayed.add(sequence);
         wanted = sequence < wantedTo ? sequence + 1 : 0;
       }
     }

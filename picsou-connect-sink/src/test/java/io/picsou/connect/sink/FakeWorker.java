@@ -29,7 +29,7 @@ public final class FakeWorker implements SinkTaskContext {
   public final TreeMap<Long, SinkRecord> topic = new TreeMap<>();
   final List<Long> seeks = new ArrayList<>();
 
-  /** Offsets of records that the task could not take. */
+  /** The offsets of the records that the task reported as errant. */
   final List<Long> reported = new ArrayList<>();
 
   int batch = 500;
@@ -78,7 +78,7 @@ public final class FakeWorker implements SinkTaskContext {
     return record(offset, value, headers);
   }
 
-  /** Appends what no source has written. */
+  /** Appends a record that no Picsou source wrote. */
   void appendStray() {
     long offset = topic.isEmpty() ? 0 : topic.lastKey() + 1;
     topic.put(offset, record(offset, new byte[] {1}, new ConnectHeaders()));
@@ -124,7 +124,7 @@ public final class FakeWorker implements SinkTaskContext {
     }
   }
 
-  /** A commit; returns what the task gave. */
+  /** Commits, and returns the offsets that the task gave. */
   Map<TopicPartition, OffsetAndMetadata> commit() {
     Map<TopicPartition, OffsetAndMetadata> offsets =
         task.preCommit(new HashMap<>(Map.of(PARTITION, new OffsetAndMetadata(position))));

@@ -46,7 +46,7 @@ class FileSinkTaskTest {
   }
 
   @Test
-  void writesADeletedFileAnewThoughNothingNewComes() throws IOException {
+  void rewritesADeletedFileOnAnIdleTopic() throws IOException {
     FakeWorker worker = new FakeWorker();
     worker.append(1, 50);
     Path file = directory.resolve("b.log");
@@ -70,7 +70,7 @@ class FileSinkTaskTest {
   }
 
   @Test
-  void goesOnFromAnOlderFileThatWasPutInPlace() throws IOException {
+  void resumesFromARestoredOlderFile() throws IOException {
     FakeWorker worker = new FakeWorker();
     worker.append(1, 20);
     Path file = directory.resolve("b.log");
@@ -91,7 +91,7 @@ class FileSinkTaskTest {
   }
 
   @Test
-  void goesOnInAFileThatWasEmptiedInPlace() throws IOException {
+  void rewritesATruncatedFile() throws IOException {
     FakeWorker worker = new FakeWorker();
     worker.append(1, 20);
     Path file = directory.resolve("b.log");

@@ -23,14 +23,14 @@ class HistoryReplayTest {
       new PicsouSinkTask((link, after) -> sender.openedAt(after), now::get);
 
   @Test
-  void readsAgainWhatAReceiverLacksAndReturnsToTheFront() {
+  void replaysWhatAReceiverLacksAndReturnsToTheHead() {
     worker.append(1, 1000);
     start();
     worker.rounds(2);
-    sender.want(300, 420);
+    sender.requestHistory(300, 420);
 
     worker.rounds(4);
-    assertThat(sender.helped).isEqualTo(range(300, 420));
+    assertThat(sender.replayed).isEqualTo(range(300, 420));
 
     worker.append(1001, 1010);
     worker.rounds(2);
@@ -44,25 +44,25 @@ class HistoryReplayTest {
     worker.committed = 130;
     start();
     worker.rounds(2);
-    sender.want(300, 420);
+    sender.requestHistory(300, 420);
 
     worker.rounds(10);
 
-    assertThat(sender.helped).isEqualTo(range(300, 420));
+    assertThat(sender.replayed).isEqualTo(range(300, 420));
     worker.append(1001, 1010);
     worker.rounds(2);
     assertThat(sender.offered).isEqualTo(1010);
   }
 
   @Test
-  void commitsNothingWhileAway() {
+  void commitsNothingDuringAReplay() {
     worker.append(1, 1000);
     start();
     worker.rounds(2);
     sender.quacked = 900;
     assertThat(worker.commit()).isEqualTo(PicsouSinkTaskTest.offset(900));
     worker.batch = 10;
-    sender.want(300, 420);
+    sender.requestHistory(300, 420);
 
     worker.rounds(2);
     sender.quacked = 950;
@@ -74,34 +74,34 @@ class HistoryReplayTest {
   }
 
   @Test
-  void helpsEvenWhileTheWindowIsFull() {
+  void replaysEvenWhileTheWindowIsFull() {
     sender.window = 400;
     worker.append(1, 1000);
     start();
     worker.rounds(2);
     assertThat(worker.paused).isTrue();
-    sender.want(5, 20);
+    sender.requestHistory(5, 20);
 
     worker.rounds(4);
 
-    assertThat(sender.helped).isEqualTo(range(5, 20));
+    assertThat(sender.replayed).isEqualTo(range(5, 20));
     assertThat(worker.paused).isTrue();
     sender.window = 10_000;
     worker.rounds(5);
     assertThat(sender.offered).isEqualTo(1000);
   }
 
-  /** After a restart nothing is known of older records, and markers take up offsets. */
+  /** After a restart, the index has no older records, and transaction markers use up offsets. */
   @Property(tries = 50)
-  void findsThePlaceFromAnywhere(
+  void findsTheOffsetFromAnyPosition(
       @ForAll @IntRange(min = 1, max = 20) int entriesPerTransaction,
       @ForAll @IntRange(min = 1, max = 899) int wanted,
       @ForAll @IntRange(min = 1, max = 300) int batch) {
     HistoryReplayTest fresh = new HistoryReplayTest();
-    fresh.findsThePlace(entriesPerTransaction, wanted, batch);
+    fresh.findsTheOffset(entriesPerTransaction, wanted, batch);
   }
 
-  private void findsThePlace(int entriesPerTransaction, int wanted, int batch) {
+  private void findsTheOffset(int entriesPerTransaction, int wanted, int batch) {
     worker.append(1, 1);
     for (long sequence = 2; sequence <= 1000; sequence++) {
       if (sequence % entriesPerTransaction == 0) {
@@ -115,50 +115,50 @@ class HistoryReplayTest {
         worker.topic.values().stream().skip(900).findFirst().orElseThrow().kafkaOffset();
     start();
     worker.rounds(110);
-    sender.want(wanted, wanted + 5);
+    sender.requestHistory(wanted, wanted + 5);
 
     worker.rounds(1100);
 
-    assertThat(sender.helped).isEqualTo(range(wanted, wanted + 5));
+    assertThat(sender.replayed).isEqualTo(range(wanted, wanted + 5));
     worker.append(1001, 1001);
     worker.round();
     assertThat(sender.offered).isEqualTo(1001);
   }
 
-  /** Else a receiver that lies could stop the link, or have the topic read again and again. */
+  /** Otherwise a Byzantine receiver could stop the link, or cause endless replays. */
   @Test
-  void goesOnWithoutAnEntryThatIsGone() {
+  void continuesIfARequestedEntryIsMissing() {
     worker.append(1, 1000);
     worker.topic.headMap(500L).clear();
     worker.committed = 900;
     start();
     worker.round();
-    sender.want(300, 310);
+    sender.requestHistory(300, 310);
 
     worker.append(1001, 1010);
     worker.rounds(20);
     assertThat(sender.offered).isEqualTo(1010);
     int seeks = worker.seeks.size();
 
-    assertThat(startsBehind(300)).isEmpty();
-    assertThat(startsBehind(310)).isEmpty();
+    assertThat(startsAfter(300)).isEmpty();
+    assertThat(startsAfter(310)).isEmpty();
     assertThat(worker.seeks).hasSize(seeks);
   }
 
-  /** No receiver can take anything then, so the sender takes nothing from the topic either. */
+  /** No receiver can accept an entry then, so the sender accepts none from the topic either. */
   @Test
   void findsTheSnapshotThatASourceWritesForReceiversThatAllLackTheSame() {
     sender.window = 20;
     worker.append(500, 1000);
     start();
     worker.rounds(3);
-    assertThat(startsBehind(1)).isEmpty();
+    assertThat(startsAfter(1)).isEmpty();
 
     worker.appendStart(1_001);
-    assertThat(startsBehind(1)).containsExactly(1_001);
+    assertThat(startsAfter(1)).containsExactly(1_001);
   }
 
-  /** Then the task has nothing left to offer, and does not look as if it were held up. */
+  /** The task then has nothing left to offer, although the sender is blocked. */
   @Test
   void findsASnapshotThoughTheSendersQueueTakesAllThatIsBeforeIt() {
     sender.window = 20;
@@ -166,15 +166,15 @@ class HistoryReplayTest {
     worker.append(500, 600);
     start();
     worker.rounds(3);
-    assertThat(startsBehind(1)).isEmpty();
+    assertThat(startsAfter(1)).isEmpty();
 
     worker.appendStart(601);
     worker.rounds(1);
     assertThat(worker.paused).isFalse();
-    assertThat(startsBehind(1)).containsExactly(601);
+    assertThat(startsAfter(1)).containsExactly(601);
   }
 
-  /** Whether the window, the queue before it, both or neither are full when the snapshot comes. */
+  /** The window and the sender's queue may each be full or not when the snapshot arrives. */
   @Property(tries = 300)
   void findsEachSnapshotThatTheSenderDoesNotReach(
       @ForAll @IntRange(min = 1, max = 300) int window,
@@ -191,7 +191,7 @@ class HistoryReplayTest {
     fresh.start();
     fresh.worker.rounds(3);
     if (askedBefore) {
-      assertThat(fresh.startsBehind(1)).isEmpty();
+      assertThat(fresh.startsAfter(1)).isEmpty();
     }
     int start = end + more;
     fresh.worker.append(end + 1, start - 1);
@@ -201,13 +201,13 @@ class HistoryReplayTest {
 
     boolean known = false;
     for (int asked = 0; asked < 5 && !known; asked++) { // as senders do while their window is full
-      known = fresh.startsBehind(1).length > 0 || fresh.sender.taken() >= start;
+      known = fresh.startsAfter(1).length > 0 || fresh.sender.taken() >= start;
     }
     assertThat(known).isTrue();
   }
 
   @Test
-  void tellsWhereAReceiverCanGoOn() {
+  void reportsWhereAReceiverCanResume() {
     worker.append(1, 699);
     worker.appendStart(700);
     worker.append(701, 1000);
@@ -215,15 +215,15 @@ class HistoryReplayTest {
     worker.committed = 900;
     start();
     worker.round();
-    sender.want(300, 310);
+    sender.requestHistory(300, 310);
 
     worker.rounds(10);
     assertThat(sender.gone).containsOnlyKeys(300L);
     assertThat(sender.gone.get(300L)).containsExactly(700);
 
     int seeks = worker.seeks.size();
-    sender.want(400, 410);
-    now.addAndGet(HistoryReplay.PAUSE.toNanos());
+    sender.requestHistory(400, 410);
+    now.addAndGet(HistoryReplay.MAX_BACKOFF.toNanos());
     worker.round();
     assertThat(sender.gone.get(400L)).as("from memory").containsExactly(700);
     assertThat(worker.seeks).hasSize(seeks);
@@ -231,23 +231,26 @@ class HistoryReplayTest {
 
   /** The sender may lack what comes before a snapshot that it has. */
   @Test
-  void givesWhatIsBeforeAGapAndTellsWhatIsNot() {
+  void replaysEntriesBeforeAGapAndReportsTheGap() {
     worker.append(1, 500);
     worker.appendStart(1L << 50);
     start();
     worker.rounds(2);
     assertThat(sender.offered).isEqualTo(1L << 50);
-    sender.want(490, 510);
+    sender.requestHistory(490, 510);
 
     worker.rounds(10);
 
-    assertThat(sender.helped).isEqualTo(range(490, 500));
+    assertThat(sender.replayed).isEqualTo(range(490, 500));
     assertThat(sender.gone.get(501L)).containsExactly(1L << 50);
   }
 
-  /** All receivers may lack what is before the first record, and then none comes up to a start. */
+  /**
+   * If all receivers lack entries before the first record, the window never advances to the
+   * snapshot.
+   */
   @Test
-  void looksBeyondAFullWindow() {
+  void searchesBeyondAFullWindow() {
     sender.window = 20;
     worker.append(1, 899);
     worker.appendStart(900);
@@ -257,7 +260,7 @@ class HistoryReplayTest {
     start();
     worker.rounds(3);
     assertThat(worker.paused).isTrue();
-    sender.want(1, 500);
+    sender.requestHistory(1, 500);
 
     worker.rounds(20);
 
@@ -268,11 +271,11 @@ class HistoryReplayTest {
   }
 
   @Test
-  void looksAgainOnceTheSenderTakesNothingMore() {
+  void searchesAgainOnceTheSenderIsBlocked() {
     worker.append(500, 1000);
     start();
     worker.rounds(3);
-    assertThat(startsBehind(1)).isEmpty();
+    assertThat(startsAfter(1)).isEmpty();
 
     sender.window = 20;
     worker.append(1_001, 1_100);
@@ -280,12 +283,15 @@ class HistoryReplayTest {
     worker.batch = 50;
     worker.rounds(3);
     assertThat(worker.paused).isTrue();
-    assertThat(startsBehind(1)).containsExactly(1_101);
+    assertThat(startsAfter(1)).containsExactly(1_101);
   }
 
-  /** Where senders may lie, they have to name the same start, and each may wait before another. */
+  /**
+   * If senders may be Byzantine, several must report the same start, and each may be blocked before
+   * a different one.
+   */
   @Test
-  void looksForAllStartsThatASenderBeforeAGapCannotReach() {
+  void findsAllSnapshotsThatABlockedSenderCannotReach() {
     sender.window = 0;
     worker.appendStart(900);
     worker.append(901, 949);
@@ -298,50 +304,50 @@ class HistoryReplayTest {
     worker.rounds(3);
     assertThat(worker.paused).isTrue();
 
-    assertThat(startsBehind(1)).containsExactly(900, 950);
+    assertThat(startsAfter(1)).containsExactly(900, 950);
     worker.appendStart(1_001);
-    assertThat(startsBehind(2)).containsExactly(900, 950, 1_001);
+    assertThat(startsAfter(2)).containsExactly(900, 950, 1_001);
   }
 
-  private long[] startsBehind(long lacked) {
-    sender.want(lacked, lacked);
-    now.addAndGet(HistoryReplay.PAUSE.toNanos());
+  private long[] startsAfter(long lacked) {
+    sender.requestHistory(lacked, lacked);
+    now.addAndGet(HistoryReplay.MAX_BACKOFF.toNanos());
     worker.rounds(20);
     now.addAndGet(TopicLog.END_OF_TOPIC_TIMEOUT.toNanos());
     worker.rounds(2);
     return sender.gone.get(lacked);
   }
 
-  /** In a long topic the index alone leads to a place far before. */
+  /** In a long topic, the sparse index alone would seek much too far back. */
   @Test
-  void goesOnWhereItStopped() {
+  void resumesWhereTheLastReplayStopped() {
     worker.append(1, 1000);
     start();
     worker.rounds(2);
     worker.batch = 10;
-    sender.want(300, 316);
+    sender.requestHistory(300, 316);
     worker.rounds(10);
-    assertThat(sender.helped).endsWith(316L);
+    assertThat(sender.replayed).endsWith(316L);
 
-    sender.want(317, 320);
-    now.addAndGet(HistoryReplay.PAUSE.toNanos());
+    sender.requestHistory(317, 320);
+    now.addAndGet(HistoryReplay.MAX_BACKOFF.toNanos());
     worker.round();
     assertThat(worker.seeks).last().isEqualTo(316L);
     worker.rounds(10);
-    assertThat(sender.helped).endsWith(317L, 318L, 319L, 320L);
+    assertThat(sender.replayed).endsWith(317L, 318L, 319L, 320L);
   }
 
-  /** The consumer may wait for new records half a second at the front. */
+  /** At the head, the consumer may wait half a second for new records. */
   @Test
-  void staysWhileAReceiverAsksForMore() {
+  void lingersWhileAReceiverRequestsMore() {
     worker.append(1, 1000);
     start();
     worker.rounds(2);
     worker.batch = 10;
-    sender.goesOnTo = 400;
-    sender.want(300, 300);
+    sender.requestsUpTo = 400;
+    sender.requestHistory(300, 300);
     worker.rounds(30);
-    assertThat(sender.helped).last(LONG).isGreaterThan(390);
+    assertThat(sender.replayed).last(LONG).isGreaterThan(390);
     assertThat(worker.seeks).as("there and back").hasSize(2);
   }
 
@@ -351,10 +357,10 @@ class HistoryReplayTest {
     start();
     worker.rounds(2);
     worker.batch = 10;
-    sender.goesOnTo = 900;
-    sender.want(300, 300);
+    sender.requestsUpTo = 900;
+    sender.requestHistory(300, 300);
     worker.rounds(10);
-    assertThat(sender.helped).hasSizeGreaterThan(1);
+    assertThat(sender.replayed).hasSizeGreaterThan(1);
     worker.append(1001, 1010);
     for (int i = 0; i < 7; i++) {
       now.addAndGet(HistoryReplay.LINGER.toNanos());
@@ -363,47 +369,47 @@ class HistoryReplayTest {
     assertThat(sender.offered).isEqualTo(1010);
   }
 
-  /** A receiver that catches up takes many of them. */
+  /** A receiver that is catching up needs many replays. */
   @Test
-  void callsForTheNextExcursionSoon() {
+  void shortensThePollTimeoutAfterAReplay() {
     worker.append(1, 1000);
     start();
     worker.rounds(2);
-    assertThat(worker.timeout).isEqualTo(PicsouSinkTask.TICK.toMillis());
-    sender.want(300, 310);
+    assertThat(worker.timeout).isEqualTo(PicsouSinkTask.POLL_TIMEOUT.toMillis());
+    sender.requestHistory(300, 310);
     worker.rounds(10);
-    assertThat(worker.timeout).isEqualTo(HistoryReplay.SHORTEST_PAUSE.toMillis());
+    assertThat(worker.timeout).isEqualTo(HistoryReplay.MIN_BACKOFF.toMillis());
 
-    now.addAndGet(PicsouSinkTask.TICK.multipliedBy(10).toNanos());
+    now.addAndGet(PicsouSinkTask.POLL_TIMEOUT.multipliedBy(10).toNanos());
     worker.round();
-    assertThat(worker.timeout).isEqualTo(PicsouSinkTask.TICK.toMillis());
+    assertThat(worker.timeout).isEqualTo(PicsouSinkTask.POLL_TIMEOUT.toMillis());
   }
 
   @Test
-  void restsBetweenExcursions() {
+  void backsOffBetweenReplays() {
     worker.append(1, 1000);
     start();
     worker.rounds(2);
-    sender.want(300, 310);
+    sender.requestHistory(300, 310);
     worker.rounds(4);
     int seeks = worker.seeks.size();
-    sender.want(100, 110);
+    sender.requestHistory(100, 110);
 
     worker.rounds(4);
     assertThat(worker.seeks).hasSize(seeks);
 
-    now.addAndGet(HistoryReplay.PAUSE.toNanos());
+    now.addAndGet(HistoryReplay.MAX_BACKOFF.toNanos());
     worker.rounds(4);
-    assertThat(sender.helped).contains(100L, 110L);
+    assertThat(sender.replayed).contains(100L, 110L);
   }
 
   @Test
-  void givesUpAnExcursionThatFindsNothing() {
+  void abandonsAReplayThatFindsNothing() {
     worker.append(1, 1000);
     worker.committed = 900;
     start();
     worker.round();
-    sender.want(300, 310);
+    sender.requestHistory(300, 310);
     worker.round();
     worker.topic.clear();
     worker.round();

@@ -81,7 +81,7 @@ class PicsouSinkTaskTest {
   }
 
   @Test
-  void skipsStrayRecordsIfToldTo() {
+  void skipsStrayRecordsIfErrorsAreTolerated() {
     worker.appendStray();
     worker.append(1, 20);
     worker.appendStray();
@@ -143,7 +143,7 @@ class PicsouSinkTaskTest {
   }
 
   @Test
-  void offersASnapshotBehindAGap() {
+  void offersASnapshotAfterAGap() {
     worker.append(1, 3);
     worker.appendStart(7);
     worker.append(8, 9);
@@ -154,7 +154,9 @@ class PicsouSinkTaskTest {
     assertThat(worker.commit()).isEqualTo(offset(3));
   }
 
-  /** So that the sender waits until receivers have what others had there. */
+  /**
+   * The sender then waits until the receivers have the entries before the gap from other senders.
+   */
   @Test
   void startsBeforeAGap() {
     worker.appendStart(7);
@@ -192,7 +194,7 @@ class PicsouSinkTaskTest {
   }
 
   @Test
-  void waitsForReceiversThatAreAwayHoweverLong() {
+  void waitsIndefinitelyForUnreachableReceivers() {
     worker.append(1, 5);
     worker.round();
     now.addAndGet(Duration.ofHours(10).toNanos());
@@ -208,7 +210,7 @@ class PicsouSinkTaskTest {
   }
 
   @Test
-  void failsWhenNothingIsAcknowledgedForTooLongIfThatIsWanted() {
+  void failsAfterTheStallTimeoutIfConfigured() {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     settings.put("picsou.on.stall", "fail");
     worker.run(task, settings);
@@ -253,7 +255,7 @@ class PicsouSinkTaskTest {
   }
 
   @Test
-  void startsAnewWhenThePartitionComesBack() {
+  void restartsWhenThePartitionIsReassigned() {
     worker.append(1, 5);
     worker.round();
     sender.quacked = 3;
@@ -270,7 +272,7 @@ class PicsouSinkTaskTest {
   }
 
   @Test
-  void readsOnWhenThePartitionComesBackThoughTheWindowWasFull() {
+  void resumesAReassignedPartitionThatWasPaused() {
     sender.window = 10;
     worker.append(1, 40);
     worker.round();
@@ -306,9 +308,9 @@ class PicsouSinkTaskTest {
     assertThat(worker.commit()).isEqualTo(offset(101));
   }
 
-  /** The worker asks for offsets then, too, and fails if it is sent to a place it has lost. */
+  /** The worker calls preCommit before it revokes a partition, and fails on a later seek in it. */
   @Test
-  void seeksNothingInAPartitionThatItGivesUp() {
+  void doesNotSeekInARevokedPartition() {
     worker.append(1, 100);
     worker.position = 100;
 

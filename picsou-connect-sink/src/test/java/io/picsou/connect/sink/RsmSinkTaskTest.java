@@ -12,9 +12,9 @@ import org.apache.kafka.common.config.ConfigValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An applier of the user's own, named by its class. */
+/** Tests the sink with an applier class that the user provides. */
 class RsmSinkTaskTest {
-  /** Writes a log file, for which another sink would do. */
+  /** A stand-in for a user's applier, which writes a log file. */
   public static final class Files implements EntryApplierFactory {
     @Override
     public EntryApplier open(Map<String, String> settings, String rsm) {

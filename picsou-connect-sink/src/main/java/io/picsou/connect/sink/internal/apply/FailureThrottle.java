@@ -3,28 +3,27 @@ package io.picsou.connect.sink.internal.apply;
 import java.time.Duration;
 
 /**
- * Trouble of a target that passes by itself: the worker is told of it at once, and then once in a
- * while, because it logs each time. Not thread-safe.
+ * Limits how often a retriable failure is thrown to the worker, which logs each one. The first
+ * failure is reported immediately, and later ones once per interval. Not thread-safe.
  */
 public final class FailureThrottle {
-  /** The pause between two reports. */
-  public static final Duration REPEAT = Duration.ofMinutes(1);
+  public static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
 
-  private boolean lasts;
-  private long toldNanos;
+  private boolean failing;
+  private long reportedNanos;
 
-  /** Whether another failure is to be reported. */
-  public boolean tells(long nowNanos) {
-    if (lasts && nowNanos - toldNanos < REPEAT.toNanos()) {
+  /** Records a failure, and returns true if it should be reported. */
+  public boolean shouldReport(long nowNanos) {
+    if (failing && nowNanos - reportedNanos < REPORT_INTERVAL.toNanos()) {
       return false;
     }
-    lasts = true;
-    toldNanos = nowNanos;
+    failing = true;
+    reportedNanos = nowNanos;
     return true;
   }
 
-  /** The target works. */
-  public void ended() {
-    lasts = false;
+  /** Records a success, so that the next failure is reported immediately. */
+  public void reset() {
+    failing = false;
   }
 }

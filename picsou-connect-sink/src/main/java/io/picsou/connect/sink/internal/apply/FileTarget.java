@@ -13,13 +13,13 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 
 /**
- * A log file that somebody may delete, or exchange for an older one, while it is written to. An
- * open file can still be written to then, but nobody finds the entries. Not thread-safe.
+ * Appends to a log file, and detects when the file is deleted, truncated or replaced. Writes to the
+ * open file would still succeed then, but no reader would see the entries. Not thread-safe.
  */
 public final class FileTarget implements EntryApplier {
   private final Path path;
   private final FileApplier log;
-  private BasicFileAttributes known;
+  private BasicFileAttributes lastSeen;
 
   private FileTarget(Path path, FileApplier log) {
     this.path = path;
@@ -29,7 +29,7 @@ public final class FileTarget implements EntryApplier {
   public static FileTarget open(Path path) {
     FileTarget target = new FileTarget(path, FileApplier.open(path));
     try {
-      target.known = target.attributes();
+      target.lastSeen = target.attributes();
       return target;
     } catch (RsmException e) {
       target.close();
@@ -43,8 +43,8 @@ public final class FileTarget implements EntryApplier {
   }
 
   @Override
-  public void apply(Frame run) {
-    log.apply(run);
+  public void apply(Frame frame) {
+    log.apply(frame);
   }
 
   @Override
@@ -55,11 +55,12 @@ public final class FileTarget implements EntryApplier {
   @Override
   public void keepUp() {
     log.flush();
-    BasicFileAttributes now = attributes();
-    if (!Objects.equals(now.fileKey(), known.fileKey()) || now.size() < known.size()) {
-      throw setBack("exchanged or cut");
+    BasicFileAttributes current = attributes();
+    if (!Objects.equals(current.fileKey(), lastSeen.fileKey())
+        || current.size() < lastSeen.size()) {
+      throw setBack("replaced or truncated");
     }
-    known = now;
+    lastSeen = current;
   }
 
   private BasicFileAttributes attributes() {
@@ -68,7 +69,7 @@ public final class FileTarget implements EntryApplier {
     } catch (NoSuchFileException e) {
       throw setBack("deleted");
     } catch (IOException e) {
-      throw new RsmException("cannot look at log " + path + ": " + e, true, e);
+      throw new RsmException("cannot read the attributes of log " + path + ": " + e, true, e);
     }
   }
 

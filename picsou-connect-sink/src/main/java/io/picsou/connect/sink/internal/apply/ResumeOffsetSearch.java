@@ -9,122 +9,130 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Finds where in the topic a target goes on that has fewer entries than the worker's position
- * supposes. Offsets and sequences differ: the end of a transaction takes up an offset, and records
- * may repeat. So each record that comes tells how far back to go next. Not thread-safe.
+ * Finds the offset at which to resume for a target that is behind the consumer's position.
+ *
+ * <p>The offset cannot be computed from the sequence number, because transaction markers use
+ * offsets, and records may repeat. The search therefore seeks repeatedly, and the first record
+ * after each seek shows how much further back to go. Not thread-safe.
  */
 public final class ResumeOffsetSearch {
-  /** How long no record may come from a place in the topic before the search counts as in vain. */
-  public static final Duration SILENCE = Duration.ofSeconds(30);
+  /** The search times out if no record arrives for this long after a seek. */
+  public static final Duration NO_RECORDS_TIMEOUT = Duration.ofSeconds(30);
 
-  public static final long NOWHERE = -1;
+  public static final long NO_OFFSET = -1;
 
-  /** How far back the first look for any record goes. */
+  /** The distance of the first seek on an idle partition. */
   private static final long FIRST_STEP = 8;
 
   private final OffsetIndex index = new OffsetIndex();
-  private long spread = 1;
+  private long offsetsPerEntry = 1;
   private long step = FIRST_STEP;
-  private boolean furthest;
+  private boolean searchedFarEnough;
 
-  /** Whether the target surely lacks an entry that was in the topic. */
-  private boolean certain;
+  /** True once a record has proved that the target lacks earlier entries. */
+  private boolean targetIsBehind;
 
-  private boolean sought;
-  private long soughtNanos;
+  private boolean seeking;
+  private long seekNanos;
 
-  /** When the last record came, or could not come. */
-  private long recordNanos;
+  /** When a record last arrived, or the partition was last paused. */
+  private long lastRecordNanos;
 
-  /** The first record since the worker's position was set. */
-  private String place;
+  /** Identifies the first record after the last seek. It is null until that record arrives. */
+  private String firstRecord;
 
   private long firstSequence;
   private long firstOffset;
   private long previousOffset = Long.MAX_VALUE;
 
-  /** Learns where entries are. */
-  public void saw(Frame entries, SinkRecord record) {
+  /** Adds the record to the offset index, and remembers it if it is the first after a seek. */
+  public void observe(Frame entries, SinkRecord record) {
     index.add(entries.first(), record.kafkaOffset());
-    if (place == null) {
-      place = RecordDecoder.place(record);
+    if (firstRecord == null) {
+      firstRecord = RecordDecoder.describe(record);
       firstSequence = entries.first();
       firstOffset = record.kafkaOffset();
     }
   }
 
   /**
-   * Whether the topic has no more records. A single call without any does not tell that: the worker
-   * may have read other partitions, or wait for a broker.
+   * Returns true if no record has arrived for long enough to assume the end of the topic. One empty
+   * batch does not prove that: the worker may have read other partitions, or be waiting for a
+   * broker.
    *
-   * @param goesOn whether a record has come, or could not come
+   * @param active whether a record has arrived, or the partition is paused
    */
-  public boolean isAtEnd(boolean goesOn, long nowNanos) {
-    if (goesOn) {
-      recordNanos = nowNanos;
+  public boolean isAtEnd(boolean active, long nowNanos) {
+    if (active) {
+      lastRecordNanos = nowNanos;
     }
-    return nowNanos - recordNanos >= TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
+    return nowNanos - lastRecordNanos >= TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
   }
 
-  /** The log goes on where the target is; a later search starts anew. */
-  public void found() {
-    spread = 1;
-    furthest = false;
-    certain = false;
-    sought = false;
+  /** Ends the search, because the log now continues where the target stopped. */
+  public void reset() {
+    offsetsPerEntry = 1;
+    searchedFarEnough = false;
+    targetIsBehind = false;
+    seeking = false;
     previousOffset = Long.MAX_VALUE;
   }
 
   /**
-   * The offset to read from next in search of an entry, after a record has come.
+   * Returns the next offset to seek to in search of an entry. It requires that a record has
+   * arrived.
    *
-   * @throws ConnectException if the topic does not have the entry any more
+   * @throws ConnectException if the topic no longer has the entry
    */
-  public long before(long wanted, String topic, long nowNanos) {
-    if (firstSequence > wanted && (furthest || firstOffset == 0)) {
+  public long nextOffset(long wanted, String topic, long nowNanos) {
+    if (firstSequence > wanted && (searchedFarEnough || firstOffset == 0)) {
       throw new ConnectException(
           "%s is entry %d, but the target needs entry %d next: entries %d to %d are no longer in"
-                  .formatted(place, firstSequence, wanted, wanted, firstSequence - 1)
+                  .formatted(firstRecord, firstSequence, wanted, wanted, firstSequence - 1)
               + " topic %s. Restore a newer state of the target; or delete the topic and reset the"
                   .formatted(topic)
               + " offsets of the source connector that writes it, so that all entries come again.");
     }
-    long offset = firstOffset >= previousOffset ? 0 : index.before(wanted, spread);
-    furthest = offset == 0 || index.reaches(wanted);
+    long offset =
+        firstOffset >= previousOffset ? 0 : index.offsetAtOrBefore(wanted, offsetsPerEntry);
+    searchedFarEnough = offset == 0 || index.covers(wanted);
     previousOffset = firstOffset;
-    spread *= 2;
-    certain = true;
+    offsetsPerEntry *= 2;
+    targetIsBehind = true;
     return seek(offset, nowNanos);
   }
 
   /**
-   * An offset before the worker's position, while no record has come: one from there tells where
-   * the log is. Each call goes further back.
+   * Returns an offset to seek to on an idle partition, in order to get any record and its sequence
+   * number. Each call goes further back.
    *
-   * @return {@link #NOWHERE} if there is nothing further back
+   * @return the offset, or {@link #NO_OFFSET} if there is no reason to seek further back
    */
-  public long lookBack(long position, long nowNanos) {
-    if (furthest || certain) {
-      return NOWHERE;
+  public long rewindIdle(long position, long nowNanos) {
+    if (searchedFarEnough || targetIsBehind) {
+      return NO_OFFSET;
     }
     long offset = Math.max(0, position - step);
     step *= 4;
-    furthest = offset == 0;
+    searchedFarEnough = offset == 0;
     return seek(offset, nowNanos);
   }
 
   private long seek(long offset, long nowNanos) {
-    place = null;
-    sought = true;
-    soughtNanos = nowNanos;
+    firstRecord = null;
+    seeking = true;
+    seekNanos = nowNanos;
     return offset;
   }
 
-  /** Whether records that a target needs do not come though they are asked for. */
-  public boolean inVain(long applied, long nowNanos) {
-    return sought
-        && place == null
-        && (certain || applied == 0)
-        && nowNanos - soughtNanos >= SILENCE.toNanos();
+  /**
+   * Returns true if the target needs records, but none has arrived since the last seek for too
+   * long.
+   */
+  public boolean hasTimedOut(long applied, long nowNanos) {
+    return seeking
+        && firstRecord == null
+        && (targetIsBehind || applied == 0)
+        && nowNanos - seekNanos >= NO_RECORDS_TIMEOUT.toNanos();
   }
 }

@@ -13,218 +13,239 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads old entries again, which a receiver needs that was away for long. For this the task leaves
- * the front of the topic for a moment: seeks back, finds the place, passes on what is wanted, and
- * seeks to the front again. A budget and a pause keep these excursions from holding up new entries,
- * and a receiver that lies from making the sender read for ever. Receivers keep no log of their own
- * on disk for this, because Connect may move their tasks to another machine.
+ * Rereads old entries from the topic for a receiver that has fallen far behind.
+ *
+ * <p>The task has only the worker's consumer, so a replay interrupts normal reading. It seeks
+ * backwards, finds the requested entry, hands entries to the sender, and seeks to the head again.
+ * The head is the offset after the last record that the task has read normally. A byte budget and a
+ * backoff keep replays from delaying new entries, and keep a Byzantine receiver from making the
+ * sender reread the topic forever.
+ *
+ * <p>Receivers keep no log on disk from which they could serve each other, because Connect may move
+ * their tasks to another machine.
  */
 public final class HistoryReplay {
-  /** The pause between two excursions is as long as the last one took, but no shorter than this. */
-  public static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
+  /** The backoff between two replays equals the duration of the last one, within these bounds. */
+  public static final Duration MIN_BACKOFF = Duration.ofMillis(20);
 
-  /** And no longer than this. */
-  public static final Duration PAUSE = Duration.ofMillis(200);
+  public static final Duration MAX_BACKOFF = Duration.ofMillis(200);
 
-  /** A receiver that was given entries so lately may soon want more. */
-  private static final Duration SOON = Duration.ofSeconds(1);
+  /** For this long after a replay, the receiver is likely to request more. */
+  private static final Duration BUSY_PERIOD = Duration.ofSeconds(1);
 
   /**
-   * How long an excursion waits for a receiver to take what it was given and ask for more. To
-   * return and leave again costs up to fetch.max.wait.ms, because the consumer has a request at the
-   * end of the topic then.
+   * How long a replay waits for the receiver to process its entries and request more. Returning to
+   * the head and seeking back again would cost up to fetch.max.wait.ms, because the consumer then
+   * has a fetch pending at the end of the topic.
    */
   public static final Duration LINGER = Duration.ofMillis(200);
 
-  /** An excursion that has taken so long waits no more, or a slow receiver holds up the others. */
-  private static final Duration STAY = Duration.ofSeconds(1);
+  /** A replay stops lingering after this time, so that a slow receiver cannot delay the others. */
+  private static final Duration LINGER_CUTOFF = Duration.ofSeconds(1);
 
-  /** The most that one excursion reads of what is wanted. */
+  /** The maximum size of the entries that one replay hands to the sender. */
   static final long BUDGET_BYTES = 16L << 20;
 
-  /** The longest that an excursion takes. */
+  /** The maximum duration of a replay. */
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private static final int RUN_BYTES = 256 << 10;
+  private static final int FRAME_BYTES = 256 << 10;
   private static final Logger LOG = LoggerFactory.getLogger(HistoryReplay.class);
 
   private enum State {
-    /** At the front of the topic. */
-    HOME,
-    /** Sought back; whether far enough, the next record tells. */
+    /** No replay is running, and the consumer is at the head. */
+    IDLE,
+    /** The consumer was moved backwards. The next record shows whether that was far enough. */
     SEARCHING,
-    /** Passing on. */
+    /** The requested entries are being handed to the sender. */
     FEEDING,
-    /** Looking for starts behind an entry that is gone. */
+    /**
+     * The requested entry is no longer in the topic, and a later snapshot is being searched for.
+     */
     SCANNING,
-    /** Sought to the front, where the next record comes from. */
+    /** The consumer was moved to the head, and the next batch comes from there. */
     RETURNING
   }
 
   private final Sender sender;
   private final TopicLog log;
-  private final SnapshotStartSearch starts;
+  private final SnapshotStartSearch snapshots;
   private final LongConsumer seek;
   private final OffsetIndex index = new OffsetIndex();
-  private final List<Frame> run = new ArrayList<>();
-  private State state = State.HOME;
-  private long runBytes;
+  private final List<Frame> pending = new ArrayList<>();
+  private State state = State.IDLE;
+  private long pendingBytes;
 
-  /** The next sequence to pass on. */
+  /** The next sequence number to hand to the sender. */
   private long next;
 
-  /** Where to look on for it. */
+  /** The offset at which to continue reading for that entry. */
   private long nextOffset;
 
-  /** Whether there is nothing to be found any further back. */
-  private boolean furthest;
-
-  /** The last entry that was said to be gone, and the start behind it. */
-  private List<Long> told = List.of();
-
-  private long spread;
-  private long budget;
-  private long startedNanos;
-  private long recordNanos;
-  private long endedNanos;
-  private Duration pause = PAUSE;
+  /** True if seeking further back cannot find the entry. */
+  private boolean searchedFarEnough;
 
   /**
-   * @param starts finds out where a receiver can go on if what it lacks is gone
-   * @param seek has the worker go on reading from an offset
+   * The missing entry and the snapshot start that were last logged, to avoid repeating the message.
+   */
+  private List<Long> lastLoggedGap = List.of();
+
+  private long offsetsPerEntry;
+  private long budget;
+  private long startedNanos;
+  private long lastRecordNanos;
+  private long endedNanos;
+  private Duration backoff = MAX_BACKOFF;
+
+  /**
+   * @param snapshots finds where a receiver can resume if the topic no longer has its entries
+   * @param seek moves the worker's consumer to an offset
    */
   public HistoryReplay(
-      Sender sender, TopicLog log, SnapshotStartSearch starts, LongConsumer seek, long nowNanos) {
+      Sender sender,
+      TopicLog log,
+      SnapshotStartSearch snapshots,
+      LongConsumer seek,
+      long nowNanos) {
     this.sender = sender;
     this.log = log;
-    this.starts = starts;
+    this.snapshots = snapshots;
     this.seek = seek;
-    this.endedNanos = nowNanos - PAUSE.toNanos();
+    this.endedNanos = nowNanos - MAX_BACKOFF.toNanos();
   }
 
-  /** Learns where entries are. */
-  public void saw(Frame entries, SinkRecord record) {
+  /** Adds the record to the offset index. */
+  public void observe(Frame entries, SinkRecord record) {
     index.add(entries.first(), record.kafkaOffset());
   }
 
-  /** Whether the worker's position is not, or not yet surely, at the front. */
-  public boolean isAway() {
-    return state != State.HOME;
+  /**
+   * Returns true from the start of a replay until the consumer is known to be at the head again.
+   */
+  public boolean isActive() {
+    return state != State.IDLE;
   }
 
-  /** Whether a receiver may soon want more. */
+  /** Returns true if a replay is running, or another request is likely soon. */
   public boolean isBusy(long nowNanos) {
-    return isAway() || (next > 0 && nowNanos - endedNanos < SOON.toNanos());
+    return isActive() || (next > 0 && nowNanos - endedNanos < BUSY_PERIOD.toNanos());
   }
 
-  /** To be called with each batch first: whether it is history, and not from the front. */
+  /** Must be called first for each batch. Returns true if the batch belongs to a replay. */
   public boolean ownsBatch() {
     if (state == State.RETURNING) {
-      state = State.HOME;
+      state = State.IDLE;
     }
-    return state != State.HOME;
+    return state != State.IDLE;
   }
 
-  /** Leaves the front if a receiver wants old entries, and the last time is long enough ago. */
-  public void leaveIfWanted(long nowNanos) throws InterruptedException {
+  /** Starts a replay if a receiver has requested old entries and the backoff has passed. */
+  public void startIfRequested(long nowNanos) throws InterruptedException {
     long wanted = sender.historyWanted();
-    if (state != State.HOME
+    if (state != State.IDLE
         || wanted == 0
         || wanted > log.last()
-        || nowNanos - endedNanos < pause.toNanos()) {
+        || nowNanos - endedNanos < backoff.toNanos()) {
       return;
     }
     if (isBlocked()) {
-      starts.reopen();
+      snapshots.reopen();
     }
-    if (starts.knows(wanted)) {
-      sender.historyGone(wanted, starts.starts());
+    if (snapshots.hasResultFor(wanted)) {
+      sender.historyGone(wanted, snapshots.starts());
       return;
     }
     if (wanted != next) {
       LOG.info("A receiver lacks entries from {} on; reading the topic again from there", wanted);
     }
     next = wanted;
-    spread = 1;
+    offsetsPerEntry = 1;
     budget = BUDGET_BYTES;
     startedNanos = nowNanos;
-    recordNanos = nowNanos;
-    if (starts.isUnderWay(wanted)) {
+    lastRecordNanos = nowNanos;
+    if (snapshots.isInProgress(wanted)) {
       state = State.SCANNING;
-      seek.accept(starts.resume());
+      seek.accept(snapshots.resume());
     } else {
       search();
     }
   }
 
-  /** Whether some of what was read waits for room in the window, here or in the sender's queue. */
+  /**
+   * Returns true if entries are waiting for space in the send window, here or in the sender's
+   * queue.
+   */
   private boolean isBlocked() {
     return sender.taken() < log.last();
   }
 
   private void search() {
     state = State.SEARCHING;
-    Long end = index.takeEnd(next);
+    Long end = index.removeResumeOffset(next);
     if (end != null) {
-      furthest = false;
+      searchedFarEnough = false;
       seek.accept(end);
       return;
     }
-    long offset = index.before(next, spread);
-    furthest = offset == 0 || index.reaches(next);
-    spread *= 2;
+    long offset = index.offsetAtOrBefore(next, offsetsPerEntry);
+    searchedFarEnough = offset == 0 || index.covers(next);
+    offsetsPerEntry *= 2;
     seek.accept(offset);
   }
 
   /**
-   * Takes a record that was read while away.
+   * Processes a record of a replay.
    *
-   * @return whether to go on with the batch; if not, the rest of it is of no use
+   * @return false if the rest of the batch must be discarded
    */
-  public boolean take(Frame entries, SinkRecord record, long nowNanos) throws InterruptedException {
-    saw(entries, record);
-    recordNanos = nowNanos;
+  public boolean accept(Frame entries, SinkRecord record, long nowNanos)
+      throws InterruptedException {
+    observe(entries, record);
+    lastRecordNanos = nowNanos;
     if (state == State.SCANNING) {
       return scan(entries, record, nowNanos);
     }
     if (entries.first() > next) {
-      return passOver(entries, record, nowNanos);
+      return handleOvershoot(entries, record, nowNanos);
     }
     state = State.FEEDING;
     if (entries.last() >= next) {
       Frame wanted = entries.slice(next, entries.last());
-      run.add(wanted);
-      runBytes += wanted.sizeBytes();
+      pending.add(wanted);
+      pendingBytes += wanted.sizeBytes();
       next = entries.last() + 1;
     }
     nextOffset = record.kafkaOffset() + 1;
-    if (runBytes >= RUN_BYTES || entries.last() >= log.last()) {
-      pass(nowNanos);
+    if (pendingBytes >= FRAME_BYTES || entries.last() >= log.last()) {
+      flush(nowNanos);
     }
     return state == State.FEEDING;
   }
 
-  /** Later entries come where the wanted one should be. */
-  private boolean passOver(Frame entries, SinkRecord record, long nowNanos)
+  /**
+   * Handles a record that is past the requested entry: seeks further back, or concludes that the
+   * entry is missing.
+   */
+  private boolean handleOvershoot(Frame entries, SinkRecord record, long nowNanos)
       throws InterruptedException {
-    if (state == State.SEARCHING && !furthest) {
+    if (state == State.SEARCHING && !searchedFarEnough) {
       search();
       return false;
     }
-    if (!run.isEmpty()) {
-      pass(nowNanos);
+    if (!pending.isEmpty()) {
+      flush(nowNanos);
       if (state != State.FEEDING) {
         return false;
       }
     }
-    starts.begin(next, entries.first());
+    snapshots.begin(next, entries.first());
     state = State.SCANNING;
     return scan(entries, record, nowNanos);
   }
 
   private boolean scan(Frame entries, SinkRecord record, long nowNanos)
       throws InterruptedException {
-    if (starts.take(entries, record, log.last(), isBlocked())) {
+    if (snapshots.accept(entries, record, log.last(), isBlocked())) {
       return true;
     }
     endScan(nowNanos);
@@ -232,21 +253,21 @@ public final class HistoryReplay {
   }
 
   /**
-   * What is wanted is no longer in the topic. That does not fail the task: a receiver that lies, or
-   * one that was away for too long, must not stop the link for the others.
+   * Ends a search for snapshots. A missing entry does not fail the task, because a receiver that is
+   * Byzantine or was offline for too long must not stop the link for the others.
    */
   private void endScan(long nowNanos) throws InterruptedException {
-    goHome(nowNanos);
-    if (!starts.hasAnswer()) {
-      return; // to be continued
+    returnToHead(nowNanos);
+    if (!snapshots.hasAnswer()) {
+      return; // the next replay continues the search
     }
-    long[] found = starts.starts();
+    long[] found = snapshots.starts();
     sender.historyGone(next, found);
-    List<Long> news = List.of(next, found.length > 0 ? found[0] : 0);
-    if (news.equals(told)) {
+    List<Long> gap = List.of(next, found.length > 0 ? found[0] : 0);
+    if (gap.equals(lastLoggedGap)) {
       return;
     }
-    told = news;
+    lastLoggedGap = gap;
     if (found.length > 0) {
       LOG.warn(
           "A receiver needs entry {}, which is no longer in the topic. It will resume at entry {},"
@@ -263,14 +284,14 @@ public final class HistoryReplay {
         log.partition());
   }
 
-  /** To be called after each batch. */
+  /** Must be called after each batch of a replay. */
   public void endBatch(long nowNanos) throws InterruptedException {
     if (state == State.FEEDING) {
-      pass(nowNanos);
+      flush(nowNanos);
     }
     if (state == State.SCANNING
-        && nowNanos - recordNanos >= TopicLog.END_OF_TOPIC_TIMEOUT.toNanos()) {
-      starts.end();
+        && nowNanos - lastRecordNanos >= TopicLog.END_OF_TOPIC_TIMEOUT.toNanos()) {
+      snapshots.end();
       endScan(nowNanos);
     } else if (state == State.SCANNING && nowNanos - startedNanos >= TIMEOUT.toNanos()) {
       endScan(nowNanos);
@@ -278,33 +299,33 @@ public final class HistoryReplay {
     if ((state == State.FEEDING || state == State.SEARCHING)
         && nowNanos - startedNanos >= TIMEOUT.toNanos()) {
       LOG.warn("Entry {} was not found in the topic within {}; trying again", next, TIMEOUT);
-      goHome(nowNanos);
+      returnToHead(nowNanos);
     }
   }
 
-  private void pass(long nowNanos) throws InterruptedException {
-    if (!run.isEmpty()) {
-      sender.history(Frames.join(run));
-      budget -= runBytes;
-      run.clear();
-      runBytes = 0;
+  private void flush(long nowNanos) throws InterruptedException {
+    if (!pending.isEmpty()) {
+      sender.history(Frames.join(pending));
+      budget -= pendingBytes;
+      pending.clear();
+      pendingBytes = 0;
     }
-    Duration linger = nowNanos - startedNanos < STAY.toNanos() ? LINGER : Duration.ZERO;
+    Duration linger = nowNanos - startedNanos < LINGER_CUTOFF.toNanos() ? LINGER : Duration.ZERO;
     if (next > log.last() || budget <= 0 || sender.awaitHistoryWanted(linger) != next) {
-      goHome(nowNanos);
+      returnToHead(nowNanos);
     }
   }
 
-  private void goHome(long nowNanos) {
+  private void returnToHead(long nowNanos) {
     if (state == State.FEEDING) {
-      index.ended(next, nextOffset);
+      index.putResumeOffset(next, nextOffset);
     }
     state = State.RETURNING;
     endedNanos = nowNanos;
-    long taken = Math.min(PAUSE.toNanos(), nowNanos - startedNanos);
-    pause = Duration.ofNanos(Math.max(SHORTEST_PAUSE.toNanos(), taken));
-    run.clear();
-    runBytes = 0;
+    long elapsed = Math.min(MAX_BACKOFF.toNanos(), nowNanos - startedNanos);
+    backoff = Duration.ofNanos(Math.max(MIN_BACKOFF.toNanos(), elapsed));
+    pending.clear();
+    pendingBytes = 0;
     seek.accept(log.nextOffset());
   }
 }

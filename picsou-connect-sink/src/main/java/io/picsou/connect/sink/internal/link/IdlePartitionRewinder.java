@@ -6,33 +6,35 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Has the last records before the worker's position read again, while no record has come at all. A
- * record tells where the stream is, and so opens the link; without this, a sender that comes up
- * when there is nothing new could not help receivers that are behind.
+ * Seeks backwards on an idle partition until a record arrives. The task needs that record's
+ * sequence number to open the link. Without this, a sender that starts while the topic is idle
+ * could not serve receivers that are behind.
  */
 public final class IdlePartitionRewinder {
-  /** How far back the first attempt goes. The end of a transaction takes up an offset, too. */
+  /**
+   * The distance of the first seek. It is more than 1, because transaction markers use offsets too.
+   */
   private static final long FIRST_STEP = 8;
 
   private static final long MAX_STEP = 1 << 20;
 
   private Map<TopicPartition, OffsetAndMetadata> positions = Map.of();
   private long step = FIRST_STEP;
-  private long front;
+  private long initialOffset;
 
   /**
-   * Learns where the worker is. It may tell that because it gives the partition up, and would fail
-   * if it were sent to a place in one that it does not have.
+   * Stores the consumer's positions, without seeking yet. The worker also reports them just before
+   * it revokes a partition, and it fails on a seek in a partition that it no longer has.
    */
-  public void at(Map<TopicPartition, OffsetAndMetadata> current) {
+  public void setPositions(Map<TopicPartition, OffsetAndMetadata> current) {
     positions = current;
   }
 
-  /** Rewinds, further each time that the worker has told where it is. */
+  /** Seeks backwards from the stored positions, four times as far as the previous time. */
   public void rewind(SinkTaskContext context) {
     positions.forEach(
         (partition, position) -> {
-          front = Math.max(front, position.offset());
+          initialOffset = Math.max(initialOffset, position.offset());
           if (position.offset() > 0 && step <= MAX_STEP) {
             context.offset(partition, Math.max(0, position.offset() - step));
             step *= 4;
@@ -41,9 +43,11 @@ public final class IdlePartitionRewinder {
     positions = Map.of();
   }
 
-  /** Leaves out offsets before where the worker was: they were committed before. */
-  public Map<TopicPartition, OffsetAndMetadata> onlyNew(
+  /** Drops offsets that do not exceed the initial position, because they are already committed. */
+  public Map<TopicPartition, OffsetAndMetadata> withoutCommitted(
       Map<TopicPartition, OffsetAndMetadata> offsets) {
-    return offsets.values().stream().allMatch(each -> each.offset() > front) ? offsets : Map.of();
+    return offsets.values().stream().allMatch(each -> each.offset() > initialOffset)
+        ? offsets
+        : Map.of();
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** What a sink task needs of {@link SenderEndpoint}; methods mean what they mean there. */
+/** The methods of {@link SenderEndpoint} that a sink task uses, so that tests can replace it. */
 public interface Sender extends AutoCloseable {
   /** Opens a sender. */
   @FunctionalInterface
@@ -36,7 +36,7 @@ public interface Sender extends AutoCloseable {
 
   String status();
 
-  /** For the worker's metrics; the endpoint itself shows them over JMX. */
+  /** Returns metrics for the worker to publish. The endpoint publishes them over JMX by itself. */
   default List<Figures> figures() {
     return List.of();
   }
@@ -51,7 +51,7 @@ public interface Sender extends AutoCloseable {
     Semaphore progress = new Semaphore(0);
     endpoint.onProgress(
         () -> {
-          progress.drainPermits(); // one is enough
+          progress.drainPermits(); // keep at most one permit
           progress.release();
         });
     return new Sender() {
@@ -81,7 +81,7 @@ public interface Sender extends AutoCloseable {
         progress.drainPermits();
         while (endpoint.historyWanted() == 0
             && progress.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-          // something else has changed
+          // The endpoint also signals progress other than history requests.
         }
         return endpoint.historyWanted();
       }

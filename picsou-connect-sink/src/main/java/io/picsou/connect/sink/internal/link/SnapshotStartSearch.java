@@ -6,116 +6,126 @@ import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Looks for starts of snapshots behind an entry that is gone from the topic, because a receiver can
- * go on there. Remembers what it found last: several receivers may lack the same. A long search
- * takes several turns.
+ * Searches the topic for snapshots that start after a missing entry, because a receiver can resume
+ * there. The last result is cached, because several receivers may lack the same entry. A long
+ * search is spread over several replays.
  */
 public final class SnapshotStartSearch {
-  /** The most that is read in one turn. */
+  /** The maximum number of bytes that one replay reads. */
   static final long BUDGET_BYTES = 64L << 20;
 
   private static final long NONE = 0;
 
-  private final boolean all;
+  private final boolean findAll;
   private final List<Long> starts = new ArrayList<>();
 
-  /** What is gone: from the first of these, and before the second. */
-  private long gone = NONE;
+  /** The missing entries, from missingFrom (inclusive) to missingUntil (exclusive). */
+  private long missingFrom = NONE;
 
-  private long there = NONE;
+  private long missingUntil = NONE;
 
   private boolean done;
 
-  /** Whether the sender takes nothing from the front on, and cannot learn of later starts. */
+  /**
+   * True if the sender accepts no more entries, so that it cannot see later snapshots by itself.
+   */
   private boolean blocked;
 
-  /** Whether what was found is of use, but later starts may be needed, too. */
-  private boolean open;
+  /** True if the starts found so far should be reported, although later ones may be needed too. */
+  private boolean hasPartialResult;
 
   private long nextOffset;
   private long budget;
 
   /**
-   * @param all whether to find all starts up to the front of the topic instead of one. Where
-   *     senders may lie, several of them have to name the same start
+   * @param findAll whether to find all starts up to the head, instead of only the first. If senders
+   *     may be Byzantine, a receiver needs several of them to report the same start
    */
-  public SnapshotStartSearch(boolean all) {
-    this.all = all;
+  public SnapshotStartSearch(boolean findAll) {
+    this.findAll = findAll;
   }
 
   /**
-   * Begins anew.
+   * Starts a new search.
    *
-   * @param next the first entry behind the one that is gone
+   * @param sequence the missing entry
+   * @param next the first later entry that the topic has
    */
   void begin(long sequence, long next) {
-    gone = sequence;
-    there = next;
+    missingFrom = sequence;
+    missingUntil = next;
     done = false;
-    open = false;
+    hasPartialResult = false;
     starts.clear();
     resume();
   }
 
-  /** The sender takes nothing more, so it does not learn of later starts that may be needed. */
+  /**
+   * Lets a finished search continue, unless it has found the one start that it needed. Call it when
+   * the sender is blocked, and so will not see later snapshots by itself.
+   */
   void reopen() {
-    done &= !all && !starts.isEmpty();
+    if (findAll || starts.isEmpty()) {
+      done = false;
+    }
   }
 
-  /** Whether it was interrupted while it looked for what is behind an entry. */
-  boolean isUnderWay(long sequence) {
-    return !done && isGone(sequence);
+  /** Returns true if a search for this missing entry has begun but not finished. */
+  boolean isInProgress(long sequence) {
+    return !done && isMissing(sequence);
   }
 
-  /** Begins another turn; returns the offset to read from. */
+  /** Resets the byte budget for another replay, and returns the offset to read from. */
   public long resume() {
     budget = BUDGET_BYTES;
     return nextOffset;
   }
 
-  /** Whether an entry is known to be gone, and {@link #starts} are those behind it. */
-  boolean knows(long sequence) {
-    return done && isGone(sequence);
+  /**
+   * Returns true if the entry is known to be missing, and {@link #starts} is the complete result.
+   */
+  boolean hasResultFor(long sequence) {
+    return done && isMissing(sequence);
   }
 
-  private boolean isGone(long sequence) {
-    return sequence >= gone && sequence < there;
+  private boolean isMissing(long sequence) {
+    return sequence >= missingFrom && sequence < missingUntil;
   }
 
-  /** The starts that were found, in order. */
+  /** Returns the sequence numbers of the snapshot starts found, in ascending order. */
   long[] starts() {
     return starts.stream().mapToLong(Long::longValue).toArray();
   }
 
   /**
-   * Takes the next record.
+   * Examines the next record.
    *
-   * @param front the last entry that the task has read
-   * @param blocked whether the sender takes none from there on
-   * @return whether to go on
+   * @param head the last entry that the task has read outside of replays
+   * @param blocked whether the sender accepts no more entries
+   * @return true if this replay should continue
    */
-  public boolean take(Frame entries, SinkRecord record, long front, boolean blocked) {
+  public boolean accept(Frame entries, SinkRecord record, long head, boolean blocked) {
     nextOffset = record.kafkaOffset() + 1;
     budget -= entries.sizeBytes();
     if (entries.isStart()) {
       starts.add(entries.first());
     }
     boolean found = !starts.isEmpty();
-    boolean passed = entries.last() >= front;
-    done = (found && !all) || (passed && !blocked);
-    open = found && passed && blocked;
+    boolean reachedHead = entries.last() >= head;
+    done = (found && !findAll) || (reachedHead && !blocked);
+    hasPartialResult = found && reachedHead && blocked;
     this.blocked = blocked;
     return !done && budget > 0;
   }
 
-  /** The topic has no more records. */
+  /** Records that the search has reached the end of the topic. */
   void end() {
     done = !blocked;
-    open = blocked;
+    hasPartialResult = blocked;
   }
 
-  /** Whether the search is over, or {@link #starts} are of use before it is. */
+  /** Returns true if {@link #starts} should be reported, as a complete or a partial result. */
   boolean hasAnswer() {
-    return done || open;
+    return done || hasPartialResult;
   }
 }

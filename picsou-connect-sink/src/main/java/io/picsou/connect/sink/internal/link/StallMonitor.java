@@ -9,27 +9,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches that a link gets on: warns while entries wait and none is QUACKed, and fails the task
- * when that lasts too long, if the user wants it.
+ * Logs warnings while a link has pending entries and none of them is QUACKed. If a timeout is
+ * configured, it fails the task when the stall lasts that long.
  */
 public final class StallMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(StallMonitor.class);
 
-  /** The pause before the first warning; each further one is twice as long. */
-  static final Duration FIRST_PAUSE = SinkTaskMetrics.STALL_THRESHOLD;
+  /** The delay before the first warning. It doubles with each further one. */
+  static final Duration FIRST_WARNING_DELAY = SinkTaskMetrics.STALL_THRESHOLD;
 
-  /** The longest pause between two warnings. */
-  static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+  static final Duration MAX_WARNING_DELAY = Duration.ofMinutes(10);
 
   private final String link;
   private final long timeoutNanos;
   private long quacked = -1;
   private long progressNanos;
   private long warnedNanos;
-  private long pauseNanos = FIRST_PAUSE.toNanos();
+  private long warningDelayNanos = FIRST_WARNING_DELAY.toNanos();
 
   /**
-   * @param timeout when to fail; zero for never
+   * @param timeout how long a stall may last before the task fails; zero means forever
    */
   public StallMonitor(String link, Duration timeout) {
     this.link = link;
@@ -37,55 +36,55 @@ public final class StallMonitor {
   }
 
   /**
-   * Takes a look.
+   * Checks the link's progress.
    *
-   * @param wanted the last sequence that the sender was given or is to be given
-   * @throws ConnectException if entries have waited too long
+   * @param last the last entry that the task has read
+   * @throws ConnectException if the stall has exceeded the timeout
    */
-  public void check(Sender sender, long wanted, long nowNanos) {
+  public void check(Sender sender, long last, long nowNanos) {
     long reached = sender.quacked();
-    if (reached != quacked || reached >= wanted) {
+    if (reached != quacked || reached >= last) {
       progress(reached, nowNanos);
       return;
     }
     if (timeoutNanos > 0 && nowNanos - progressNanos >= timeoutNanos) {
       throw new ConnectException(
-          message(wanted, nowNanos, sender)
+          message(last, nowNanos, sender)
               + "\nStart enough receivers, or correct picsou.receiving.replicas. The task fails because"
               + " picsou.on.stall is fail; with retry it would resume by itself. Nothing is lost.");
     }
-    if (nowNanos - warnedNanos >= pauseNanos) {
+    if (nowNanos - warnedNanos >= warningDelayNanos) {
       warnedNanos = nowNanos;
-      pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE.toNanos());
-      LOG.warn("{}\nThe sender keeps trying.", message(wanted, nowNanos, sender));
+      warningDelayNanos = Math.min(2 * warningDelayNanos, MAX_WARNING_DELAY.toNanos());
+      LOG.warn("{}\nThe sender keeps trying.", message(last, nowNanos, sender));
     }
   }
 
-  /** Why the link has made no progress since the first warning; null if it has. */
+  /** Returns why the link is stalled, or null if it has made progress recently. */
   public String reason(long nowNanos) {
-    return nowNanos - progressNanos < FIRST_PAUSE.toNanos()
+    return nowNanos - progressNanos < FIRST_WARNING_DELAY.toNanos()
         ? null
         : "too few receivers acknowledge entries. Start them, or check picsou.receiving.places";
   }
 
   private void progress(long reached, long nowNanos) {
-    if (pauseNanos > FIRST_PAUSE.toNanos()) {
+    if (warningDelayNanos > FIRST_WARNING_DELAY.toNanos()) {
       LOG.info("Link {}: receivers acknowledge entries again, up to {} now", link, reached);
     }
     quacked = reached;
     progressNanos = nowNanos;
     warnedNanos = nowNanos;
-    pauseNanos = FIRST_PAUSE.toNanos();
+    warningDelayNanos = FIRST_WARNING_DELAY.toNanos();
   }
 
-  private String message(long wanted, long nowNanos, Sender sender) {
+  private String message(long last, long nowNanos, Sender sender) {
     Duration waited = Duration.ofNanos(nowNanos - progressNanos);
     return ("Link %s: entries %d to %d wait. Too few receivers have acknowledged any"
             + " since %s, for %d s:\n%s")
         .formatted(
             link,
             quacked + 1,
-            wanted,
+            last,
             Instant.now().minus(waited).truncatedTo(ChronoUnit.SECONDS),
             waited.toSeconds(),
             sender.status());

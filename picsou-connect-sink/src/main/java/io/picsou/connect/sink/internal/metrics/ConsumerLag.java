@@ -9,9 +9,9 @@ import javax.management.ObjectName;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How many records of a partition a task has not read yet. The worker's consumer knows it, and
- * tells it over JMX in the same process; while the partition is paused, that is as of the last time
- * it read.
+ * The number of records in a partition that a task has not read yet. It comes from the JMX metrics
+ * of the worker's consumer, which runs in the same process. While the partition is paused, the
+ * value is that of the last fetch.
  */
 final class ConsumerLag {
   private static final String BEANS =
@@ -20,40 +20,42 @@ final class ConsumerLag {
   private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
   private final TopicPartition partition;
 
-  /** Its client id: Connect adds the number of the task. */
+  /** Matches the consumer's client ID. Connect appends the task number to the default ID. */
   private final Pattern client;
 
   /**
-   * @param settings those of the task
+   * @param settings the task's settings
    */
   ConsumerLag(Map<String, String> settings, TopicPartition partition) {
     this.partition = partition;
-    String own = settings.get("consumer.override.client.id");
+    String clientId = settings.get("consumer.override.client.id");
     client =
-        own == null
+        clientId == null
             ? Pattern.compile(
                 Pattern.quote("connector-consumer-" + settings.get("name") + "-") + "[0-9]+")
-            : Pattern.compile(Pattern.quote(own));
+            : Pattern.compile(Pattern.quote(clientId));
   }
 
-  /** 0 if the consumer does not tell. */
+  /** Returns the lag, or 0 if the consumer does not report it. */
   long records() {
-    double most = 0;
+    double maxLag = 0;
     try {
       ObjectName all = new ObjectName(BEANS.formatted(partition.partition()));
       for (ObjectName bean : server.queryNames(all, null)) {
         if (isOwn(bean)) {
           double lag = ((Number) server.getAttribute(bean, "records-lag")).doubleValue();
-          most = lag > most ? lag : most; // it may be no number
+          maxLag = lag > maxLag ? lag : maxLag; // unlike Math.max, this ignores NaN
         }
       }
     } catch (JMException e) {
-      return (long) most; // the partition has just gone
+      return (long) maxLag; // the partition has just been revoked
     }
-    return (long) most;
+    return (long) maxLag;
   }
 
-  /** Kafka before 4.1 writes a topic's dots as underscores; later ones show it in both ways. */
+  /**
+   * Kafka before 4.1 replaces dots in topic names by underscores. Later versions use both forms.
+   */
   private boolean isOwn(ObjectName bean) {
     String id = bean.getKeyProperty("client-id");
     String plain = id.startsWith("\"") ? ObjectName.unquote(id) : id;

@@ -18,17 +18,17 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Knows how far a sink is behind its topic, and shows it. The task's thread tells it; any thread
- * may ask.
+ * Tracks and publishes how far a sink lags behind its topic. The task's thread updates the metrics,
+ * and any thread may read them.
  */
 public final class SinkTaskMetrics {
   /**
-   * What a sink shows.
+   * The metrics of a sink. The component names are the published metric names.
    *
-   * @param lastEntry everything up to this entry is safe where the sink brings it
-   * @param lagEntries later entries, those in the topic that were not read yet included
-   * @param lagSeconds how long ago the oldest of those that were read came into the topic
-   * @param secondsSinceSuccess since the target last took or confirmed something, or had all
+   * @param lastEntry all entries up to this one are durable at the destination
+   * @param lagEntries the number of later entries, including unread records in the topic
+   * @param lagSeconds the age of the oldest entry that was read but is not durable yet
+   * @param secondsSinceSuccess the time since the destination last made progress or was up to date
    */
   private record Sink(
       long lastEntry, long lagEntries, double lagSeconds, double secondsSinceSuccess) {}
@@ -39,23 +39,20 @@ public final class SinkTaskMetrics {
   private final LongSupplier nanoTime;
   private SinkTaskContext context;
   private Map<String, String> settings;
-  private ConsumerLag unread;
+  private ConsumerLag consumerLag;
   private List<Supplier<? extends Record>> taskMetrics = List.of();
-  private volatile Shown shown = Shown.NOTHING;
+  private volatile Shown registration = Shown.NOTHING;
   private volatile StallMetrics stall;
   private volatile Backlog backlog;
-  private volatile long safe;
+  private volatile long durable;
   private volatile long successNanos;
 
   public SinkTaskMetrics(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
-  /**
-   * Sets the task's own metrics, which are shown with the common ones. Call it before {@link
-   * #open}.
-   */
-  public void add(List<Supplier<? extends Record>> metrics) {
+  /** Sets additional metrics to publish with the common ones. Call it before {@link #open}. */
+  public void setTaskMetrics(List<Supplier<? extends Record>> metrics) {
     taskMetrics = metrics;
   }
 
@@ -64,86 +61,89 @@ public final class SinkTaskMetrics {
     settings = props;
   }
 
-  /** Begins to show how far a partition was brought. */
+  /** Starts publishing the metrics of a newly assigned partition. */
   public void open(TopicPartition partition) {
     close();
     backlog = null;
-    safe = 0;
+    durable = 0;
     successNanos = nanoTime.getAsLong();
     stall = new StallMetrics(settings, partition.partition(), SinkTaskContext.class, context);
-    unread = new ConsumerLag(settings, partition);
-    List<Supplier<? extends Record>> metrics = new ArrayList<>(List.of(this::figures));
+    consumerLag = new ConsumerLag(settings, partition);
+    List<Supplier<? extends Record>> metrics = new ArrayList<>(List.of(this::snapshot));
     metrics.addAll(taskMetrics);
-    shown =
+    registration =
         TaskMetrics.show(
             "sink", settings, partition.partition(), SinkTaskContext.class, context, metrics);
   }
 
   /**
-   * Records have come.
+   * Records that a batch was read from the topic.
    *
-   * @param before the last entry that the target took before
-   * @param last the sequence of the last one
+   * @param before the last entry that the destination had accepted before this batch
+   * @param last the last entry of the batch
    */
-  public void read(Collection<SinkRecord> records, long before, long last) {
+  public void recordsRead(Collection<SinkRecord> records, long before, long last) {
     if (records.isEmpty()) {
       return;
     }
     if (backlog == null) {
-      safe = Math.max(safe, before);
-      backlog = new Backlog(safe);
+      durable = Math.max(durable, before);
+      backlog = new Backlog(durable);
     }
     Long time = records.iterator().next().timestamp();
     long millis = time == null ? System.currentTimeMillis() : time;
-    backlog.reached(last, 0, safe, TimeUnit.MILLISECONDS.toNanos(millis));
+    backlog.reached(last, 0, durable, TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
-  /** The target has answered: everything up to a sequence is safe there. */
+  /** Records that all entries up to the sequence number are durable. */
   public void succeeded(long sequence) {
-    safe = sequence;
+    durable = sequence;
     successNanos = nanoTime.getAsLong();
   }
 
-  /** The target has not taken what it was given. That is a stall once it lasts. */
+  /** Records a failed write. It is reported as a stall after {@link #STALL_THRESHOLD}. */
   public void failed(String reason) {
     if (nanoTime.getAsLong() - successNanos >= STALL_THRESHOLD.toNanos()) {
-      stalled(reason);
+      setStallReason(reason);
     }
   }
 
-  /** Reports why there is no progress; null if there is. */
-  public void stalled(String reason) {
+  /** Publishes why the task makes no progress. Null clears the stall. */
+  public void setStallReason(String reason) {
     if (stall != null) {
       stall.update(reason, Duration.ofNanos(nanoTime.getAsLong() - successNanos));
     }
   }
 
-  /** Nothing has come yet that the target could take. */
+  /** Records that there is nothing to write yet, which counts as success. */
   public void idle() {
     successNanos = nanoTime.getAsLong();
   }
 
-  /** Like {@link #succeeded}, where an answer that brings nothing new is no success. */
-  public void confirmed(long sequence, long last) {
-    if (sequence > safe || sequence >= last) {
+  /**
+   * Like {@link #succeeded}, but only if the sequence number has advanced or no entries are
+   * pending.
+   */
+  public void acknowledged(long sequence, long last) {
+    if (sequence > durable || sequence >= last) {
       succeeded(sequence);
     }
   }
 
-  private Sink figures() {
+  private Sink snapshot() {
     Backlog known = backlog;
     long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-    Lag lag = known == null ? new Lag(0, 0, 0) : known.behind(safe, now);
+    Lag lag = known == null ? new Lag(0, 0, 0) : known.behind(durable, now);
     double idle = (nanoTime.getAsLong() - successNanos) / 1e9;
-    return new Sink(safe, lag.lagEntries() + unread.records(), lag.lagSeconds(), idle);
+    return new Sink(durable, lag.lagEntries() + consumerLag.records(), lag.lagSeconds(), idle);
   }
 
-  /** The partition goes elsewhere, or the task ends. */
+  /** Stops publishing, because the partition is revoked or the task stops. */
   public void close() {
     if (stall != null) {
       stall.close();
     }
-    shown.close();
-    shown = Shown.NOTHING;
+    registration.close();
+    registration = Shown.NOTHING;
   }
 }

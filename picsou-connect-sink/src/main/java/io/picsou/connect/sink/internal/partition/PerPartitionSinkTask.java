@@ -17,23 +17,23 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
 
 /**
- * Runs a task of its own for each partition that the worker assigns: partition i of a log's topic
- * is replica i's copy of the log. Partitions come and go one by one.
+ * Runs a separate task for each partition that the worker assigns. Partition i of the topic is
+ * replica i's copy of the log. Partitions are assigned and revoked individually.
  */
 public abstract class PerPartitionSinkTask extends SinkTask {
   private final Map<TopicPartition, SinkTask> tasks = new ConcurrentHashMap<>();
 
-  /** Records that their tasks have taken, but that the worker gives again. */
-  private final Set<SinkRecord> taken = Collections.newSetFromMap(new IdentityHashMap<>());
+  /** Records of a failed batch that their tasks have accepted. The worker redelivers them. */
+  private final Set<SinkRecord> alreadyPut = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private final SharedCommit commit = new SharedCommit();
   private Map<String, String> settings;
   private SharedTimeout timeout;
 
-  /** Makes the task of one partition; it is not started yet. */
+  /** Creates the task for one partition, without starting it. */
   protected abstract SinkTask newTask(int partition);
 
-  /** The settings of one partition's task. */
+  /** Returns the settings for one partition's task. */
   protected Map<String, String> settings(Map<String, String> shared, int partition) {
     return shared;
   }
@@ -50,8 +50,8 @@ public abstract class PerPartitionSinkTask extends SinkTask {
   }
 
   /**
-   * Starts a task for each new partition. The worker remembers a pause over a rebalance, and a new
-   * task does not, so the partition is resumed.
+   * Starts a task for each new partition. It also resumes the partition, because the worker keeps a
+   * pause across a rebalance, and the new task would not know about it.
    */
   @Override
   public final void open(Collection<TopicPartition> partitions) {
@@ -67,15 +67,17 @@ public abstract class PerPartitionSinkTask extends SinkTask {
   }
 
   /**
-   * Gives each task its records, and those without any a chance to do what is due. All have their
-   * turn before a failure is told. The worker then gives the whole batch again, and those that have
-   * taken their part do not get it twice: they may have asked for records from elsewhere.
+   * Calls every task with its records, or with none so that it can do periodic work.
+   *
+   * <p>A failure is thrown only after all tasks were called, and a fatal one takes precedence.
+   * After a retriable one the worker redelivers the whole batch. Tasks that accepted their records
+   * do not get them again, because they may have moved the consumer in the meantime.
    */
   @Override
   public final void put(Collection<SinkRecord> records) {
     Map<TopicPartition, List<SinkRecord>> batches = new HashMap<>();
     for (SinkRecord record : records) {
-      if (taken.contains(record)) {
+      if (alreadyPut.contains(record)) {
         continue;
       }
       TopicPartition origin =
@@ -91,18 +93,20 @@ public abstract class PerPartitionSinkTask extends SinkTask {
         each.getValue().put(batch);
         done.addAll(batch);
       } catch (RuntimeException e) {
-        failure = failure == null || failure instanceof RetriableException ? e : failure;
+        if (failure == null || failure instanceof RetriableException) {
+          failure = e;
+        }
       }
     }
     timeout.apply();
-    if (commit.isPutOff()) {
+    if (commit.isDeferred()) {
       context.requestCommit();
     }
     if (failure != null) {
-      taken.addAll(done);
+      alreadyPut.addAll(done);
       throw failure;
     }
-    taken.clear();
+    alreadyPut.clear();
   }
 
   @Override
@@ -133,7 +137,7 @@ public abstract class PerPartitionSinkTask extends SinkTask {
     }
   }
 
-  /** May be called by any thread. */
+  /** Any thread may call this method. */
   @Override
   public final void stop() {
     tasks.values().forEach(SinkTask::stop);

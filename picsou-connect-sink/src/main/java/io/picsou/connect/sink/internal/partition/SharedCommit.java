@@ -6,49 +6,50 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What to commit, if several tasks share the worker's one. Once some partition has an offset, the
- * worker commits the others as well: at the place that it was last sent to, and there may be
- * entries before that which are not safe. So either all partitions have an offset, or none. Used by
- * the worker's thread alone.
+ * Merges the offsets of several tasks into the worker's single commit.
+ *
+ * <p>If any partition has an offset, the worker commits the other partitions too, at the position
+ * of their last seek. Entries before that position may not be durable yet. The result therefore
+ * contains either all partitions or none. Only the worker's thread uses this class.
  */
 final class SharedCommit {
   private final Map<TopicPartition, OffsetAndMetadata> known = new HashMap<>();
-  private boolean isPutOff;
+  private boolean isDeferred;
 
-  /** The worker reads a partition from an offset on, unless that was told before. */
+  /** Records the offset at which reading began. Later calls for the partition have no effect. */
   void startsAt(TopicPartition partition, long offset) {
     known.putIfAbsent(partition, new OffsetAndMetadata(offset));
   }
 
-  /** The partition goes elsewhere. */
+  /** Forgets a revoked partition. */
   void forget(TopicPartition partition) {
     known.remove(partition);
   }
 
   /**
-   * What to commit.
+   * Returns the offsets to commit.
    *
-   * @param safe what the tasks say, of which some may say nothing
-   * @param current up to where the worker has read
+   * @param safe the offsets that the tasks returned; partitions may be missing
+   * @param current the consumer's positions
    */
   Map<TopicPartition, OffsetAndMetadata> complete(
       Map<TopicPartition, OffsetAndMetadata> safe, Map<TopicPartition, OffsetAndMetadata> current) {
-    isPutOff = false;
+    isDeferred = false;
     known.putAll(safe);
     if (safe.isEmpty()) {
       return safe;
     }
     Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>(known);
     all.keySet().retainAll(current.keySet());
-    // The worker takes no offset that is ahead of it, as while it reads old entries.
-    isPutOff =
+    // The worker rejects an offset that is ahead of its consumer, which happens during a replay.
+    isDeferred =
         all.entrySet().stream()
             .anyMatch(each -> each.getValue().offset() > current.get(each.getKey()).offset());
-    return isPutOff ? Map.of() : all;
+    return isDeferred ? Map.of() : all;
   }
 
-  /** Whether there was something to commit, but not yet. */
-  boolean isPutOff() {
-    return isPutOff;
+  /** Returns true if the last commit had to be skipped and should be requested again. */
+  boolean isDeferred() {
+    return isDeferred;
   }
 }

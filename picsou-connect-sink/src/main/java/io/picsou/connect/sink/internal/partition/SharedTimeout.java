@@ -6,8 +6,8 @@ import java.lang.reflect.Proxy;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * When the worker is to call again, if several tasks share its context: as soon as the first of
- * them wants. Used by the worker's thread alone.
+ * Merges the poll timeouts of several tasks that share one context: the shortest one applies. Only
+ * the worker's thread uses this class.
  */
 final class SharedTimeout {
   private static final long NONE = Long.MAX_VALUE;
@@ -18,7 +18,7 @@ final class SharedTimeout {
 
   SharedTimeout(SinkTaskContext worker) {
     this.worker = worker;
-    // A proxy, because newer workers have methods that this release does not know.
+    // A proxy also forwards methods that newer versions of Connect add to the interface.
     this.shared =
         (SinkTaskContext)
             Proxy.newProxyInstance(
@@ -27,12 +27,12 @@ final class SharedTimeout {
                 (proxy, method, args) -> call(method, args));
   }
 
-  /** The context for each of the tasks. */
+  /** Returns the context to give to each task. */
   SinkTaskContext context() {
     return shared;
   }
 
-  /** Tells the worker, after all tasks had their turn. */
+  /** Passes the timeout to the worker. Call it after all tasks have run. */
   void apply() {
     if (earliest != NONE) {
       worker.timeout(earliest);

@@ -3,9 +3,11 @@ package io.picsou.connect.sink.internal.topic;
 import java.util.ArrayDeque;
 
 /**
- * At which offset the record of each sequence is. Offsets mostly go up with the sequences one by
- * one, and jump where a transaction ended; a run is a stretch without a jump. What was asked for is
- * forgotten, so this is as large as the entries that are under way at most.
+ * Maps the sequence numbers of entries in flight to the offsets to commit for them.
+ *
+ * <p>Offsets usually increase by one with each sequence number, and jump only at transaction
+ * markers. Each range without a jump is stored as one run. A query discards the runs before it, so
+ * the size is bounded by the entries in flight.
  */
 final class CommitOffsets {
   private static final long UNKNOWN = -1;
@@ -26,9 +28,9 @@ final class CommitOffsets {
   }
 
   private final ArrayDeque<Run> runs = new ArrayDeque<>();
-  private long behind = UNKNOWN;
+  private long lastResult = UNKNOWN;
 
-  /** Adds the record of a sequence; both are above all that were added before. */
+  /** Adds a record. Its sequence number and offset must exceed all earlier ones. */
   void add(long sequence, long offset) {
     Run last = runs.peekLast();
     if (last != null && last.continuesWith(sequence, offset)) {
@@ -39,22 +41,22 @@ final class CommitOffsets {
   }
 
   /**
-   * The offset behind the last record whose sequence is not above the given one, or -1 if there is
-   * none. Forgets the records before it, so the sequence must never be lower later.
+   * Returns the offset after the last record whose sequence number is at most the given one, or -1
+   * if there is none. The argument must never decrease between calls.
    */
-  long behind(long sequence) {
+  long offsetAfter(long sequence) {
     for (Run run = runs.peek(); run != null && run.sequence <= sequence; run = runs.peek()) {
       long passed = Math.min(run.count, sequence - run.sequence + 1);
-      behind = run.offset + passed;
+      lastResult = run.offset + passed;
       if (passed < run.count) {
         break;
       }
       runs.remove();
     }
-    return behind;
+    return lastResult;
   }
 
-  /** The number of runs that are kept. */
+  /** Returns the number of stored runs. */
   int size() {
     return runs.size();
   }

@@ -5,35 +5,39 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A sparse index of a topic: at which offsets some of the sequences were seen. It never has more
- * than {@link #MAX_POINTS}: when it is full, every second point goes and the stride doubles. It
- * also knows exactly where the last readings ended, because most go on there.
+ * A sparse index from sequence numbers to offsets. It holds at most {@link #MAX_POINTS} points:
+ * when it is full, it drops every second point and doubles the stride.
+ *
+ * <p>It also stores the exact offsets at which recent replays ended, because most replays continue
+ * an earlier one.
  */
 public final class OffsetIndex {
   static final int MAX_POINTS = 4096;
 
   private static final long FIRST_STRIDE = 256;
 
-  /** Receivers that are given old entries by turns go on at so many places. */
-  private static final int MAX_ENDS = 64;
+  /** Each receiver that is catching up needs one resume offset. */
+  private static final int MAX_RESUME_OFFSETS = 64;
 
   private final TreeMap<Long, Long> points = new TreeMap<>();
 
-  /** From the oldest to the newest. */
-  private final Map<Long, Long> ends =
+  /** By sequence number, in insertion order. */
+  private final Map<Long, Long> resumeOffsets =
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Long, Long> eldest) {
-          return size() > MAX_ENDS;
+          return size() > MAX_RESUME_OFFSETS;
         }
       };
 
   private long stride = FIRST_STRIDE;
 
-  /** The last sequence that was not passed over at once, which most are; it has a point near it. */
+  /**
+   * A sequence number that has a point nearby. It lets most calls of {@link #add} skip the lookup.
+   */
   private long latest = Long.MIN_VALUE / 2;
 
-  /** Takes in where a sequence was seen; may keep it. */
+  /** Adds a point, unless there is one less than a stride before it. */
   public void add(long sequence, long offset) {
     if (sequence >= latest && sequence - latest < stride) {
       return;
@@ -46,11 +50,11 @@ public final class OffsetIndex {
     points.put(sequence, offset);
     if (points.size() > MAX_POINTS) {
       stride *= 2;
-      thin();
+      dropEverySecondPoint();
     }
   }
 
-  private void thin() {
+  private void dropEverySecondPoint() {
     boolean odd = false;
     for (var each = points.entrySet().iterator(); each.hasNext(); odd = !odd) {
       each.next();
@@ -60,37 +64,40 @@ public final class OffsetIndex {
     }
   }
 
-  /** Whether something at or before a sequence was seen. */
-  public boolean reaches(long sequence) {
+  /** Returns true if the index has a point at or before the sequence number. */
+  public boolean covers(long sequence) {
     return points.floorKey(sequence) != null;
   }
 
   /**
-   * An offset at or before that of a sequence, as far as is known. If nothing before the sequence
-   * was seen, a guess: the records between may take up more offsets than sequences.
+   * Returns an offset at or before the entry with the given sequence number. If the index has no
+   * earlier point, the result is an estimate that may be too high, because records can use more
+   * offsets than sequence numbers.
    *
-   * @param spread how many offsets to suppose per sequence beyond what was seen; at least 1
+   * @param offsetsPerEntry how many offsets the estimate assumes for each entry; at least 1
    */
-  public long before(long sequence, long spread) {
+  public long offsetAtOrBefore(long sequence, long offsetsPerEntry) {
     Map.Entry<Long, Long> below = points.floorEntry(sequence);
     if (below != null) {
       return below.getValue();
     }
     Map.Entry<Long, Long> lowest = points.firstEntry();
-    long entries = lowest.getKey() - sequence; // over a gap it may be any number
-    return entries > lowest.getValue() / spread ? 0 : lowest.getValue() - spread * entries;
+    long entries =
+        lowest.getKey()
+            - sequence; // across a gap, this can be large enough to overflow the product
+    return entries > lowest.getValue() / offsetsPerEntry
+        ? 0
+        : lowest.getValue() - offsetsPerEntry * entries;
   }
 
-  /** A reading has ended before a sequence, which comes at an offset or behind it. */
-  public void ended(long sequence, long offset) {
-    ends.put(sequence, offset);
+  /** Records that a replay stopped before the given entry, which is at or after the offset. */
+  public void putResumeOffset(long sequence, long offset) {
+    resumeOffsets.put(sequence, offset);
   }
 
-  /**
-   * Where to go on before a sequence if a reading has ended there; null otherwise, or next time.
-   */
-  public Long takeEnd(long sequence) {
-    return ends.remove(sequence);
+  /** Removes and returns the offset at which a replay stopped before this entry, or null. */
+  public Long removeResumeOffset(long sequence) {
+    return resumeOffsets.remove(sequence);
   }
 
   int size() {

@@ -13,65 +13,67 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Makes records into entries, as {@link EntryHeaders} says. Whatever is not such a record is
- * refused by its topic, partition and offset: skipping it would leave a gap in the log.
+ * Converts records to entries, in the format that {@link EntryHeaders} describes. Any other record
+ * fails the task with its topic, partition and offset, because skipping it could leave a gap in the
+ * log.
  */
 public final class RecordDecoder {
   /**
-   * Entries of single records lie behind each other in arrays of this size, so nobody has to join
-   * them. Collectors do not treat so little as humongous, however small the heap.
+   * Entries of unpacked records are encoded next to each other in arrays of this size, so that they
+   * can be joined without copying. G1 never treats an array this small as humongous.
    */
   private static final int BLOCK_BYTES = 256 << 10;
 
-  private final RsmIdValidator owner;
+  private final RsmIdValidator rsmValidator;
   private ByteBuffer block = ByteBuffer.allocate(0);
 
   /**
-   * @param rsm whose entries the records must be; if empty, the first record tells
+   * @param rsm the state machine ID that the records must have; if it is empty, the first record
+   *     sets it
    */
   public RecordDecoder(String rsm) {
-    this.owner = new RsmIdValidator(rsm);
+    this.rsmValidator = new RsmIdValidator(rsm);
   }
 
-  /** Whose entries the records are; empty if that is not known yet. */
+  /** Returns the ID of the records' state machine, or an empty string if it is still unknown. */
   public String rsm() {
-    return owner.rsm();
+    return rsmValidator.rsm();
   }
 
   /**
-   * The run of entries in a record, which is a single one unless they are packed.
+   * Returns the entries in a record: one entry, or several if the record is packed.
    *
-   * @throws ConnectException saying which record is wrong and what to do
+   * @throws ConnectException if the record is invalid
    */
-  public Frame run(SinkRecord record) {
+  public Frame toFrame(SinkRecord record) {
     if (record.headers().lastWithName(EntryHeaders.FRAME) == null) {
-      return encoded(of(record));
+      return encode(toEntry(record));
     }
     checkRsm(record);
     byte[] value = bytes(record, "value", record.value());
     try {
       return Frame.verified(ByteBuffer.wrap(value == null ? new byte[0] : value));
     } catch (CorruptEntryException e) {
-      throw bad(record, "has damaged entries (" + e.getMessage() + "). Rewrite the topic");
+      throw invalid(record, "has damaged entries (" + e.getMessage() + "). Rewrite the topic");
     }
   }
 
-  private Frame encoded(Entry entry) {
+  private Frame encode(Entry entry) {
     int bytes = (int) EntryCodec.encodedBytes(entry);
     if (block.remaining() < bytes) {
       block = ByteBuffer.allocate(Math.max(bytes, BLOCK_BYTES));
     }
-    ByteBuffer own = block.slice(block.position(), bytes);
+    ByteBuffer encoded = block.slice(block.position(), bytes);
     EntryCodec.encode(entry, block);
-    return Frame.trusted(entry.sequence(), 1, own);
+    return Frame.trusted(entry.sequence(), 1, encoded);
   }
 
   /**
-   * The entry in a record; shares its bytes.
+   * Returns the entry in an unpacked record, without copying its bytes.
    *
-   * @throws ConnectException saying which record is wrong and what to do
+   * @throws ConnectException if the record is invalid
    */
-  public Entry of(SinkRecord record) {
+  public Entry toEntry(SinkRecord record) {
     long sequence = sequence(record);
     checkRsm(record);
     Entry entry =
@@ -79,15 +81,16 @@ public final class RecordDecoder {
             sequence,
             bytes(record, "key", record.key()),
             bytes(record, "value", record.value()),
-            ownHeaders(record));
+            entryHeaders(record));
     if (EntryCodec.encodedBytes(entry) > EntryCodec.MAX_ENTRY_BYTES) {
-      throw bad(record, "is larger than an entry may be, " + EntryCodec.MAX_ENTRY_BYTES + " bytes");
+      throw invalid(
+          record, "is larger than an entry may be, " + EntryCodec.MAX_ENTRY_BYTES + " bytes");
     }
     return entry;
   }
 
-  /** Which record is meant. */
-  public static String place(SinkRecord record) {
+  /** Identifies a record in a message by its topic, partition and offset. */
+  public static String describe(SinkRecord record) {
     return "Record %s-%d@%d"
         .formatted(record.topic(), record.kafkaPartition(), record.kafkaOffset());
   }
@@ -95,16 +98,16 @@ public final class RecordDecoder {
   private static long sequence(SinkRecord record) {
     var header = record.headers().lastWithName(EntryHeaders.SEQUENCE);
     if (header == null) {
-      throw bad(
+      throw invalid(
           record,
           "has no header "
               + EntryHeaders.SEQUENCE
               + ": it was not written by a Picsou source connector. Check the setting topics, or"
               + " set errors.tolerance=all to skip such records");
     }
-    long sequence = whole(header.value());
+    long sequence = parseLong(header.value());
     if (sequence < 1) {
-      throw bad(
+      throw invalid(
           record,
           "has %s=%s, which is not a sequence from 1. Check the setting header.converter"
               .formatted(EntryHeaders.SEQUENCE, header.value()));
@@ -112,12 +115,15 @@ public final class RecordDecoder {
     return sequence;
   }
 
-  /** Header converters may hand a decimal text back as the smallest number that it fits in. */
-  private static long whole(Object value) {
-    if (value instanceof Long || value instanceof Integer) {
-      return ((Number) value).longValue();
-    }
-    if (value instanceof Short || value instanceof Byte) {
+  /**
+   * Returns -1 if the value is not an integer. Header converters may turn decimal text into the
+   * smallest integer type that fits.
+   */
+  private static long parseLong(Object value) {
+    if (value instanceof Long
+        || value instanceof Integer
+        || value instanceof Short
+        || value instanceof Byte) {
       return ((Number) value).longValue();
     }
     try {
@@ -128,9 +134,9 @@ public final class RecordDecoder {
   }
 
   private void checkRsm(SinkRecord record) {
-    String problem = owner.check(record.headers());
+    String problem = rsmValidator.check(record.headers());
     if (problem != null) {
-      throw bad(record, problem);
+      throw invalid(record, problem);
     }
   }
 
@@ -147,7 +153,7 @@ public final class RecordDecoder {
   }
 
   private static ConnectException notBytes(SinkRecord record, String part, Object value) {
-    return bad(
+    return invalid(
         record,
         "has a %s of type %s instead of bytes. Set %s.converter to"
                 .formatted(part, value.getClass().getSimpleName(), part)
@@ -155,26 +161,27 @@ public final class RecordDecoder {
             + " connector of the topic. What another converter wrote must be rewritten");
   }
 
-  private static List<Header> ownHeaders(SinkRecord record) {
-    List<Header> own = new ArrayList<>();
+  private static List<Header> entryHeaders(SinkRecord record) {
+    List<Header> headers = new ArrayList<>();
     for (var header : record.headers()) {
       if (header.key().startsWith(EntryHeaders.OWN)) {
         String name = header.key().substring(EntryHeaders.OWN.length());
-        own.add(new Header(name, ownValue(record, header.key(), header.value())));
+        headers.add(new Header(name, entryHeaderValue(record, header.key(), header.value())));
       }
     }
-    return own;
+    return headers;
   }
 
-  private static byte[] ownValue(SinkRecord record, String name, Object value) {
+  private static byte[] entryHeaderValue(SinkRecord record, String name, Object value) {
     try {
       return EntryHeaders.fromText(String.valueOf(value));
     } catch (IllegalArgumentException e) {
-      throw bad(record, "has a header " + name + " that is not encoded bytes: " + e.getMessage());
+      throw invalid(
+          record, "has a header " + name + " that is not encoded bytes: " + e.getMessage());
     }
   }
 
-  private static ConnectException bad(SinkRecord record, String problem) {
-    return new ConnectException(place(record) + " " + problem + ".");
+  private static ConnectException invalid(SinkRecord record, String problem) {
+    return new ConnectException(describe(record) + " " + problem + ".");
   }
 }

@@ -16,35 +16,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Skips the records in a topic that are not entries of this log: those of earlier links, and those
- * of other producers if {@code errors.tolerance=all} allows it. No entry is lost by that: {@link
- * TopicLog} still detects a missing one.
+ * Drops records that are not entries of this log: those of earlier links, and, with {@code
+ * errors.tolerance=all}, stray records from other producers. This cannot hide the loss of an entry,
+ * because {@link TopicLog} still detects the gap.
  */
 public final class RecordFilter {
   private static final Logger LOG = LoggerFactory.getLogger(RecordFilter.class);
 
-  private final boolean skips;
+  private final boolean skipStrays;
   private final ErrantRecordReporter reporter;
 
   /** The header value of this link's records; null if the topic is not reused. */
   private final String link;
 
-  private long linkStart;
+  private long linkStartOffset;
 
-  /** The offset of the last stray that was reported; the worker may give records again. */
-  private long reported = -1;
+  /** Prevents reporting a stray record twice when the worker redelivers it. */
+  private long lastReportedOffset = -1;
 
-  /** Made when a task starts, with its settings. */
   public RecordFilter(SinkTaskContext context, Map<String, String> settings) {
-    this.skips = RecordSettings.toleratesErrors(settings);
+    this.skipStrays = RecordSettings.toleratesErrors(settings);
     this.link = RecordSettings.linkHeader(settings.getOrDefault(RecordSettings.LINK_ID, ""));
-    this.reporter = skips ? context.errantRecordReporter() : null;
+    this.reporter = skipStrays ? context.errantRecordReporter() : null;
   }
 
-  /** The records that are to be taken: all, unless strays are skipped. */
-  public Collection<SinkRecord> without(Collection<SinkRecord> given) {
-    Collection<SinkRecord> records = link == null ? given : ofThisLink(given);
-    if (!skips || records.stream().noneMatch(RecordFilter::isStray)) {
+  /** Returns the records of the batch that the task should process. */
+  public Collection<SinkRecord> apply(Collection<SinkRecord> batch) {
+    Collection<SinkRecord> records = link == null ? batch : ofThisLink(batch);
+    if (!skipStrays || records.stream().noneMatch(RecordFilter::isStray)) {
       return records;
     }
     records.stream().filter(RecordFilter::isStray).forEach(this::report);
@@ -52,11 +51,11 @@ public final class RecordFilter {
   }
 
   /**
-   * No record of this link is before this offset, because links use a topic one after the other. A
-   * search for an entry need not go further back.
+   * Returns an offset before which the topic has no records of this link, because links use a topic
+   * one after the other. A search for an entry does not need to seek further back.
    */
-  public long linkStart() {
-    return linkStart;
+  public long linkStartOffset() {
+    return linkStartOffset;
   }
 
   private Collection<SinkRecord> ofThisLink(Collection<SinkRecord> records) {
@@ -66,10 +65,10 @@ public final class RecordFilter {
       if (isStray(record) || (header != null && link.equals(header.value()))) {
         own.add(record);
       } else {
-        if (linkStart == 0) {
-          LOG.info("{} is of another link. Skipping such records", RecordDecoder.place(record));
+        if (linkStartOffset == 0) {
+          LOG.info("{} is of another link. Skipping such records", RecordDecoder.describe(record));
         }
-        linkStart = Math.max(linkStart, record.kafkaOffset() + 1);
+        linkStartOffset = Math.max(linkStartOffset, record.kafkaOffset() + 1);
       }
     }
     return own;
@@ -81,18 +80,18 @@ public final class RecordFilter {
         && headers.lastWithName(EntryHeaders.FRAME) == null;
   }
 
-  /** Connect logs it, or writes it to a dead letter queue, if it is told to. */
+  /** Connect logs the record or writes it to a dead letter queue, if it is configured to. */
   private void report(SinkRecord stray) {
-    if (stray.kafkaOffset() <= reported) {
+    if (stray.kafkaOffset() <= lastReportedOffset) {
       return;
     }
-    String what = RecordDecoder.place(stray) + " is no entry of the log, and is skipped";
+    String what = RecordDecoder.describe(stray) + " is no entry of the log, and is skipped";
     if (reporter != null) {
       reporter.report(stray, new DataException(what));
     }
-    if (reported < 0) {
+    if (lastReportedOffset < 0) {
       LOG.warn("{}. More of the same are not logged here", what);
     }
-    reported = stray.kafkaOffset();
+    lastReportedOffset = stray.kafkaOffset();
   }
 }

@@ -7,23 +7,24 @@ import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
 
-/** Checks that all records are entries of the same replicated state machine. */
+/** Checks that all records come from the same replicated state machine. */
 final class RsmIdValidator {
   private String rsm;
 
   /**
-   * @param rsm the id that the records must have; if empty, the first record tells
+   * @param rsm the state machine ID that the records must have; if it is empty, the first record
+   *     sets it
    */
   RsmIdValidator(String rsm) {
     this.rsm = rsm;
   }
 
-  /** Whose entries the records are; empty if that is not known yet. */
+  /** Returns the expected ID, or an empty string if it is still unknown. */
   String rsm() {
     return rsm;
   }
 
-  /** Says why a record's owner is refused, or null. A record that names none is accepted. */
+  /** Returns the reason to reject a record, or null. A record without an ID is accepted. */
   String check(Headers headers) {
     Header encoded = headers.lastWithName(EntryHeaders.RSM_ENCODED);
     Header plain = headers.lastWithName(EntryHeaders.RSM);
@@ -44,8 +45,8 @@ final class RsmIdValidator {
   }
 
   /**
-   * Also accepts what the simple header converter makes of an id, such as 1 of 01. Topics without
-   * the encoded id have only that, and sinks were set up to match it.
+   * Also accepts an ID in the form that SimpleHeaderConverter gives it, such as 1 for 01. Older
+   * topics have no encoded ID, and their sinks may be configured with the converted form.
    */
   private boolean isSame(String found, boolean isExact) {
     if (found.equals(rsm)) {
@@ -68,7 +69,7 @@ final class RsmIdValidator {
     }
   }
 
-  /** The simple header converter gives bytes where it cannot parse a text. */
+  /** SimpleHeaderConverter returns bytes if it cannot parse the text. */
   private static String text(Object value) {
     return value instanceof byte[] bytes
         ? new String(bytes, StandardCharsets.UTF_8)

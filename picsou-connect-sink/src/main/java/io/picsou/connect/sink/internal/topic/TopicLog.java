@@ -16,43 +16,45 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * The log in a topic partition: checks that the records continue it, gathers their entries into
- * runs for the target, and knows which offset is safe once the target has got to a sequence.
+ * The log in one topic partition. It checks that records continue the log without a gap, joins
+ * their entries into frames, queues the frames, and maps sequence numbers to offsets to commit.
  *
- * <p>What it gathers is bounded by what the worker hands to the task in one batch, as long as the
- * task pauses the partition while something waits.
+ * <p>The queue holds at most one of the worker's batches, provided that the task pauses the
+ * partition while frames are queued.
  */
 public final class TopicLog {
-  /** The longest run that is worth copying its records together. */
-  static final int COPIED_BYTES = 64 << 10;
+  /**
+   * The largest frame that is built by copying. For larger ones, copying costs more than it saves.
+   */
+  static final int MAX_COPIED_BYTES = 64 << 10;
 
   /** If no record arrives for this long, a search assumes that it has reached the end. */
   public static final Duration END_OF_TOPIC_TIMEOUT = Duration.ofSeconds(5);
 
-  private final int runBytes;
-  private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
-  private final List<Frame> run = new ArrayList<>();
+  private final int frameBytes;
+  private final ArrayDeque<Frame> queue = new ArrayDeque<>();
+  private final List<Frame> parts = new ArrayList<>();
   private final CommitOffsets offsets = new CommitOffsets();
   private TopicPartition partition;
-  private long gatheredBytes;
+  private long partsBytes;
 
-  /** Whether what was gathered lies in one piece. */
-  private boolean whole;
+  /** True if the parts are adjacent in memory, so that joining them needs no copy. */
+  private boolean contiguous;
 
   private long last = -1;
   private long nextOffset;
 
   /**
-   * @param runBytes about how large a run may be; the entries of one record always fit
+   * @param frameBytes the target size of a frame; the entries of one record are never split
    */
-  public TopicLog(int runBytes) {
-    this.runBytes = runBytes;
+  public TopicLog(int frameBytes) {
+    this.frameBytes = frameBytes;
   }
 
   /**
-   * Takes the partition that the log is in.
+   * Sets the partition that holds the log.
    *
-   * @throws ConnectException if there are several
+   * @throws ConnectException if more than one partition is assigned
    */
   public void assign(Collection<TopicPartition> partitions) {
     for (TopicPartition each : partitions) {
@@ -70,88 +72,92 @@ public final class TopicLog {
     return partition;
   }
 
-  /** Whether no record has come yet. */
-  public boolean isNew() {
+  /** Returns true until the first record arrives. */
+  public boolean isUninitialized() {
     return last < 0;
   }
 
-  /** The sequence of the last entry that came, or -1. */
+  /** Returns the sequence number of the last entry read, or -1. */
   public long last() {
     return last;
   }
 
   /**
-   * Whether a target can take what waits next, once a record has come.
+   * Returns true if a target can apply the next queued frame, because there is no gap before it or
+   * it starts a snapshot. It requires that a record has arrived.
    *
-   * @param applied the last sequence that the target has
+   * @param applied the last entry in the target
    */
-  public boolean continues(long applied) {
-    return next() <= applied + 1 || (!waiting.isEmpty() && waiting.peek().isStart());
+  public boolean canResumeAfter(long applied) {
+    return next() <= applied + 1 || (!queue.isEmpty() && queue.peek().isStart());
   }
 
-  /** Drops what a target cannot take because entries before it are gone; false if that is all. */
-  public boolean dropToStart() {
-    while (!waiting.isEmpty() && !waiting.peek().isStart()) {
-      waiting.remove();
+  /** Discards the queued frames before the next snapshot start. Returns false if there is none. */
+  public boolean skipToSnapshot() {
+    while (!queue.isEmpty() && !queue.peek().isStart()) {
+      queue.remove();
     }
-    return !waiting.isEmpty();
+    return !queue.isEmpty();
   }
 
-  /** The first sequence that the target has not taken yet, once a record has come. */
+  /**
+   * Returns the first entry that the destination has not accepted. It requires that a record has
+   * arrived.
+   */
   public long next() {
-    return waiting.isEmpty() ? last + 1 : waiting.peek().first();
+    return queue.isEmpty() ? last + 1 : queue.peek().first();
   }
 
-  /** The offset behind the last record that came. */
+  /** Returns the offset after the last record read. */
   public long nextOffset() {
     return nextOffset;
   }
 
   /**
-   * Takes the entries of a record. Those that came before are skipped: after a restart, or in the
-   * topic of a source that delivers at least once, records repeat. There may be a gap in front of
-   * the start of a snapshot.
+   * Appends the entries of a record, and skips those that were already read. Records repeat after a
+   * restart, or if the source delivers at least once. A gap is allowed only before the start of a
+   * snapshot.
    *
-   * @throws ConnectException if entries are missing before them
+   * @throws ConnectException if entries are missing before the record
    */
-  public void take(Frame entries, SinkRecord record) {
+  public void append(Frame entries, SinkRecord record) {
     long sequence = entries.first();
-    if (isNew()) {
+    if (isUninitialized()) {
       last = sequence - 1;
     }
     if (sequence > last + 1 && !entries.isStart()) {
       throw new ConnectException(
           "%s is entry %d, but entry %d belongs there: entries are missing in the topic. It must"
-                  .formatted(RecordDecoder.place(record), sequence, last + 1)
+                  .formatted(RecordDecoder.describe(record), sequence, last + 1)
               + " have one writer, neither compaction nor skipped records; rewrite it from the"
               + " log.");
     }
     nextOffset = record.kafkaOffset() + 1;
     if (entries.last() > last) {
       offsets.add(entries.last(), record.originalKafkaOffset());
-      gather(entries.slice(Math.max(sequence, last + 1), entries.last()));
+      addPart(entries.slice(Math.max(sequence, last + 1), entries.last()));
       last = entries.last();
     }
   }
 
-  private void gather(Frame entries) {
-    whole = run.isEmpty() || (whole && run.get(run.size() - 1).adjoins(entries));
-    int most = whole ? runBytes : Math.min(COPIED_BYTES, runBytes);
-    if (gatheredBytes + entries.sizeBytes() > most || entries.isStart()) { // a run has no gap
-      endRun();
-      whole = true;
+  private void addPart(Frame entries) {
+    contiguous = parts.isEmpty() || (contiguous && parts.get(parts.size() - 1).adjoins(entries));
+    int limit = contiguous ? frameBytes : Math.min(MAX_COPIED_BYTES, frameBytes);
+    if (partsBytes + entries.sizeBytes() > limit || entries.isStart()) { // a frame has no gap
+      endFrame();
+      contiguous = true;
     }
-    run.add(entries);
-    gatheredBytes += entries.sizeBytes();
+    parts.add(entries);
+    partsBytes += entries.sizeBytes();
   }
 
   /**
-   * The entry before those of a record in the log: not always the one with the number before, if
-   * the record tells of a gap.
+   * Returns the sequence number of the entry that precedes a record in the log. If the record has a
+   * gap header, that is the last entry before the gap.
    *
-   * @throws ConnectException if what it tells is no such entry
+   * @throws ConnectException if the gap header is invalid
    */
-  public static long before(Frame entries, SinkRecord record) {
+  public static long precedingSequence(Frame entries, SinkRecord record) {
     Header gap = record.headers().lastWithName(EntryHeaders.GAP);
     if (gap == null) {
       return entries.first() - 1;
@@ -162,34 +168,36 @@ public final class TopicLog {
     }
     throw new ConnectException(
         "%s has %s=%s, which is no entry before %d. Check the setting header.converter."
-            .formatted(RecordDecoder.place(record), EntryHeaders.GAP, value, entries.first()));
-  }
-
-  /** Makes what was gathered a run, to be called after the last record of a batch. */
-  public void endRun() {
-    if (!run.isEmpty()) {
-      waiting.add(Frames.join(run));
-      run.clear();
-      gatheredBytes = 0;
-    }
-  }
-
-  /** The next run for the target, or null. It stays until {@link #remove}. */
-  public Frame peek() {
-    return waiting.peek();
-  }
-
-  /** Removes the run that {@link #peek} gave: the target has taken it. */
-  public void remove() {
-    waiting.remove();
+            .formatted(RecordDecoder.describe(record), EntryHeaders.GAP, value, entries.first()));
   }
 
   /**
-   * The offset to commit when everything up to a sequence is safe; empty if there is none yet. The
-   * sequence never goes down.
+   * Joins the collected parts into a frame and queues it. Call it after the last record of a batch.
    */
-  public Map<TopicPartition, OffsetAndMetadata> safe(long sequence) {
-    long offset = offsets.behind(sequence);
+  public void endFrame() {
+    if (!parts.isEmpty()) {
+      queue.add(Frames.join(parts));
+      parts.clear();
+      partsBytes = 0;
+    }
+  }
+
+  /** Returns the next queued frame without removing it, or null. */
+  public Frame peek() {
+    return queue.peek();
+  }
+
+  /** Removes the next frame, after the destination has accepted it. */
+  public void remove() {
+    queue.remove();
+  }
+
+  /**
+   * Returns the offset to commit when all entries up to the sequence number are durable, or an
+   * empty map if there is none yet. The argument must never decrease between calls.
+   */
+  public Map<TopicPartition, OffsetAndMetadata> offsetsToCommit(long sequence) {
+    long offset = offsets.offsetAfter(sequence);
     return offset < 0 ? Map.of() : Map.of(partition, new OffsetAndMetadata(offset));
   }
 }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The names are those that Kafka's own consumer and reporter use. */
+/** Uses Kafka's own JMX reporter, with the metric names of Kafka's consumer. */
 class ConsumerLagTest {
   private final Metrics consumer =
       new Metrics(
@@ -28,7 +28,7 @@ class ConsumerLagTest {
     consumer.close();
   }
 
-  private void show(String client, String topic, int partition, double lag) {
+  private void publish(String client, String topic, int partition, double lag) {
     Map<String, String> tags =
         Map.of("client-id", client, "topic", topic, "partition", Integer.toString(partition));
     Gauge<Double> gauge = (config, now) -> lag;
@@ -42,13 +42,13 @@ class ConsumerLagTest {
 
   @Test
   void findsItsOwnPartitionAmongAllConsumersOfTheWorker() {
-    show("connector-consumer-sink-0", "my_log", 2, 1);
-    show("connector-consumer-sink-0-0", "my_log", 1, 2);
-    show("connector-consumer-sink-0-0", "other", 2, 3);
-    show("connector-consumer-sink-0-3", "my_log", 2, 40);
-    show("connector-consumer-sink-0-3", "my.log", 2, 40);
-    show("connector-consumer-b, *-0", "my_log", 2, 500);
-    show("mine", "my_log", 2, 6_000);
+    publish("connector-consumer-sink-0", "my_log", 2, 1);
+    publish("connector-consumer-sink-0-0", "my_log", 1, 2);
+    publish("connector-consumer-sink-0-0", "other", 2, 3);
+    publish("connector-consumer-sink-0-3", "my_log", 2, 40);
+    publish("connector-consumer-sink-0-3", "my.log", 2, 40);
+    publish("connector-consumer-b, *-0", "my_log", 2, 500);
+    publish("mine", "my_log", 2, 6_000);
 
     assertThat(records(Map.of("name", "sink-0"))).isEqualTo(40);
     assertThat(records(Map.of("name", "b, *"))).isEqualTo(500);
@@ -58,8 +58,8 @@ class ConsumerLagTest {
   }
 
   @Test
-  void aLagThatIsNotKnownYetIsNone() {
-    show("connector-consumer-sink-0", "my_log", 2, Double.NaN);
+  void anUnknownLagCountsAsZero() {
+    publish("connector-consumer-sink-0", "my_log", 2, Double.NaN);
 
     assertThat(records(Map.of("name", "sink"))).isZero();
   }

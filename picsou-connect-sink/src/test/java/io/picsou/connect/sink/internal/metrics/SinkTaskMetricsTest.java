@@ -23,17 +23,17 @@ class SinkTaskMetricsTest {
 
   private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
   private final AtomicLong nanos = new AtomicLong();
-  private final SinkTaskMetrics health = new SinkTaskMetrics(nanos::get);
+  private final SinkTaskMetrics metrics = new SinkTaskMetrics(nanos::get);
 
   @BeforeEach
   void start() {
-    health.start(new FakeWorker(), Map.of("name", NAME));
-    health.open(new TopicPartition("log", 2));
+    metrics.start(new FakeWorker(), Map.of("name", NAME));
+    metrics.open(new TopicPartition("log", 2));
   }
 
   @AfterEach
   void stop() throws Exception {
-    health.close();
+    metrics.close();
     assertThat(server.isRegistered(bean())).isFalse();
   }
 
@@ -41,7 +41,7 @@ class SinkTaskMetricsTest {
     return new ObjectName("io.picsou:type=sink,partition=2,connector=" + ObjectName.quote(NAME));
   }
 
-  private Map<String, Object> shown() throws Exception {
+  private Map<String, Object> published() throws Exception {
     Map<String, Object> values = new HashMap<>();
     String[] names = {"LastEntry", "LagEntries", "LagSeconds", "SecondsSinceSuccess"};
     server
@@ -58,55 +58,57 @@ class SinkTaskMetricsTest {
   }
 
   @Test
-  void tellsHowFarTheTargetIsBehindTheTopic() throws Exception {
-    assertThat(shown()).containsEntry("LagEntries", 0L).containsEntry("LagSeconds", 0.0);
+  void reportsTheLagOfTheTarget() throws Exception {
+    assertThat(published()).containsEntry("LagEntries", 0L).containsEntry("LagSeconds", 0.0);
 
-    health.read(List.of(record(60), record(50)), 100, 102);
-    health.read(List.of(record(20)), 100, 103);
+    metrics.recordsRead(List.of(record(60), record(50)), 100, 102);
+    metrics.recordsRead(List.of(record(20)), 100, 103);
     nanos.addAndGet(5_000_000_000L);
 
-    assertThat(shown())
+    assertThat(published())
         .containsEntry("LastEntry", 100L)
         .containsEntry("LagEntries", 3L)
         .containsEntry("SecondsSinceSuccess", 5.0);
-    assertThat((double) shown().get("LagSeconds")).isCloseTo(60, offset(5.0));
+    assertThat((double) published().get("LagSeconds")).isCloseTo(60, offset(5.0));
 
-    health.succeeded(102);
-    assertThat(shown()).containsEntry("LagEntries", 1L).containsEntry("SecondsSinceSuccess", 0.0);
-    assertThat((double) shown().get("LagSeconds")).isCloseTo(20, offset(5.0));
+    metrics.succeeded(102);
+    assertThat(published())
+        .containsEntry("LagEntries", 1L)
+        .containsEntry("SecondsSinceSuccess", 0.0);
+    assertThat((double) published().get("LagSeconds")).isCloseTo(20, offset(5.0));
 
-    health.succeeded(103);
-    assertThat(shown()).containsEntry("LagEntries", 0L).containsEntry("LagSeconds", 0.0);
+    metrics.succeeded(103);
+    assertThat(published()).containsEntry("LagEntries", 0L).containsEntry("LagSeconds", 0.0);
   }
 
-  /** The partition may come back after others have brought it on. */
+  /** The partition may be assigned again after other tasks have advanced it. */
   @Test
-  void startsAnewWithEachAssignment() throws Exception {
-    health.read(List.of(record(60), record(50)), 100, 102);
-    health.close();
-    health.open(new TopicPartition("log", 2));
-    assertThat(shown()).containsEntry("LagEntries", 0L);
+  void resetsWithEachAssignment() throws Exception {
+    metrics.recordsRead(List.of(record(60), record(50)), 100, 102);
+    metrics.close();
+    metrics.open(new TopicPartition("log", 2));
+    assertThat(published()).containsEntry("LagEntries", 0L);
 
-    health.read(List.of(record(1)), 4_999, 5_000);
-    assertThat(shown()).containsEntry("LastEntry", 4_999L).containsEntry("LagEntries", 1L);
+    metrics.recordsRead(List.of(record(1)), 4_999, 5_000);
+    assertThat(published()).containsEntry("LastEntry", 4_999L).containsEntry("LagEntries", 1L);
   }
 
   @Test
-  void anIdleLogIsNoTrouble() throws Exception {
+  void anIdleLogCountsAsSuccess() throws Exception {
     nanos.addAndGet(3_000_000_000L);
-    assertThat(shown()).containsEntry("SecondsSinceSuccess", 3.0);
-    health.idle();
-    assertThat(shown()).containsEntry("SecondsSinceSuccess", 0.0);
+    assertThat(published()).containsEntry("SecondsSinceSuccess", 3.0);
+    metrics.idle();
+    assertThat(published()).containsEntry("SecondsSinceSuccess", 0.0);
   }
 
   @Test
-  void anAnswerWithoutProgressIsNoSuccessWhileSomethingWaits() throws Exception {
-    health.read(List.of(record(0)), 0, 1);
+  void anAcknowledgmentWithoutProgressIsNoSuccessWhileEntriesArePending() throws Exception {
+    metrics.recordsRead(List.of(record(0)), 0, 1);
     nanos.addAndGet(3_000_000_000L);
-    health.confirmed(0, 1);
-    assertThat(shown()).containsEntry("SecondsSinceSuccess", 3.0);
+    metrics.acknowledged(0, 1);
+    assertThat(published()).containsEntry("SecondsSinceSuccess", 3.0);
 
-    health.confirmed(1, 1);
-    assertThat(shown()).containsEntry("SecondsSinceSuccess", 0.0);
+    metrics.acknowledged(1, 1);
+    assertThat(published()).containsEntry("SecondsSinceSuccess", 0.0);
   }
 }

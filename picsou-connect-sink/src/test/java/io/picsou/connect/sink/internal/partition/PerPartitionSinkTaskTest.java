@@ -25,12 +25,12 @@ class PerPartitionSinkTaskTest {
   private static final Map<String, String> SETTINGS = Map.of("topics", "log");
 
   private final FakeWorker worker = new FakeWorker();
-  private final Map<Integer, Part> parts = new LinkedHashMap<>();
+  private final Map<Integer, RecordingTask> children = new LinkedHashMap<>();
   private final PerPartitionSinkTask tasks =
       new PerPartitionSinkTask() {
         @Override
         protected SinkTask newTask(int partition) {
-          return new Part();
+          return new RecordingTask();
         }
 
         @Override
@@ -41,14 +41,14 @@ class PerPartitionSinkTaskTest {
         }
       };
 
-  /** Notes what it is given. */
-  private final class Part extends SinkTask {
+  /** Records the offsets that it receives. */
+  private final class RecordingTask extends SinkTask {
     final List<Long> offsets = new ArrayList<>();
-    long pause = 100;
+    long timeout = 100;
     RuntimeException failure;
     boolean stopped;
 
-    /** Up to where all is safe; -1 if it does not say. */
+    /** The highest offset to commit, or -1 to return no offset. */
     long safe = Long.MAX_VALUE;
 
     @Override
@@ -58,13 +58,13 @@ class PerPartitionSinkTaskTest {
 
     @Override
     public void start(Map<String, String> props) {
-      parts.put(Integer.parseInt(props.get("partition")), this);
+      children.put(Integer.parseInt(props.get("partition")), this);
     }
 
     @Override
     public void put(Collection<SinkRecord> records) {
       records.forEach(record -> offsets.add(record.kafkaOffset()));
-      context.timeout(pause);
+      context.timeout(timeout);
       if (failure != null) {
         throw failure;
       }
@@ -103,57 +103,57 @@ class PerPartitionSinkTaskTest {
   @Test
   void eachGetsTheRecordsOfItsPartition() {
     tasks.put(List.of(from(0, 7), from(1, 3), from(0, 8)));
-    assertThat(parts.get(0).offsets).containsExactly(7L, 8L);
-    assertThat(parts.get(1).offsets).containsExactly(3L);
+    assertThat(children.get(0).offsets).containsExactly(7L, 8L);
+    assertThat(children.get(1).offsets).containsExactly(3L);
   }
 
   @Test
-  void theWorkerCallsAgainWhenTheFirstOfThemWants() {
-    parts.get(1).pause = 5;
+  void theShortestPollTimeoutApplies() {
+    children.get(1).timeout = 5;
     tasks.put(List.of());
     assertThat(worker.timeout).isEqualTo(5);
-    parts.get(1).pause = 300;
+    children.get(1).timeout = 300;
     tasks.put(List.of());
     assertThat(worker.timeout).isEqualTo(100);
   }
 
   @Test
-  void onesFailureIsToldWhenAllHadTheirTurnAndTheWorstOne() {
-    parts.get(0).failure = new RetriableException("away");
+  void throwsTheMostSevereFailureAfterCallingAllTasks() {
+    children.get(0).failure = new RetriableException("away");
     assertThatThrownBy(() -> tasks.put(List.of(from(1, 3)))).hasMessage("away");
-    assertThat(parts.get(1).offsets).containsExactly(3L);
+    assertThat(children.get(1).offsets).containsExactly(3L);
 
-    parts.get(1).failure = new ConnectException("broken");
+    children.get(1).failure = new ConnectException("broken");
     assertThatThrownBy(() -> tasks.put(List.of())).hasMessage("broken");
   }
 
-  /** One may have asked for other records meanwhile, and must not take these for them. */
+  /** A task may have moved the consumer, and would mistake redelivered records for the result. */
   @Test
   void onlyTheOneThatFailedGetsItsRecordsAgain() {
     List<SinkRecord> batch = new ArrayList<>(List.of(from(0, 7), from(1, 3)));
-    parts.get(0).failure = new RetriableException("away");
+    children.get(0).failure = new RetriableException("away");
     assertThatThrownBy(() -> tasks.put(batch)).hasMessage("away");
-    batch.add(from(1, 4)); // the worker may have read on where a task has resumed
+    batch.add(from(1, 4)); // the worker may have read more from a resumed partition
     assertThatThrownBy(() -> tasks.put(batch)).hasMessage("away");
-    parts.get(0).failure = null;
+    children.get(0).failure = null;
     tasks.put(batch);
 
-    assertThat(parts.get(0).offsets).containsExactly(7L, 7L, 7L);
-    assertThat(parts.get(1).offsets).containsExactly(3L, 4L);
+    assertThat(children.get(0).offsets).containsExactly(7L, 7L, 7L);
+    assertThat(children.get(1).offsets).containsExactly(3L, 4L);
     tasks.put(batch);
-    assertThat(parts.get(1).offsets).as("read anew").containsExactly(3L, 4L, 3L, 4L);
+    assertThat(children.get(1).offsets).as("read again").containsExactly(3L, 4L, 3L, 4L);
   }
 
   @Test
-  void partitionsComeAndGoOneByOne() {
+  void partitionsAreAssignedAndRevokedIndividually() {
     worker.paused = true;
     tasks.close(List.of(ZERO));
-    assertThat(parts.get(0).stopped).isTrue();
-    assertThat(parts.get(1).stopped).isFalse();
+    assertThat(children.get(0).stopped).isTrue();
+    assertThat(children.get(1).stopped).isFalse();
 
     tasks.open(List.of(ZERO));
     assertThat(worker.paused).as("the worker remembers a pause, the new task does not").isFalse();
-    assertThat(parts.get(0).stopped).isFalse();
+    assertThat(children.get(0).stopped).isFalse();
   }
 
   @Test
@@ -163,28 +163,28 @@ class PerPartitionSinkTaskTest {
     assertThat(tasks.preCommit(offsets)).isEqualTo(offsets);
   }
 
-  /** The worker would fill the gap with the place that it was last sent to. */
+  /** Otherwise the worker would commit that partition at the position of its last seek. */
   @Test
   void aPartitionWithNothingNewStaysWhereItWas() {
     tasks.put(List.of(from(0, 7), from(0, 8), from(1, 3)));
-    parts.get(0).safe = -1;
+    children.get(0).safe = -1;
 
     assertThat(tasks.preCommit(offsets(9, 4))).isEqualTo(offsets(7, 4));
-    parts.get(0).safe = 8;
+    children.get(0).safe = 8;
     assertThat(tasks.preCommit(offsets(9, 4))).isEqualTo(offsets(8, 4));
-    parts.get(0).safe = -1;
+    children.get(0).safe = -1;
     assertThat(tasks.preCommit(offsets(20, 6))).isEqualTo(offsets(8, 6));
-    parts.get(1).safe = -1;
+    children.get(1).safe = -1;
     assertThat(tasks.preCommit(offsets(20, 6))).isEmpty();
   }
 
   @Test
-  void commitsNothingWhileOneReadsOldEntriesAndAllSoonAfter() {
+  void defersTheCommitWhileOneTaskReplays() {
     assertThat(tasks.preCommit(offsets(50, 4))).isEqualTo(offsets(50, 4));
     tasks.put(List.of());
     assertThat(worker.commitRequested).isFalse();
 
-    parts.get(0).safe = -1;
+    children.get(0).safe = -1;
     assertThat(tasks.preCommit(offsets(2, 9))).isEmpty();
     tasks.put(List.of());
     assertThat(worker.commitRequested).isTrue();
@@ -192,7 +192,7 @@ class PerPartitionSinkTaskTest {
   }
 
   @Test
-  void commitsAPartitionThatGoesElsewhereWithoutTheOthers() {
+  void commitsARevokedPartitionWithoutTheOthers() {
     tasks.preCommit(offsets(50, 4));
 
     Map<TopicPartition, OffsetAndMetadata> leaving = Map.of(ONE, new OffsetAndMetadata(6));

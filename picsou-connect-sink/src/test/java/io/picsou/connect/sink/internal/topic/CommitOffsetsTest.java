@@ -13,22 +13,22 @@ import org.junit.jupiter.api.Test;
 class CommitOffsetsTest {
   @Test
   void knowsNothingAtFirst() {
-    assertThat(new CommitOffsets().behind(5)).isEqualTo(-1);
+    assertThat(new CommitOffsets().offsetAfter(5)).isEqualTo(-1);
   }
 
   @Test
-  void aStretchWithoutJumpsIsOneRun() {
+  void aRangeWithoutJumpsIsOneRun() {
     CommitOffsets runs = new CommitOffsets();
     for (long i = 0; i < 100_000; i++) {
       runs.add(i + 1, i);
     }
 
     assertThat(runs.size()).isEqualTo(1);
-    assertThat(runs.behind(70_000)).isEqualTo(70_000);
+    assertThat(runs.offsetAfter(70_000)).isEqualTo(70_000);
   }
 
   @Property
-  void isTheOffsetBehindTheLastRecordNotAbove(
+  void returnsTheOffsetAfterTheLastRecordUpToTheSequence(
       @ForAll @Size(min = 1, max = 50) List<@IntRange(min = 1, max = 3) Integer> jumps,
       @ForAll @Size(max = 10) List<@IntRange(min = 0, max = 20) Integer> advances) {
     CommitOffsets runs = new CommitOffsets();
@@ -44,7 +44,7 @@ class CommitOffsetsTest {
     for (int advance : advances) {
       sequence += advance;
       long expected = sequence == 0 ? -1 : offsets.get(Math.min(sequence, offsets.size()) - 1) + 1;
-      assertThat(runs.behind(sequence)).isEqualTo(expected);
+      assertThat(runs.offsetAfter(sequence)).isEqualTo(expected);
     }
   }
 }

@@ -13,17 +13,17 @@ class OffsetIndexTest {
     }
 
     assertThat(index.size()).isLessThanOrEqualTo(OffsetIndex.MAX_POINTS);
-    assertThat(index.before(1_234_567, 1)).isBetween(2 * 1_230_000L, 2 * 1_234_567L);
+    assertThat(index.offsetAtOrBefore(1_234_567, 1)).isBetween(2 * 1_230_000L, 2 * 1_234_567L);
   }
 
   @Test
-  void guessesBelowWhatItKnows() {
+  void estimatesOffsetsBeforeItsFirstPoint() {
     OffsetIndex index = new OffsetIndex();
     index.add(1000, 2500);
 
-    assertThat(index.reaches(400)).isFalse();
-    assertThat(index.before(400, 1)).isEqualTo(1900);
-    assertThat(index.before(400, 2)).isEqualTo(1300);
-    assertThat(index.before(400, 8)).isZero();
+    assertThat(index.covers(400)).isFalse();
+    assertThat(index.offsetAtOrBefore(400, 1)).isEqualTo(1900);
+    assertThat(index.offsetAtOrBefore(400, 2)).isEqualTo(1300);
+    assertThat(index.offsetAtOrBefore(400, 8)).isZero();
   }
 }

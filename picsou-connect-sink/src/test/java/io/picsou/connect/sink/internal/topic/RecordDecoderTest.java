@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 class RecordDecoderTest {
   private static final byte[] PAYLOAD = {1, 2};
 
-  private final RecordDecoder entries = new RecordDecoder("");
+  private final RecordDecoder decoder = new RecordDecoder("");
 
   @Test
   void takesTheBytesAsTheyAre() {
-    Entry entry = entries.of(record(headers("7"), PAYLOAD));
+    Entry entry = decoder.toEntry(record(headers("7"), PAYLOAD));
 
     assertThat(entry.sequence()).isEqualTo(7);
     assertThat(entry.key()).isNull();
@@ -32,18 +32,18 @@ class RecordDecoderTest {
 
   @Test
   void takesSequencesAsAnyHeaderConverterGivesThem() {
-    assertThat(entries.of(record(headers((byte) 7), null)).sequence()).isEqualTo(7);
-    assertThat(entries.of(record(headers((short) 700), null)).sequence()).isEqualTo(700);
-    assertThat(entries.of(record(headers(70_000), null)).sequence()).isEqualTo(70_000);
-    assertThat(entries.of(record(headers(7L << 40), null)).sequence()).isEqualTo(7L << 40);
+    assertThat(decoder.toEntry(record(headers((byte) 7), null)).sequence()).isEqualTo(7);
+    assertThat(decoder.toEntry(record(headers((short) 700), null)).sequence()).isEqualTo(700);
+    assertThat(decoder.toEntry(record(headers(70_000), null)).sequence()).isEqualTo(70_000);
+    assertThat(decoder.toEntry(record(headers(7L << 40), null)).sequence()).isEqualTo(7L << 40);
   }
 
   @Test
-  void singleRecordsLieBehindEachOther() {
-    Frame first = entries.run(record(headers("7"), PAYLOAD));
-    Frame large = entries.run(record(headers("8"), new byte[300_000]));
-    Frame next = entries.run(record(headers("9"), PAYLOAD));
-    Frame last = entries.run(record(headers("10"), PAYLOAD));
+  void encodesUnpackedRecordsNextToEachOther() {
+    Frame first = decoder.toFrame(record(headers("7"), PAYLOAD));
+    Frame large = decoder.toFrame(record(headers("8"), new byte[300_000]));
+    Frame next = decoder.toFrame(record(headers("9"), PAYLOAD));
+    Frame last = decoder.toFrame(record(headers("10"), PAYLOAD));
 
     assertThat(first.adjoins(large)).isFalse();
     assertThat(next.adjoins(last)).isTrue();
@@ -54,7 +54,7 @@ class RecordDecoderTest {
 
   @Test
   void takesByteBuffers() {
-    Entry entry = entries.of(record(headers("7"), ByteBuffer.wrap(PAYLOAD)));
+    Entry entry = decoder.toEntry(record(headers("7"), ByteBuffer.wrap(PAYLOAD)));
 
     assertThat(entry.payload()).isEqualTo(PAYLOAD);
   }
@@ -65,10 +65,10 @@ class RecordDecoderTest {
     headers.addString("picsou.header.h", "x0aff").addString("picsou.header.n", "x-");
     headers.addString("other", "ignored");
 
-    assertThat(entries.of(record(headers, null)).headers())
+    assertThat(decoder.toEntry(record(headers, null)).headers())
         .extracting(header -> header.name())
         .containsExactly("h", "n");
-    assertThat(entries.of(record(headers, null)).headers().get(0).value())
+    assertThat(decoder.toEntry(record(headers, null)).headers().get(0).value())
         .isEqualTo(new byte[] {10, -1});
   }
 
@@ -78,7 +78,7 @@ class RecordDecoderTest {
   }
 
   @Test
-  void refusesSequencesThatAreNone() {
+  void refusesInvalidSequences() {
     refuses(record(headers("abc"), PAYLOAD), "picsou.seq=abc");
     refuses(record(headers(0), PAYLOAD), "picsou.seq=0");
     refuses(record(headers(1.5), PAYLOAD), "picsou.seq=1.5");
@@ -98,11 +98,11 @@ class RecordDecoderTest {
   }
 
   @Test
-  void refusesTheLogOfAnother() {
+  void refusesTheLogOfAnotherStateMachine() {
     ConnectHeaders first = headers("7");
     first.addString("picsou.rsm", "a");
-    entries.of(record(first, null));
-    assertThat(entries.rsm()).isEqualTo("a");
+    decoder.toEntry(record(first, null));
+    assertThat(decoder.rsm()).isEqualTo("a");
     ConnectHeaders second = headers("8");
     second.addString("picsou.rsm", "b");
 
@@ -122,7 +122,7 @@ class RecordDecoderTest {
   }
 
   private void refuses(SinkRecord record, String... parts) {
-    assertThatThrownBy(() -> entries.run(record))
+    assertThatThrownBy(() -> decoder.toFrame(record))
         .isInstanceOf(ConnectException.class)
         .hasMessageContainingAll(parts);
   }

@@ -37,13 +37,13 @@ class RsmIdValidatorTest {
   void everyIdSurvives(@ForAll("ids") String id) {
     for (HeaderConverter converter :
         new HeaderConverter[] {SIMPLE, new StringConverter(), json()}) {
-      RsmIdValidator told = new RsmIdValidator("");
-      RsmIdValidator set = new RsmIdValidator(id);
+      RsmIdValidator inferred = new RsmIdValidator("");
+      RsmIdValidator configured = new RsmIdValidator(id);
       ConnectHeaders headers = pass(converter, EntryHeaders.rsm(id));
 
-      assertThat(told.check(headers)).isNull();
-      assertThat(told.rsm()).isEqualTo(encodable(id));
-      assertThat(set.check(headers)).isNull();
+      assertThat(inferred.check(headers)).isNull();
+      assertThat(inferred.rsm()).isEqualTo(encodable(id));
+      assertThat(configured.check(headers)).isNull();
     }
   }
 
@@ -51,23 +51,23 @@ class RsmIdValidatorTest {
   void differentIdsAreDifferent(@ForAll("ids") String id, @ForAll("ids") String other) {
     String problem = new RsmIdValidator(other).check(pass(SIMPLE, EntryHeaders.rsm(id)));
 
-    if (!encodable(id).equals(other) && !seenBefore(id).equals(other)) {
+    if (!encodable(id).equals(other) && !convertedId(id).equals(other)) {
       assertThat(problem).contains("rsm.id");
     }
   }
 
-  /** Topics of the first release have the plain id alone. */
+  /** Topics of the first release have only the plain ID. */
   @Property
   void recordsWithThePlainIdAloneAreAccepted(@ForAll("ids") String id) {
     ConnectHeaders headers = pass(SIMPLE, Map.of(EntryHeaders.RSM, id));
 
     assertThat(new RsmIdValidator(encodable(id)).check(headers)).isNull();
-    assertThat(new RsmIdValidator(seenBefore(id)).check(headers)).isNull();
+    assertThat(new RsmIdValidator(convertedId(id)).check(headers)).isNull();
   }
 
-  /** Such a sink was set up when the header was all that there was to match. */
+  /** Such a sink was configured when the plain header was the only one. */
   @Example
-  void aSinkThatWasToldTheConvertedIdGoesOn() {
+  void acceptsASinkConfiguredWithTheConvertedId() {
     assertThat(new RsmIdValidator("1").check(pass(SIMPLE, EntryHeaders.rsm("01")))).isNull();
     assertThat(new RsmIdValidator("01").check(pass(SIMPLE, EntryHeaders.rsm("1")))).isNotNull();
     assertThat(new RsmIdValidator("001").check(pass(SIMPLE, EntryHeaders.rsm("01")))).isNotNull();
@@ -77,7 +77,7 @@ class RsmIdValidatorTest {
   void sequencesSurvive(@ForAll @LongRange(min = 1) long sequence) {
     ConnectHeaders headers = pass(SIMPLE, Map.of(EntryHeaders.SEQUENCE, Long.toString(sequence)));
 
-    assertThat(new RecordDecoder("").of(FakeWorker.record(3, null, headers)).sequence())
+    assertThat(new RecordDecoder("").toEntry(FakeWorker.record(3, null, headers)).sequence())
         .isEqualTo(sequence);
   }
 
@@ -89,7 +89,11 @@ class RsmIdValidatorTest {
             Map.of(EntryHeaders.SEQUENCE, "1", EntryHeaders.OWN + "h", EntryHeaders.toText(value)));
 
     assertThat(
-            new RecordDecoder("").of(FakeWorker.record(3, null, headers)).headers().get(0).value())
+            new RecordDecoder("")
+                .toEntry(FakeWorker.record(3, null, headers))
+                .headers()
+                .get(0)
+                .value())
         .isEqualTo(value);
   }
 
@@ -106,13 +110,13 @@ class RsmIdValidatorTest {
     return passed;
   }
 
-  /** What a sink that knows the plain header alone takes an id for. */
-  private static String seenBefore(String id) {
+  /** Returns the ID as seen by a sink that reads only the plain header. */
+  private static String convertedId(String id) {
     return String.valueOf(
         pass(SIMPLE, Map.of(EntryHeaders.RSM, id)).lastWithName(EntryHeaders.RSM).value());
   }
 
-  /** Half a surrogate pair has no place in UTF-8. */
+  /** An unpaired surrogate cannot be encoded in UTF-8. */
   private static String encodable(String id) {
     return new String(id.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
   }
