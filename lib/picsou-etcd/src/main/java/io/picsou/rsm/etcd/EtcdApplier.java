@@ -7,6 +7,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.etcd.internal.apply.BackupAdoption;
 import io.picsou.rsm.etcd.internal.apply.EntryDecoder;
+import io.picsou.rsm.etcd.internal.apply.MergePolicy;
 import io.picsou.rsm.etcd.internal.apply.PendingEntries;
 import io.picsou.rsm.etcd.internal.apply.SinkReadiness;
 import io.picsou.rsm.etcd.internal.apply.SnapshotChunkApplier;
@@ -37,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * number, with a compare-and-swap. Retries and concurrent appliers therefore never apply an entry
  * twice. A revision is never split across transactions, but consecutive revisions share one where
  * possible. They stay pending until the batch is full, or until {@link #flush} or {@link #keepUp}
- * is called. Not thread-safe.
+ * is called. A batch also ends when a key repeats, so that watchers of the target see every change.
+ * Only an applier that lags merges such changes. Not thread-safe.
  */
 public final class EtcdApplier implements StandbyApplier.Shared {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdApplier.class);
@@ -62,6 +64,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** How long one call may spend on deleting stale lease records. */
   private static final long CLEANUP_NANOS = Duration.ofMillis(500).toNanos();
 
+  /** The conflict resolver does not probe the target's request size, so it stays well below it. */
+  private static final int MAX_RESOLVER_BYTES = 512 << 10;
+
   private static final long UNKNOWN = -1;
 
   private final EtcdRequests target;
@@ -74,7 +79,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   private final EntryDecoder decoder;
   private final int maxTxnOps;
-  private final PendingEntries pending;
+  private final PendingEntries pending = new PendingEntries();
+  private final MergePolicy mergePolicy;
   private final CheckpointedWriter writer;
   private final ForeignKeyGuard foreignKeys;
   private final BackupAdoption backup;
@@ -100,8 +106,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     ReservedKeys reserved = ReservedKeys.of(config.appliedPrefix());
     this.decoder = new EntryDecoder(target, reserved);
     this.maxTxnOps = config.getInt(EtcdConfig.TXN_OPS);
-    int txnBytes = config.getInt(EtcdConfig.TXN_BYTES);
-    this.pending = new PendingEntries(txnBytes);
+    int txnBytes = Math.min(MAX_RESOLVER_BYTES, config.getInt(EtcdConfig.TXN_BYTES));
+    this.mergePolicy = new MergePolicy(config.mergesWhenLagging(), System.nanoTime());
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
     SinkKeys sinkKeys = new SinkKeys(config.appliedPrefix(), rsmId);
     this.writer =
@@ -191,6 +197,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     ChangeSet changes = changesOf(entry);
     if (!fits(changes)) {
       flush();
+    } else if (pending.repeatsKey(changes) && !mergePolicy.tryMerge(System.nanoTime())) {
+      flush(true);
     }
     // The flush may have shown that another applier has already applied this entry.
     if (entry.sequence() > applied) {
@@ -200,10 +208,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   }
 
   /** Returns whether the changes can join the pending batch. */
-  private boolean fits(ChangeSet changes) {
+  private boolean fits(ChangeSet changes) throws InterruptedException {
     return lastAccepted <= applied
-        || (lastAccepted - applied < MAX_BATCH_ENTRIES
-            && pending.fits(changes, writer.batchSize()));
+        || (lastAccepted - applied < MAX_BATCH_ENTRIES && writer.fits(pending.changes(), changes));
   }
 
   /** Returns the changes that the entry causes in the target. */
@@ -263,10 +270,21 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   @Override
   public void flush() throws InterruptedException {
+    flush(false);
+  }
+
+  /**
+   * Writes the pending entries.
+   *
+   * @param keyRepeats whether the batch ends only because the next entry changes one of its keys
+   */
+  private void flush(boolean keyRepeats) throws InterruptedException {
     while (lastAccepted > applied) {
+      long start = System.nanoTime();
       String what = "the transaction of entries " + (applied() + 1) + "-" + lastAccepted;
       ChangeSet changes = pending.changes();
       Outcome outcome = foreignKeys.check(changes) ? write(what, changes) : Outcome.MOVED;
+      mergePolicy.onTransaction(keyRepeats, start, System.nanoTime());
       if (!changes.isEmpty()) {
         idlePace.wroteChange();
       }

@@ -50,6 +50,7 @@ public final class EtcdConfig {
   public static final String FOREIGN_KEYS = "etcd.foreign.keys";
   public static final String TXN_OPS = "etcd.txn.max.ops";
   public static final String TXN_BYTES = "etcd.txn.batch.bytes";
+  public static final String MERGE_WHEN_LAGGING = "etcd.merge.when.lagging";
 
   /**
    * The default prefix of checkpoints. Readers treat a revision that writes a key with this prefix
@@ -192,6 +193,11 @@ public final class EtcdConfig {
 
   public boolean forwardApplied() {
     return config.getBoolean(FORWARD_APPLIED);
+  }
+
+  /** Whether a sink that lags may write only the last of several changes of one key. */
+  public boolean mergesWhenLagging() {
+    return config.getBoolean(MERGE_WHEN_LAGGING);
   }
 
   /** Returns whether a reader that has missed revisions resumes with a snapshot. */

@@ -69,7 +69,7 @@ class ApplierTakeoverIT {
    * The first applier writes one transaction. The next one still knows every key of the clients.
    */
   @ParameterizedTest
-  @ValueSource(ints = {1, 125, 126})
+  @ValueSource(ints = {1, 126, 127, 2_049})
   @Timeout(60)
   void aLogBeginsInATargetWhoseClientsNeverPause(int keys) throws Exception {
     clear();

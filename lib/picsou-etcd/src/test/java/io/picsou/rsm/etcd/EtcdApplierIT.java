@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** All tests share one target cluster. Each uses its own log name, and thus its own checkpoint. */
 class EtcdApplierIT {
@@ -121,6 +123,34 @@ class EtcdApplierIT {
       assertThat(applier.applied()).isEqualTo(150);
     }
     assertThat(client.content()).containsEntry("order/x", "v49").doesNotContainKey("order/y");
+  }
+
+  /**
+   * At 40 ms per round trip, writing all 60 changes separately keeps the applier busy for 2.4 s.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void mergesChangesOfOneKeyOnlyIfItLagsAndMayMerge(boolean mayMerge) throws InterruptedException {
+    String key = "hot/" + mayMerge;
+    List<EtcdRevision> revisions =
+        IntStream.rangeClosed(1, 60).mapToObj(i -> one(key, "v" + i)).toList();
+    try (DelayingProxy path = new DelayingProxy(cluster.port(0), 20, 20, 0)) {
+      EtcdConfig config =
+          ReaderRun.config(
+              "http://127.0.0.1:" + path.port(),
+              EtcdConfig.MERGE_WHEN_LAGGING,
+              Boolean.toString(mayMerge));
+      try (EtcdApplier applier = EtcdApplier.open(config, "hot-" + mayMerge)) {
+        applier.apply(frame(1, revisions));
+        applier.flush();
+      }
+    }
+    assertThat(client.content()).containsEntry(key, "v60");
+    if (mayMerge) {
+      assertThat(client.get(key).getVersion()).isBetween(2L, 30L);
+    } else {
+      assertThat(client.get(key).getVersion()).isEqualTo(60);
+    }
   }
 
   private static EtcdRevision one(String key, String value) {

@@ -42,8 +42,6 @@ final class ActiveMirror implements AutoCloseable {
   /** From this lag on, the target records the source's revision, which a promotion must exceed. */
   private static final long RECORDED_LAG = 1_000;
 
-  private static final long MAX_BATCH_BYTES = 512 << 10;
-
   private static final String LIMITED_USER_MESSAGE =
       "source: its user may read these keys only; comparing all of them";
 
@@ -245,7 +243,9 @@ final class ActiveMirror implements AutoCloseable {
       RevisionEvents last = null;
       for (RevisionEvents next = prefetcher.peek(); next != null; next = prefetcher.peek()) {
         ChangeSet more = changesOf(next, prefetcher);
-        if (!changes.isEmpty() && !fitTogether(changes, more)) {
+        // A large revision starts its own transaction, so that it is applied atomically if
+        // possible.
+        if (!changes.isEmpty() && !target.fits(changes, more)) {
           break;
         }
         changes.addAll(more);
@@ -259,15 +259,6 @@ final class ActiveMirror implements AutoCloseable {
       }
       context.setAppliedRevision(checkpoint.revision().revision());
     }
-  }
-
-  /**
-   * Returns whether both fit into one transaction. A large revision must start its own, to have the
-   * best chance of being applied atomically.
-   */
-  private boolean fitTogether(ChangeSet changes, ChangeSet more) {
-    return changes.size() + more.size() <= target.batchSize()
-        && changes.bytes() + more.bytes() <= MAX_BATCH_BYTES;
   }
 
   /** Returns the changes of a revision to the keys that have already been copied. */

@@ -16,6 +16,9 @@ import org.apache.kafka.common.config.ConfigException;
  * @param names what the user calls these settings, for errors; those that are missing stay
  */
 public record MirrorEnd(Map<String, String> settings, Map<String, String> names) {
+  /** Just below the default of {@code --max-request-bytes}, because the target may be far away. */
+  private static final int MAX_BATCH_BYTES = 1500 << 10;
+
   /**
    * Checks the settings.
    *
@@ -23,6 +26,7 @@ public record MirrorEnd(Map<String, String> settings, Map<String, String> names)
    */
   public EtcdConfig config() {
     Map<String, String> all = new HashMap<>(EtcdConfig.QUICK);
+    all.put(EtcdConfig.TXN_BYTES, Integer.toString(MAX_BATCH_BYTES));
     all.putAll(settings);
     try {
       return EtcdConfig.of(all);

@@ -200,9 +200,14 @@ final class MirrorWriter implements AutoCloseable {
     return writer.hasStaleLeases();
   }
 
-  /** How many keys one transaction should change. */
-  int batchSize() {
-    return writer.batchSize();
+  /** See {@link CheckpointedWriter#fits(ChangeSet, ChangeSet)}. */
+  boolean fits(ChangeSet batch, ChangeSet more) throws InterruptedException {
+    return writer.fits(batch, more);
+  }
+
+  /** See {@link CheckpointedWriter#fits(long)}. */
+  boolean fits(long bytes) throws InterruptedException {
+    return writer.fits(bytes);
   }
 
   private Outcome commit(MirrorCheckpoint next, ChangeSet changes, List<Compare> conditions)

@@ -26,8 +26,11 @@ import java.util.stream.Collectors;
  * one batch at a time. Not thread-safe.
  */
 final class RangeSynchronizer implements AutoCloseable {
-  /** A batch ends when its changes reach this size. */
-  private static final long MAX_BATCH_BYTES = 512 << 10;
+  /** A batch ends when its changes reach this size, which its last value can exceed. */
+  private static final long BATCH_BYTES = 512 << 10;
+
+  /** Replaces {@link #BATCH_BYTES} once the writer allows transactions of this size. */
+  private static final long LARGE_BATCH_BYTES = 1 << 20;
 
   private final ClusterClient source;
   private final SourceTtls sourceTtls;
@@ -127,9 +130,10 @@ final class RangeSynchronizer implements AutoCloseable {
      */
     ByteString next(ChangeSet changes) throws InterruptedException {
       BiConsumer<ByteString, Page.Item> reconcileLease = target.leaseReconciler(changes);
+      long batchBytes = target.fits(LARGE_BATCH_BYTES) ? LARGE_BATCH_BYTES : BATCH_BYTES;
       ByteString end =
           keys.compare(
-              () -> changes.bytes() >= MAX_BATCH_BYTES,
+              () -> changes.bytes() >= batchBytes,
               () -> {
                 KeyLease lease = lease(changes);
                 changes.set(

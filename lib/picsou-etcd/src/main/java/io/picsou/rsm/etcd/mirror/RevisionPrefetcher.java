@@ -85,6 +85,9 @@ final class RevisionPrefetcher implements AutoCloseable {
       Thread.currentThread().interrupt();
     } catch (CancellationException e) {
       closed = true;
+    } catch (RuntimeException e) {
+      // Without this, the consumer would wait for ever for a thread that has died.
+      failure = new RsmException("reading the source has failed: " + e, false, e);
     }
   }
 

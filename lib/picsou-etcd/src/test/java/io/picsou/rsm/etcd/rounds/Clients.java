@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.rounds;
 
+import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.UncheckedExecutionException;
 import io.etcd.jetcd.api.RequestOp;
 import io.grpc.Status;
@@ -108,6 +109,15 @@ final class Clients implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       put(key);
     }
+  }
+
+  /** Writes this many different keys, in transactions of 100. */
+  void writeManyKeys(int count) {
+    List<RequestOp> puts = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      puts.add(EtcdClient.putOp(KEYS + "many/" + i, value()));
+    }
+    Lists.partition(puts, 100).forEach(some -> call(each -> each.txn(some)));
   }
 
   void put(String key) {

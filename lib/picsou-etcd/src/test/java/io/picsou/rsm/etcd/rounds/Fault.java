@@ -33,6 +33,8 @@ enum Fault {
         round.link().disconnect(round.random.nextBoolean());
         round.source().clients.write(20);
       }),
+  LATE_REQUESTS(Fault::lateRequests),
+  FOREIGN_WRITE_DURING_LARGE_BATCH(Fault::foreignWriteDuringLargeBatch),
   NEW_CERTIFICATES(
       round -> (round.random.nextBoolean() ? round.source() : round.target()).renewCertificates()),
   LIMITED_USERS(
@@ -244,6 +246,33 @@ enum Fault {
     round.waitMillis(300);
     round.target().pause(false);
     theirs.join();
+  }
+
+  /** A transaction arrives after its connection has broken, possibly after its own retry. */
+  private static void lateRequests(Round round) {
+    for (int i = 0; i < 3; i++) {
+      round.target().holdRequests(300 + round.random.nextInt(1_500));
+      round.source().clients.write(10);
+      round.waitMillis(200);
+      round.link().disconnect(false);
+      round.source().clients.write(10);
+      round.waitMillis(round.random.nextInt(1_500));
+    }
+  }
+
+  /** A backlog builds up that needs guards, and a foreign write races with one of its keys. */
+  private static void foreignWriteDuringLargeBatch(Round round) {
+    Clients clients = round.source().clients;
+    String busy = clients.key();
+    round.settle();
+    round.target().pause(true);
+    clients.put(clients.key());
+    round.waitMillis(200);
+    clients.writeManyKeys(300);
+    clients.put(busy);
+    round.target().pause(false);
+    round.waitMillis(round.random.nextInt(80));
+    round.target().clients.put(busy);
   }
 
   /** The target's clients write random keys, or a key that the source keeps writing. */

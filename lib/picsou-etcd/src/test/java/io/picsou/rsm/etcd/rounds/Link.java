@@ -65,7 +65,7 @@ abstract class Link implements AutoCloseable {
     List<CuttingProxy> proxies = new ArrayList<>();
     for (int member = 0; member < to.cluster.size(); member++) {
       try {
-        proxies.add(new CuttingProxy(to.cluster.port(member), 0));
+        proxies.add(new CuttingProxy(to.replicationPort(member), 0));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -30,6 +30,9 @@ abstract class Round implements AutoCloseable {
   private final List<Fault> faults = new ArrayList<>();
   private final StringBuilder description = new StringBuilder();
 
+  /** Whether the path to the target delays and reorders requests. */
+  private final boolean delayed;
+
   Round(String kind, long seed, Set<Fault> allowed) {
     // Similar seeds give similar first numbers, unless they are scrambled.
     random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -37,6 +40,10 @@ abstract class Round implements AutoCloseable {
     List<Fault> all = allowed.stream().sorted().toList();
     for (int i = random.nextInt(MAX_FAULTS); i >= 0; i--) {
       faults.add(all.get(random.nextInt(all.size())));
+    }
+    delayed = random.nextBoolean() || faults.contains(Fault.LATE_REQUESTS);
+    if (delayed) {
+      describe("a delayed path");
     }
   }
 
@@ -100,7 +107,11 @@ abstract class Round implements AutoCloseable {
             includes(Fault.NEW_CERTIFICATES),
             includes(Fault.LIMITED_USERS));
     String[] flags = includes(full) ? new String[] {QUOTA} : new String[0];
-    return new Site(name, access, directory, random.nextInt(3) == 0 ? 3 : 1, random, flags);
+    Site site = new Site(name, access, directory, random.nextInt(3) == 0 ? 3 : 1, random, flags);
+    if (delayed) {
+      site.delayReplication(random.nextLong());
+    }
+    return site;
   }
 
   final void describe(String what, Object... more) {

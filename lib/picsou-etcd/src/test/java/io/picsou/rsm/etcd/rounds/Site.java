@@ -1,8 +1,11 @@
 package io.picsou.rsm.etcd.rounds;
 
+import io.picsou.rsm.etcd.DelayingProxy;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.Etcdctl;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
@@ -13,6 +16,7 @@ final class Site implements AutoCloseable {
   final History history = new History();
   private final Path backup;
   private final Access access;
+  private final List<DelayingProxy> delayedPaths = new ArrayList<>();
   private long compacted;
   private volatile boolean restored;
   private long operatorMillis;
@@ -22,6 +26,23 @@ final class Site implements AutoCloseable {
     cluster = access.start(members, flags);
     clients = new Clients(cluster, this::freeSpace, random, name + ":");
     backup = directory.resolve(name + ".backup");
+  }
+
+  /** Delays and reorders the traffic of all links that write to this site and start afterwards. */
+  void delayReplication(long seed) {
+    for (int member = 0; member < cluster.size(); member++) {
+      delayedPaths.add(new DelayingProxy(cluster.port(member), 1, 40, seed));
+    }
+  }
+
+  /** Returns the port through which links write to a member. */
+  int replicationPort(int member) {
+    return delayedPaths.isEmpty() ? cluster.port(member) : delayedPaths.get(member).port();
+  }
+
+  /** Holds back the requests of the links' existing connections. */
+  void holdRequests(long millis) {
+    delayedPaths.forEach(each -> each.holdRequests(millis));
   }
 
   /** The settings of a connection for a user of {@link Access}. */
@@ -140,6 +161,7 @@ final class Site implements AutoCloseable {
 
   @Override
   public void close() {
+    delayedPaths.forEach(DelayingProxy::close);
     clients.close();
     cluster.close();
   }

@@ -21,6 +21,8 @@ final class TwoWayRound extends Round {
           Fault.LARGE_AMONG_SMALL,
           Fault.SOURCE_MEMBER_OFFLINE,
           Fault.TARGET_MEMBER_OFFLINE,
+          Fault.LATE_REQUESTS,
+          Fault.FOREIGN_WRITE_DURING_LARGE_BATCH,
           Fault.KILLED,
           Fault.ANOTHER_INSTANCE,
           Fault.FOREIGN_WRITES_TO_SAME_KEYS,

@@ -10,34 +10,22 @@ import java.util.TreeMap;
  * because another applier may apply a prefix of the batch first. Not thread-safe.
  */
 public final class PendingEntries {
-  private final int maxBytes;
-
   /** The changes by sequence number. Entries without changes are left out. */
   private final NavigableMap<Long, ChangeSet> entries = new TreeMap<>();
 
   private ChangeSet merged = new ChangeSet();
-
-  public PendingEntries(int maxBytes) {
-    this.maxBytes = maxBytes;
-  }
 
   /** Returns the changes of all pending entries together. */
   public ChangeSet changes() {
     return merged;
   }
 
-  /**
-   * Returns whether an entry can join the batch. Besides the size limits, it must not change a key
-   * that the batch already changes, because watchers of the target should see every value.
-   *
-   * @param maxKeys the maximum number of keys in one transaction
-   */
-  public boolean fits(ChangeSet changes, int maxKeys) {
-    return Collections.disjoint(merged.keys(), changes.keys())
-        && merged.size() + changes.size() <= maxKeys
-        && merged.bytes() + changes.bytes() <= maxBytes;
+  /** Returns whether the changes affect a key that a pending entry also changes. */
+  public boolean repeatsKey(ChangeSet changes) {
+    return !Collections.disjoint(merged.keys(), changes.keys());
   }
 
+  /** Adds an entry. Its changes replace earlier ones of the same keys. */
   public void add(long sequence, ChangeSet changes) {
     if (!changes.isEmpty()) {
       entries.put(sequence, changes);

@@ -36,6 +36,15 @@ public final class SnapshotChunkApplier {
   /** How long one call may work before it throws a retriable exception. */
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** Most chunks fit into this size, unless they delete many keys. */
+  private static final int MAX_TXN_BYTES = 512 << 10;
+
+  /**
+   * A chunk that follows the previous one within this time is compared with the revision that the
+   * writer saw last. This saves the round trip for reading the checkpoint.
+   */
+  private static final long FRESH_NANOS = Duration.ofMillis(250).toNanos();
+
   private final CheckpointedWriter writer;
   private final ForeignKeyGuard foreignKeys;
   private final SnapshotGuard guard;
@@ -44,6 +53,7 @@ public final class SnapshotChunkApplier {
   private final int maxBytes;
   private Attempt attempt;
   private boolean completed;
+  private long completedNanos;
 
   /**
    * The sequence number of the last chunk that had to be retried because of a foreign write, or 0.
@@ -62,7 +72,7 @@ public final class SnapshotChunkApplier {
     this.foreignKeys = foreignKeys;
     this.guard = guard;
     this.reserved = reserved;
-    this.maxBytes = config.getInt(EtcdConfig.TXN_BYTES);
+    this.maxBytes = Math.min(MAX_TXN_BYTES, config.getInt(EtcdConfig.TXN_BYTES));
   }
 
   /** The progress of comparing one chunk with one revision of the target. */
@@ -112,7 +122,7 @@ public final class SnapshotChunkApplier {
 
     private boolean isFull() {
       return changes.bytes() >= maxBytes
-          || (contendedSequence == sequence && changes.size() >= writer.batchSize());
+          || (contendedSequence == sequence && changes.size() >= writer.maxBatchKeys());
     }
 
     /**
@@ -212,8 +222,10 @@ public final class SnapshotChunkApplier {
       try {
         if (attempt == null || attempt.sequence != sequence) {
           attempt = null;
+          boolean fresh = completed && !start && System.nanoTime() - completedNanos < FRESH_NANOS;
           completed = false;
-          long stored = SinkCheckpoint.sequence(writer.readCheckpoint());
+          long stored =
+              SinkCheckpoint.sequence(fresh ? writer.checkpoint() : writer.readCheckpoint());
           if (stored < applied || stored >= sequence) {
             return stored;
           }
@@ -228,6 +240,7 @@ public final class SnapshotChunkApplier {
         if (outcome == Outcome.WRITTEN && attempt.from == null) {
           attempt = null;
           completed = true;
+          completedNanos = System.nanoTime();
           return sequence;
         }
         if (outcome != Outcome.WRITTEN) {

@@ -3,10 +3,10 @@
  * cluster.
  *
  * <p>{@link EntryDecoder} turns an entry into changes, and {@link PendingEntries} batches the
- * changes of consecutive entries into one transaction. Snapshot chunks take another path: {@link
- * SnapshotGuard} checks that the snapshot may overwrite the target, and {@link
- * SnapshotChunkApplier} writes the keys that differ. {@link BackupAdoption} handles a target that
- * was restored from a backup of the source, and {@link SinkReadiness} reports how ready the target
- * is for a promotion.
+ * changes of consecutive entries into one transaction. {@link MergePolicy} decides whether a batch
+ * may change a key twice. Snapshot chunks take another path: {@link SnapshotGuard} checks that the
+ * snapshot may overwrite the target, and {@link SnapshotChunkApplier} writes the keys that differ.
+ * {@link BackupAdoption} handles a target that was restored from a backup of the source, and {@link
+ * SinkReadiness} reports how ready the target is for a promotion.
  */
 package io.picsou.rsm.etcd.internal.apply;

@@ -198,10 +198,16 @@ public final class EtcdConfigDefinition {
   private void addWriting() {
     add(LOW, EtcdConfig.TXN_OPS, Type.INT, 128, atLeast(16))
         .documentedAs("The target's --max-txn-ops. The sink nests larger transactions.");
-    add(LOW, EtcdConfig.TXN_BYTES, Type.INT, 512 << 10, atLeast(1))
+    add(LOW, EtcdConfig.TXN_BYTES, Type.INT, 1280 << 10, atLeast(1))
         .documentedAs(
-            "Maximum size of a transaction that batches several entries. Keep it below the"
-                + " target's --max-request-bytes.");
+            "Maximum size of a transaction that batches several entries. The sink exceeds 512 KiB"
+                + " only if the connection is fast, and the target's --max-request-bytes allows"
+                + " this size.");
+    add(MEDIUM, EtcdConfig.MERGE_WHEN_LAGGING, Type.BOOLEAN, true)
+        .documentedAs(
+            "Whether a sink that lags writes only the last of several changes of one key. With"
+                + " false, watchers of the target see every change, but a key that changes often"
+                + " makes the lag grow without bound.");
     ValidString choices = ValidString.in("fail", REPLACE);
     add(MEDIUM, EtcdConfig.FOREIGN_KEYS, Type.STRING, "fail", choices)
         .documentedAs(

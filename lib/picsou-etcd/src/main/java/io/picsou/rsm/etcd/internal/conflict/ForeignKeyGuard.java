@@ -285,20 +285,11 @@ public final class ForeignKeyGuard {
   }
 
   /**
-   * Returns how many changes fit into a transaction without nesting, together with {@link
-   * #saveOperations}.
-   */
-  int maxFlatChanges() {
-    return writer.maxFlatOperations() - 1;
-  }
-
-  /**
    * Returns the conditions that make a transaction fail if another client has written one of its
-   * keys since {@link #check}. There are none if the transaction has to be nested.
+   * keys since {@link #check}.
    */
   public List<Compare> conditions(ChangeSet changes) {
-    boolean nested = dirty && changes.size() > maxFlatChanges();
-    return mayOverwrite() || nested ? List.of() : writer.noForeignWrite(changes);
+    return mayOverwrite() ? List.of() : writer.noForeignWrite(changes);
   }
 
   /** Returns the operation that stores the set, if the set has changed. */

@@ -21,23 +21,6 @@ public final class NestedTransactions {
   }
 
   /**
-   * Like {@link #within}, for a transaction that also has comparisons. etcd counts the larger of
-   * the two numbers against the limit of nested transactions. Returns null if the comparisons leave
-   * too little room.
-   */
-  public static List<RequestOp> withComparisons(
-      int comparisons, int limit, List<RequestOp> operations) {
-    if (operations.size() <= limit || comparisons <= limit / 2) {
-      return within(limit, operations);
-    }
-    int groupSize = limit - comparisons;
-    if (operations.size() > groupSize * comparisons) {
-      return null;
-    }
-    return Lists.partition(operations, groupSize).stream().map(NestedTransactions::nested).toList();
-  }
-
-  /**
    * Nests the operations so that no path exceeds the limit. Their order is preserved.
    *
    * @throws IllegalArgumentException if they do not fit even with nesting
@@ -47,15 +30,23 @@ public final class NestedTransactions {
       return operations;
     }
     int width = limit / 2;
+    return inGroups(width, limit - width, operations);
+  }
+
+  /**
+   * Distributes the operations over at most {@code width} nested transactions, in none of which a
+   * path exceeds the limit. Their order is preserved.
+   *
+   * @throws IllegalArgumentException if they do not fit
+   */
+  public static List<RequestOp> inGroups(int width, int limit, List<RequestOp> operations) {
     if (width == 0) {
       throw new IllegalArgumentException("too many operations for one transaction");
     }
-    int groupSize = (operations.size() + width - 1) / width;
+    int groupSize = Math.max(1, (operations.size() + width - 1) / width);
     List<RequestOp> nested = new ArrayList<>(width);
-    for (int from = 0; from < operations.size(); from += groupSize) {
-      List<RequestOp> group =
-          operations.subList(from, Math.min(operations.size(), from + groupSize));
-      nested.add(nested(within(limit - width, group)));
+    for (List<RequestOp> group : Lists.partition(operations, groupSize)) {
+      nested.add(nested(within(limit, group)));
     }
     return nested;
   }

@@ -8,13 +8,13 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.lease.StoredLeases;
-import io.picsou.rsm.etcd.internal.request.NestedTransactions;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
@@ -35,6 +35,9 @@ import java.util.function.BiConsumer;
  * this writer saw last. A transaction with an unknown outcome can therefore be sent again safely,
  * and of two concurrent writers only one succeeds.
  *
+ * <p>Only one transaction is in flight. To fill a path with a long round-trip time, callers batch
+ * as many changes as {@link #fits} allows.
+ *
  * <p>The revisions of a cluster are contiguous. The revision in each response thus shows whether
  * another client has written in the meantime, and only then does the writer have to find out what
  * was written. Not thread-safe.
@@ -43,9 +46,14 @@ public final class CheckpointedWriter implements AutoCloseable {
   /** A transaction deletes stale lease records only as long as it stays below this size. */
   private static final long MAX_CLEANUP_BYTES = 1 << 20;
 
+  /** No key of Picsou contains a zero byte at this position. */
+  private static final ByteString ABSENT_KEY_SUFFIX = ByteString.copyFromUtf8("\0absent/");
+
   private final EtcdCaller target;
   private final ByteString checkpointKey;
   private final int maxTxnOps;
+  private final GuardedTransactions transactions;
+  private final BatchSizeLimit batchSize;
   private final KeyPages pages;
   private final ForeignWriteDetector foreignWrites;
   private final ConflictScanCheckpoint scanCheckpoint;
@@ -63,6 +71,9 @@ public final class CheckpointedWriter implements AutoCloseable {
   private long targetRevision;
 
   private long generation;
+
+  /** When the transaction in flight was first sent, or null if there is none. */
+  private Long sentNanos;
 
   /** The result of a transaction. */
   public enum Outcome {
@@ -93,6 +104,9 @@ public final class CheckpointedWriter implements AutoCloseable {
     this.target = target;
     this.checkpointKey = checkpointKey;
     this.maxTxnOps = config.getInt(EtcdConfig.TXN_OPS);
+    this.transactions =
+        new GuardedTransactions(maxTxnOps, scanCheckpointKey.concat(ABSENT_KEY_SUFFIX));
+    this.batchSize = new BatchSizeLimit(target, checkpointKey, config.getInt(EtcdConfig.TXN_BYTES));
     this.leaseKeys = LeaseKeys.of(checkpointKey, config.appliedPrefix());
     this.scanCheckpoint = new ConflictScanCheckpoint(target, scanCheckpointKey);
     this.pages = new KeyPages(next -> target.range("reading keys of the target", next.get()));
@@ -223,30 +237,32 @@ public final class CheckpointedWriter implements AutoCloseable {
   /**
    * Returns conditions that fail if another client has written one of the changed keys since the
    * last {@link #findForeignWrites}. The list is empty, so that the write is unprotected, if
-   * detection has not started or there are more changes than etcd can compare in one transaction.
+   * detection has not started or there are more changes than {@link #maxBatchKeys}.
    */
   public List<Compare> noForeignWrite(ChangeSet changes) {
     long checkedRevision = foreignWrites.checkedRevision();
-    if (checkedRevision < 0 || changes.size() > maxFlatOperations()) {
+    if (checkedRevision < 0 || changes.size() > maxBatchKeys()) {
       return List.of();
     }
     return changes.keys().stream().map(key -> noForeignWrite(key, checkedRevision)).toList();
   }
 
-  /**
-   * Returns how many operations fit into a transaction without nesting. Two are reserved for the
-   * checkpoint and the {@link ConflictScanCheckpoint}.
-   */
-  public int maxFlatOperations() {
-    return maxTxnOps - 2;
+  /** Returns how many keys one transaction can protect against foreign writes. */
+  public int maxBatchKeys() {
+    return transactions.maxConditions();
   }
 
   /**
-   * Returns how many keys a transaction can compare and change while it leaves room to nest their
-   * lease records.
+   * Returns whether a batch and further changes fit into one transaction. After a retriable
+   * exception, call it again.
    */
-  public int batchSize() {
-    return maxTxnOps - 5;
+  public boolean fits(ChangeSet batch, ChangeSet more) throws InterruptedException {
+    return batch.size() + more.size() <= maxBatchKeys() && fits(batch.bytes() + more.bytes());
+  }
+
+  /** Returns whether a batch may have this size in bytes. */
+  public boolean fits(long bytes) throws InterruptedException {
+    return batchSize.allows(bytes);
   }
 
   private Compare noForeignWrite(ByteString key, long checkedRevision) {
@@ -302,12 +318,33 @@ public final class CheckpointedWriter implements AutoCloseable {
         leases()
             .plan(changes.keys(), changes.leases(), maxTxnOps, MAX_CLEANUP_BYTES - changes.bytes());
     TxnResponse response =
-        target.call(what, buildRequest(value, changes, conditions, extraOperations, records));
+        send(what, buildRequest(value, changes, conditions, extraOperations, records));
     if (!response.getSucceeded()) {
       return onCompareFailed(value, target.repeated(), changes);
     }
     records.commit();
     return onCommitted(value, response.getHeader().getRevision(), changes);
+  }
+
+  /**
+   * Sends a transaction. If a guard aborts it, the result is that of any other failed condition.
+   */
+  private TxnResponse send(String what, TxnRequest request) throws InterruptedException {
+    if (sentNanos == null) {
+      sentNanos = System.nanoTime();
+    }
+    TxnResponse response;
+    try {
+      response = target.call(what, request);
+    } catch (RsmException e) {
+      if (!GuardedTransactions.wasAborted(e)) {
+        throw e;
+      }
+      response = TxnResponse.newBuilder().setSucceeded(false).build();
+    }
+    batchSize.onSent(request.getSerializedSize(), System.nanoTime() - sentNanos);
+    sentNanos = null;
+    return response;
   }
 
   private TxnRequest buildRequest(
@@ -318,25 +355,19 @@ public final class CheckpointedWriter implements AutoCloseable {
       LeaseLedger.Update records) {
     List<RequestOp> operations = new ArrayList<>(extraOperations);
     if (foreignWrites.checkedRevision() >= 0) {
-      // Without permission to watch, detection lags behind the checkpoint. The next writer could
-      // not
-      // distinguish this writer's keys from foreign ones, so it must not start before the
-      // checkpoint.
+      // Without permission to watch, detection lags behind the checkpoint. The next writer cannot
+      // distinguish this writer's keys from foreign ones, so it must not start any earlier.
       operations.add(
           scanCheckpoint.put(
               Math.max(foreignWrites.checkedRevision(), checkpoint.getModRevision())));
     }
     operations.addAll(changes.operations());
     records.writes().forEach((key, record) -> operations.add(Requests.putOrDelete(key, record)));
-    List<RequestOp> nested =
-        NestedTransactions.withComparisons(conditions.size(), maxTxnOps - 1, operations);
-    return TxnRequest.newBuilder()
-        .addCompare(Requests.writtenAt(checkpointKey, checkpoint.getModRevision()))
-        .addAllCompare(nested == null ? List.of() : conditions)
-        .addSuccess(Requests.put(checkpointKey, value))
-        .addAllSuccess(
-            nested == null ? NestedTransactions.within(maxTxnOps - 1, operations) : nested)
-        .build();
+    return transactions.build(
+        Requests.writtenAt(checkpointKey, checkpoint.getModRevision()),
+        Requests.put(checkpointKey, value),
+        conditions,
+        operations);
   }
 
   private Outcome onCommitted(ByteString value, long revision, ChangeSet changes) {

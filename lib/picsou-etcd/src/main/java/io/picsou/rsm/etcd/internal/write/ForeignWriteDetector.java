@@ -36,6 +36,9 @@ final class ForeignWriteDetector implements AutoCloseable {
   /** If more revisions than this are unchecked, a scan of all keys may be cheaper than a watch. */
   static final long MAX_WATCHED_REVISIONS = 5_000;
 
+  /** Each key that is read after a refused transaction costs one round trip. */
+  private static final int MAX_KEYS_READ_SINGLY = 128;
+
   /** Watching one revision costs the target about as much as scanning this many keys. */
   private static final int KEYS_PER_REVISION = 20;
 
@@ -138,11 +141,12 @@ final class ForeignWriteDetector implements AutoCloseable {
 
   /**
    * Handles a transaction whose conditions on these keys have failed. If watching is denied, it
-   * reads the keys to find out which ones are foreign.
+   * reads the keys to find out which ones are foreign. For a large transaction it relies on the
+   * next scan instead.
    */
   void onRefused(Collection<ByteString> keys, long checkpointRevision) throws InterruptedException {
     nextScanNanos = System.nanoTime();
-    if (!watchDenied) {
+    if (!watchDenied || keys.size() > MAX_KEYS_READ_SINGLY) {
       return;
     }
     for (ByteString key : keys) {

@@ -1,0 +1,93 @@
+package io.picsou.rsm.etcd.internal.write;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdCaller;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how many bytes of changes may share a transaction.
+ *
+ * <p>Only one transaction is in flight, so its size limits the throughput on a path with a long
+ * round-trip time. But a large request can time out on a slow link, and etcd does not report its
+ * {@code --max-request-bytes}. The limit therefore starts low. It rises to the maximum when a batch
+ * needs more room, a large transaction has been quick, and the target has accepted a probe of the
+ * maximum size. Not thread-safe.
+ */
+final class BatchSizeLimit {
+  static final int INITIAL_BYTES = 512 << 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(BatchSizeLimit.class);
+
+  /** A transaction of at least half the initial limit must take less than this. */
+  private static final long QUICK_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final EtcdCaller target;
+  private final ByteString checkpointKey;
+  private final int maxBytes;
+  private int bytes;
+  private boolean linkIsFast;
+  private boolean probed;
+
+  BatchSizeLimit(EtcdCaller target, ByteString checkpointKey, int maxBytes) {
+    this.target = target;
+    this.checkpointKey = checkpointKey;
+    this.maxBytes = maxBytes;
+    this.bytes = Math.min(maxBytes, INITIAL_BYTES);
+  }
+
+  /** Records the size and the duration of a transaction that the target has answered. */
+  void onSent(long size, long nanos) {
+    if (size >= INITIAL_BYTES / 2) {
+      linkIsFast = nanos < QUICK_NANOS;
+    }
+  }
+
+  /** Returns whether a batch may have this size. It sends the probe if that is due. */
+  boolean allows(long size) throws InterruptedException {
+    if (size > bytes && bytes < maxBytes && linkIsFast && !probed) {
+      if (targetAccepts(maxBytes)) {
+        bytes = maxBytes;
+      }
+      probed = true;
+    }
+    return size <= bytes;
+  }
+
+  private boolean targetAccepts(int size) throws InterruptedException {
+    try {
+      target.call("probing the maximum request size", probe(size));
+      return true;
+    } catch (RsmException e) {
+      if (e.retriable()) {
+        throw e;
+      }
+      LOG.info("Batches stay below {} bytes, because {}", bytes, e.getMessage());
+      return false;
+    }
+  }
+
+  /**
+   * Returns a transaction whose condition never holds. It contains a put only because etcd does not
+   * check the size of read-only requests.
+   */
+  private TxnRequest probe(int size) {
+    Compare.Builder neverHolds =
+        Compare.newBuilder()
+            .setKey(checkpointKey)
+            .setTarget(Compare.CompareTarget.VALUE)
+            .setResult(Compare.CompareResult.EQUAL)
+            .setValue(ByteString.copyFrom(new byte[size]));
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(checkpointKey).setIgnoreValue(true);
+    return TxnRequest.newBuilder()
+        .addCompare(neverHolds)
+        .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+        .build();
+  }
+}
