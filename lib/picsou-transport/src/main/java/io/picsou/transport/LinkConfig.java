@@ -7,6 +7,12 @@ import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.transport.internal.config.LinkDefinition;
+import io.picsou.transport.internal.config.LinkKeys;
+import io.picsou.transport.internal.config.ReplicaList;
+import io.picsou.transport.internal.config.SigningKeys;
+import io.picsou.transport.internal.handshake.PeerCertificate;
+import io.picsou.transport.internal.handshake.TlsContexts;
 import io.picsou.transport.settings.HostPorts;
 import io.picsou.transport.settings.SettingList;
 import java.nio.file.Path;
@@ -187,7 +193,7 @@ public final class LinkConfig {
     Cluster own = side == Side.SENDING ? link.sending() : link.receiving();
     own.replicas().stream()
         .filter(each -> whole || each.id() == replica)
-        .forEach(each -> files.check(PeerCertificate.name(own.id(), each.id())));
+        .forEach(each -> new TlsContexts(files).check(PeerCertificate.name(own.id(), each.id())));
     return files;
   }
 

@@ -23,6 +23,4 @@ public record NetworkCounters(
     long corrupt,
     long evidence,
     long connections,
-    long refusals) {
-  static final NetworkCounters ZERO = new NetworkCounters(0, 0, 0, 0, 0, 0, 0, 0, 0);
-}
+    long refusals) {}

@@ -5,6 +5,10 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
+import io.picsou.transport.internal.endpoint.EndpointLoop;
+import io.picsou.transport.internal.endpoint.Progress;
+import io.picsou.transport.internal.handshake.Identity;
+import io.picsou.transport.internal.loop.FrameQueue;
 import io.picsou.transport.metrics.Backlog;
 import io.picsou.transport.metrics.Figures;
 import io.picsou.transport.metrics.JmxBean;
@@ -71,7 +75,7 @@ public final class ReceiverEndpoint implements AutoCloseable {
     return open(Identity.of(link, Peer.receiver(replica), options), core);
   }
 
-  static ReceiverEndpoint open(Identity identity, ReceiverProtocol core) {
+  private static ReceiverEndpoint open(Identity identity, ReceiverProtocol core) {
     ReceiverEndpoint endpoint = new ReceiverEndpoint(identity, core);
     endpoint.shown = JmxBean.show(endpoint.figures());
     endpoint.loop.start(endpoint.new Delivery());

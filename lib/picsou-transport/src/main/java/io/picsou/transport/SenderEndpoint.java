@@ -6,6 +6,11 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.SenderCounters;
 import io.picsou.core.protocol.SenderProtocol;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.transport.internal.endpoint.EndpointLoop;
+import io.picsou.transport.internal.endpoint.Progress;
+import io.picsou.transport.internal.handshake.Identity;
+import io.picsou.transport.internal.loop.Driver;
+import io.picsou.transport.internal.loop.FrameQueue;
 import io.picsou.transport.metrics.Backlog;
 import io.picsou.transport.metrics.Figures;
 import io.picsou.transport.metrics.JmxBean;
@@ -82,7 +87,7 @@ public final class SenderEndpoint implements AutoCloseable {
     return open(Identity.of(link, Peer.sender(replica), options), core);
   }
 
-  static SenderEndpoint open(Identity identity, SenderProtocol core) {
+  private static SenderEndpoint open(Identity identity, SenderProtocol core) {
     SenderEndpoint endpoint = new SenderEndpoint(identity, core);
     endpoint.shown = JmxBean.show(endpoint.figures());
     endpoint.loop.start(endpoint.new Feed());

@@ -1,23 +1,7 @@
 package io.picsou.transport;
 
-import io.grpc.netty.GrpcSslContexts;
-import io.grpc.util.AdvancedTlsX509TrustManager;
-import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.picsou.transport.settings.OwnCertificate;
-import io.picsou.transport.settings.PemFile;
-import io.picsou.transport.settings.Renewed;
-import io.picsou.transport.settings.RenewedTls;
-import java.io.IOException;
+import io.picsou.transport.internal.handshake.PeerCertificate;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
-import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
-import org.apache.kafka.common.config.ConfigException;
 
 /**
  * What a replica shows to its peers and believes them by: TLS 1.3, with certificates at both ends.
@@ -28,80 +12,4 @@ import org.apache.kafka.common.config.ConfigException;
  * @param key PEM file of its private key without a password; it may be the same file
  * @param authorities PEM file of the certificate authorities that peers must be certified by
  */
-public record TlsFiles(Path certificate, Path key, Path authorities) {
-  private static final String PROTOCOL = "TLSv1.3";
-
-  /** For the end that dials. */
-  SslContext client() {
-    return renewed(own -> SslContextBuilder.forClient().keyManager(own.key(), own.chain()));
-  }
-
-  /** For the end that is dialled; it takes nobody without a certificate. */
-  SslContext server() {
-    return renewed(
-        own -> SslContextBuilder.forServer(own.key(), own.chain()).clientAuth(ClientAuth.REQUIRE));
-  }
-
-  private SslContext renewed(Function<OwnCertificate, SslContextBuilder> end) {
-    List<PemFile> files = List.of(certificateFile(), keyFile(), authoritiesFile());
-    return new RenewedTls<>(
-        new Renewed<>(files, () -> build(end.apply(own()))), Function.identity());
-  }
-
-  private PemFile certificateFile() {
-    return new PemFile(LinkKeys.TLS_CERT, certificate);
-  }
-
-  private PemFile keyFile() {
-    return new PemFile(LinkKeys.TLS_KEY, key);
-  }
-
-  private PemFile authoritiesFile() {
-    return new PemFile(LinkKeys.TLS_CA, authorities);
-  }
-
-  private OwnCertificate own() {
-    return OwnCertificate.read(certificateFile(), keyFile());
-  }
-
-  private X509Certificate[] trusted() {
-    return authoritiesFile().certificates();
-  }
-
-  private SslContext build(SslContextBuilder builder) {
-    try {
-      AdvancedTlsX509TrustManager trust =
-          AdvancedTlsX509TrustManager.newBuilder()
-              .setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION)
-              .build();
-      trust.updateTrustCredentials(trusted());
-      return GrpcSslContexts.configure(builder).trustManager(trust).protocols(PROTOCOL).build();
-    } catch (IOException | GeneralSecurityException e) {
-      throw new ConfigException(LinkKeys.TLS_CERT, certificate, "cannot be used: " + e);
-    }
-  }
-
-  /**
-   * Checks everything that can be known before a peer looks at it.
-   *
-   * @param name what {@link PeerCertificate} calls this replica
-   * @throws ConfigException that names the setting
-   */
-  void check(String name) {
-    X509Certificate first = own().chain()[0];
-    trusted();
-    try {
-      first.checkValidity();
-    } catch (GeneralSecurityException e) {
-      throw new ConfigException(
-          LinkKeys.TLS_CERT, certificate, "is not valid now, get a new one: " + e.getMessage());
-    }
-    Set<String> names = PeerCertificate.names(first);
-    if (!names.contains(name)) {
-      throw new ConfigException(
-          LinkKeys.TLS_CERT,
-          certificate,
-          "is for " + names + ", but this replica needs one with the URI name " + name);
-    }
-  }
-}
+public record TlsFiles(Path certificate, Path key, Path authorities) {}

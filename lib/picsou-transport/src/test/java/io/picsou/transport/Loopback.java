@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Links between clusters on this machine, and the entries that travel on them. */
-final class Loopback {
+public final class Loopback {
   /** Small pauses, so that tests see reconnects and repairs soon. */
-  static final ConnectionOptions QUICK =
+  public static final ConnectionOptions QUICK =
       new ConnectionOptions(
           Duration.ofSeconds(1),
           Duration.ofSeconds(10),
@@ -29,12 +29,12 @@ final class Loopback {
 
   private Loopback() {}
 
-  static EndpointOptions options() {
+  public static EndpointOptions options() {
     return EndpointOptions.defaults().withConnection(QUICK);
   }
 
   /** A link with crash thresholds whose receivers have free ports of this machine. */
-  static Link link(String id, int senders, int receivers) {
+  public static Link link(String id, int senders, int receivers) {
     List<Replica> sending =
         IntStream.range(0, senders).mapToObj(i -> new Replica(i, "", 1)).toList();
     List<Integer> ports = LocalPorts.next(receivers);
@@ -50,14 +50,14 @@ final class Loopback {
   }
 
   /** Entries whose payloads follow from their sequences, so that a receiver can check them. */
-  static Frame run(long first, long last, int payloadBytes) {
+  public static Frame run(long first, long last, int payloadBytes) {
     return Frame.of(
         LongStream.rangeClosed(first, last)
             .mapToObj(sequence -> Entry.of(sequence, payload(sequence, payloadBytes)))
             .toList());
   }
 
-  static byte[] payload(long sequence, int bytes) {
+  public static byte[] payload(long sequence, int bytes) {
     ByteBuffer payload = ByteBuffer.allocate(bytes);
     SplittableRandom random = new SplittableRandom(sequence);
     while (payload.remaining() >= Long.BYTES) {

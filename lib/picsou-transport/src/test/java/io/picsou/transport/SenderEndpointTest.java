@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.protocol.Peer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -24,7 +23,7 @@ class SenderEndpointTest {
   private SenderEndpoint open() {
     EndpointOptions options =
         Loopback.options().withBatching(new BatchOptions(1_000, Duration.ZERO, 10_000));
-    return SenderEndpoint.open(Identity.of(link, Peer.sender(0), options), core);
+    return SenderEndpoint.open(link, 0, options, core);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.picsou.transport;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.pkitesting.X509Bundle;
+import io.picsou.transport.internal.handshake.PeerCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** A certificate authority of its own, and what it certifies, as PEM files. */
-final class TestCertificates {
+public final class TestCertificates {
   private static final Duration DAY = Duration.ofDays(1);
 
   private final Path directory;
@@ -21,7 +22,7 @@ final class TestCertificates {
   private final Path authorities;
   private int count;
 
-  TestCertificates(Path directory, String name) throws Exception {
+  public TestCertificates(Path directory, String name) throws Exception {
     this(directory, name, Algorithm.ecp256);
   }
 
@@ -39,7 +40,7 @@ final class TestCertificates {
   }
 
   /** Valid for a day, in the name of a replica of a cluster. */
-  TlsFiles of(String cluster, int replica) throws Exception {
+  public TlsFiles of(String cluster, int replica) throws Exception {
     return issue(PeerCertificate.name(cluster, replica), now.plus(DAY));
   }
 

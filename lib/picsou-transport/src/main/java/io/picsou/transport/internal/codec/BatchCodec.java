@@ -1,0 +1,314 @@
+package io.picsou.transport.internal.codec;
+
+import com.google.protobuf.ByteOutput;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import io.picsou.core.entry.CorruptEntryException;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.proof.ProofVerifier;
+import io.picsou.core.protocol.Ack;
+import io.picsou.core.protocol.Epochs;
+import io.picsou.core.protocol.Message;
+import io.picsou.transport.Wire;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/** Translates the core's messages to and from their wire form. Stateless and thread-safe. */
+public final class BatchCodec {
+  /** What a message costs on the wire beyond its frame and φ-list, rounded up. */
+  public static final int MESSAGE_OVERHEAD_BYTES = 64;
+
+  /** After so many corrupt messages the rest of a batch is dropped unread. */
+  private static final int MAX_CORRUPT = 100;
+
+  /**
+   * A few bytes of run lengths decode to a φ-list of up to 128 kB. A sender counts the decoded size
+   * against its batch size, which is 256 kB by default. Messages beyond this limit are dropped, and
+   * are sent again like any that were lost.
+   */
+  static final int MAX_PHI_BYTES = 8 << 20;
+
+  private static final int MAX_VARINT_BYTES = CodedOutputStream.computeUInt64SizeNoTag(-1);
+
+  /**
+   * A batch as it came in.
+   *
+   * @param messages those that are sound
+   * @param corrupt how many were dropped because they are not
+   * @param problem what was wrong with the first of those, or null
+   * @param breaches entries that were refused for their commit proofs
+   * @param unjudged entries that were refused because their epoch's keys are not known
+   */
+  public record Decoded(
+      Epochs epochs,
+      List<Message> messages,
+      int corrupt,
+      String problem,
+      List<ProofVerifier.Breach> breaches,
+      int unjudged) {
+
+    /** What is left when entries without a valid proof are taken out. */
+    public Decoded filtered(ProofVerifier verifier) {
+      List<Message> sound = new ArrayList<>(messages.size());
+      List<ProofVerifier.Breach> refused = new ArrayList<>();
+      int unknown = 0;
+      for (Message message : messages) {
+        ProofVerifier.Result<Message> result = verifier.verify(message);
+        sound.addAll(result.sound());
+        refused.addAll(result.breaches());
+        unknown += result.unjudged();
+      }
+      return new Decoded(epochs, sound, corrupt, problem, refused, unknown);
+    }
+  }
+
+  private BatchCodec() {}
+
+  /** An upper bound of a message's size on the wire. */
+  public static int wireBytes(Message message) {
+    if (message instanceof Message.Data data) {
+      return MESSAGE_OVERHEAD_BYTES + data.frame().sizeBytes();
+    } else if (message instanceof Message.Forward forward) {
+      return MESSAGE_OVERHEAD_BYTES + forward.frame().sizeBytes() + phiBytes(forward.ack());
+    } else if (message instanceof Message.Acknowledge acknowledge) {
+      int heard = acknowledge.heard().length * MAX_VARINT_BYTES;
+      return MESSAGE_OVERHEAD_BYTES + phiBytes(acknowledge.ack()) + heard;
+    } else if (message instanceof Message.Fetch fetch) {
+      return MESSAGE_OVERHEAD_BYTES + phiBytes(fetch.ack());
+    } else if (message instanceof Message.Probe probe) {
+      return MESSAGE_OVERHEAD_BYTES + probe.starts().length * MAX_VARINT_BYTES;
+    } else if (message instanceof Message.Vouch vouch) {
+      return MESSAGE_OVERHEAD_BYTES + vouch.runs().size() * VouchCodec.RUN_BYTES;
+    }
+    return MESSAGE_OVERHEAD_BYTES;
+  }
+
+  /** Frames are wrapped, not copied: gRPC copies them once, into its network buffers. */
+  public static Wire.Batch encode(Epochs epochs, List<Message> messages, WireAcks acks) {
+    Wire.Batch.Builder batch =
+        Wire.Batch.newBuilder()
+            .setSendingEpoch(epochs.sending())
+            .setReceivingEpoch(epochs.receiving());
+    for (Message message : messages) {
+      batch.addMessages(encode(message, acks));
+    }
+    return batch.build();
+  }
+
+  /** Decodes and verifies; what is corrupt is left out and counted. Never throws. */
+  public static Decoded decode(Wire.Batch batch) {
+    List<Message> messages = new ArrayList<>(batch.getMessagesCount());
+    int corrupt = 0;
+    String problem = null;
+    long phiBytes = 0;
+    for (Wire.Message message : batch.getMessagesList()) {
+      if (corrupt >= MAX_CORRUPT || phiBytes > MAX_PHI_BYTES) {
+        corrupt = batch.getMessagesCount() - messages.size();
+        problem = problem == null ? "a batch with too many φ-lists" : problem;
+        break;
+      }
+      try {
+        Message decoded = decode(message);
+        phiBytes += phiBytes(decoded);
+        messages.add(decoded);
+      } catch (CorruptEntryException | IllegalArgumentException e) {
+        corrupt++;
+        problem = problem == null ? e.getMessage() : problem;
+      }
+    }
+    Epochs epochs = new Epochs(batch.getSendingEpoch(), batch.getReceivingEpoch());
+    return new Decoded(epochs, messages, corrupt, problem, List.of(), 0);
+  }
+
+  private static Wire.Message encode(Message message, WireAcks acks) {
+    Wire.Message.Builder out = Wire.Message.newBuilder();
+    if (message instanceof Message.Data data) {
+      out.setData(
+          Wire.Data.newBuilder()
+              .setFrame(bytes(data.frame()))
+              .setResend(data.resend())
+              .setQuacked(data.quacked()));
+    } else if (message instanceof Message.Forward forward) {
+      out.setForward(
+          Wire.Forward.newBuilder()
+              .setFrame(bytes(forward.frame()))
+              .setAck(acks.encode(forward.ack())));
+    } else if (message instanceof Message.Acknowledge acknowledge) {
+      out.setAcknowledge(acknowledge(acknowledge, acks));
+    } else if (message instanceof Message.Probe probe) {
+      out.setProbe(
+          Wire.Probe.newBuilder()
+              .setQuacked(probe.quacked())
+              .setOffered(probe.offered())
+              .setGone(probe.gone())
+              .addAllStarts(LongStream.of(probe.starts()).boxed()::iterator));
+    } else if (message instanceof Message.Fetch fetch) {
+      out.setFetch(
+          Wire.Fetch.newBuilder()
+              .setFirst(fetch.first())
+              .setLast(fetch.last())
+              .setAck(acks.encode(fetch.ack())));
+    } else if (message instanceof Message.View view) {
+      out.setView(Wire.View.newBuilder().setView(view.view()));
+    } else if (message instanceof Message.Vouch vouch) {
+      out.setVouch(VouchCodec.encode(vouch));
+    } else if (message instanceof Message.Doubt doubt) {
+      out.setDoubt(Wire.Doubt.newBuilder().setFirst(doubt.first()).setLast(doubt.last()));
+    }
+    return out.build();
+  }
+
+  private static Message decode(Wire.Message message) {
+    return switch (message.getKindCase()) {
+      case DATA -> {
+        Wire.Data data = message.getData();
+        Frame frame = frame(data.getFrame());
+        yield new Message.Data(frame, data.getResend(), sequence(data.getQuacked()));
+      }
+      case FORWARD ->
+          new Message.Forward(
+              frame(message.getForward().getFrame()), ack(message.getForward().getAck()));
+      case ACKNOWLEDGE -> acknowledge(message.getAcknowledge());
+      case PROBE -> probe(message.getProbe());
+      case FETCH -> fetch(message.getFetch());
+      case VIEW -> new Message.View(sequence(message.getView().getView()));
+      case VOUCH -> VouchCodec.decode(message.getVouch());
+      case DOUBT -> {
+        Wire.Doubt doubt = message.getDoubt();
+        yield new Message.Doubt(doubt.getFirst(), last(doubt.getFirst(), doubt.getLast()));
+      }
+      case KIND_NOT_SET -> throw new IllegalArgumentException("message of an unknown kind");
+    };
+  }
+
+  private static Wire.Acknowledge.Builder acknowledge(Message.Acknowledge told, WireAcks acks) {
+    Wire.Acknowledge.Builder out = Wire.Acknowledge.newBuilder();
+    for (long word : told.heard()) {
+      out.addHeard(word);
+    }
+    return out.setAck(acks.encode(told.ack())).setNeedless(told.needless());
+  }
+
+  private static Message acknowledge(Wire.Acknowledge told) {
+    long[] heard = new long[told.getHeardCount()];
+    Arrays.setAll(heard, told::getHeard);
+    return new Message.Acknowledge(ack(told.getAck()), told.getNeedless(), heard);
+  }
+
+  private static Message probe(Wire.Probe probe) {
+    long quacked = sequence(probe.getQuacked());
+    long offered = sequence(probe.getOffered());
+    return probe.getGone() == 0 && probe.getStartsCount() == 0
+        ? new Message.Probe(quacked, offered)
+        : new Message.Probe(
+            quacked,
+            offered,
+            sequence(probe.getGone()),
+            probe.getStartsList().stream().mapToLong(BatchCodec::sequence).toArray());
+  }
+
+  private static Message fetch(Wire.Fetch fetch) {
+    long last = last(fetch.getFirst(), fetch.getLast());
+    return new Message.Fetch(fetch.getFirst(), last, ack(fetch.getAck()));
+  }
+
+  /** The end of a range of entries that has a beginning. */
+  private static long last(long first, long last) {
+    if (first < 1 || last < first) {
+      throw new IllegalArgumentException("a range of " + first + "-" + last);
+    }
+    return last;
+  }
+
+  private static Ack ack(Wire.Ack ack) {
+    return new Ack(ack.getDurable(), ack.getHeld(), PhiCodec.decode(ack));
+  }
+
+  /** Sequences are unsigned on the wire; what does not fit a long was not sent by a sane peer. */
+  private static long sequence(long value) {
+    if (value < 0) {
+      throw new IllegalArgumentException("sequence " + Long.toUnsignedString(value));
+    }
+    return value;
+  }
+
+  /** An array goes out in one piece, where a buffer would be copied in pieces of 4 kB first. */
+  private static ByteString bytes(Frame frame) {
+    ByteBuffer bytes = frame.sharedBytes();
+    return bytes.hasArray()
+        ? UnsafeByteOperations.unsafeWrap(
+            bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining())
+        : UnsafeByteOperations.unsafeWrap(bytes);
+  }
+
+  private static Frame frame(ByteString bytes) {
+    return Frame.verified(arrayOf(bytes));
+  }
+
+  /**
+   * The array behind parsed bytes. A read-only view would do, but checksums over read-only heap
+   * buffers copy them.
+   */
+  private static ByteBuffer arrayOf(ByteString bytes) {
+    ArrayOutput output = new ArrayOutput();
+    try {
+      UnsafeByteOperations.unsafeWriteTo(bytes, output);
+    } catch (IOException e) {
+      throw new UncheckedIOException("in memory", e);
+    }
+    boolean whole = output.pieces == 1 && output.array.hasArray();
+    return whole ? output.array : ByteBuffer.wrap(bytes.toByteArray());
+  }
+
+  private static int phiBytes(Message message) {
+    if (message instanceof Message.Forward forward) {
+      return phiBytes(forward.ack());
+    } else if (message instanceof Message.Acknowledge acknowledge) {
+      return phiBytes(acknowledge.ack());
+    }
+    return message instanceof Message.Fetch fetch ? phiBytes(fetch.ack()) : 0;
+  }
+
+  private static int phiBytes(Ack ack) {
+    return ack.phi().length * Long.BYTES;
+  }
+
+  /** Takes hold of the one array that is written to it. */
+  private static final class ArrayOutput extends ByteOutput {
+    private ByteBuffer array;
+    private int pieces;
+
+    @Override
+    public void write(byte value) {
+      pieces += 2;
+    }
+
+    @Override
+    public void write(byte[] value, int offset, int length) {
+      writeLazy(value, offset, length);
+    }
+
+    @Override
+    public void writeLazy(byte[] value, int offset, int length) {
+      array = ByteBuffer.wrap(value, offset, length);
+      pieces++;
+    }
+
+    @Override
+    public void write(ByteBuffer value) {
+      writeLazy(value);
+    }
+
+    @Override
+    public void writeLazy(ByteBuffer value) {
+      array = value;
+      pieces++;
+    }
+  }
+}

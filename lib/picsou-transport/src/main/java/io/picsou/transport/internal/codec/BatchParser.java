@@ -1,0 +1,148 @@
+package io.picsou.transport.internal.codec;
+
+import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
+import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import io.picsou.transport.Wire;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.Consumer;
+
+/**
+ * Parses a batch, and copies each frame straight from the network into an array of its own. A Kafka
+ * record can take that array as its value, and a retained frame keeps no other in memory.
+ *
+ * <p>Protobuf's parser either copies twice, or leaves all frames in one array. So this one walks
+ * the fields that lead to frames, and hands all others to Protobuf. The result is the same.
+ */
+final class BatchParser {
+  /** Reads ahead so little that most of a frame passes by the buffer. */
+  private static final int BUFFER_BYTES = 512;
+
+  private static final int END = 0;
+  private static final int SENDING_EPOCH = number(Wire.Batch.SENDING_EPOCH_FIELD_NUMBER);
+  private static final int RECEIVING_EPOCH = number(Wire.Batch.RECEIVING_EPOCH_FIELD_NUMBER);
+  private static final int MESSAGE = delimited(Wire.Batch.MESSAGES_FIELD_NUMBER);
+  private static final int DATA = delimited(Wire.Message.DATA_FIELD_NUMBER);
+  private static final int DATA_FRAME = delimited(Wire.Data.FRAME_FIELD_NUMBER);
+  private static final int FORWARD = delimited(Wire.Message.FORWARD_FIELD_NUMBER);
+  private static final int FORWARD_FRAME = delimited(Wire.Forward.FRAME_FIELD_NUMBER);
+
+  private final CodedInputStream in;
+  private final ObjectBudget budget;
+
+  private BatchParser(CodedInputStream in, int bytes) {
+    this.in = in;
+    this.budget = new ObjectBudget(bytes);
+  }
+
+  /**
+   * Reads a stream to its end. All of it must be {@link InputStream#available}, as gRPC's are.
+   *
+   * @throws InvalidProtocolBufferException if the batch is malformed, or exceeds its {@link
+   *     ObjectBudget}
+   */
+  static Wire.Batch parse(InputStream stream) throws IOException {
+    int bytes = stream.available();
+    if (bytes <= BUFFER_BYTES) {
+      return whole(Wire.Batch.parseFrom(stream.readNBytes(bytes)), stream);
+    }
+    CodedInputStream in = CodedInputStream.newInstance(stream, BUFFER_BYTES);
+    in.pushLimit(bytes);
+    return whole(new BatchParser(in, bytes).batch(), stream);
+  }
+
+  private static Wire.Batch whole(Wire.Batch batch, InputStream stream) throws IOException {
+    if (stream.read() >= 0) {
+      throw new IOException("a batch of unknown length");
+    }
+    return batch;
+  }
+
+  private Wire.Batch batch() throws IOException {
+    Wire.Batch.Builder batch = Wire.Batch.newBuilder();
+    for (int tag = in.readTag(); tag != END; tag = in.readTag()) {
+      if (tag == MESSAGE) {
+        budget.spend(1);
+        batch.addMessages(message());
+      } else if (tag == SENDING_EPOCH) {
+        batch.setSendingEpoch(in.readUInt64());
+      } else if (tag == RECEIVING_EPOCH) {
+        batch.setReceivingEpoch(in.readUInt64());
+      } else {
+        mergeRest(tag, batch);
+      }
+    }
+    return batch.build();
+  }
+
+  private Wire.Message message() throws IOException {
+    int outer = in.pushLimit(length());
+    Wire.Message.Builder message = Wire.Message.newBuilder();
+    int tag = in.readTag();
+    if (tag == DATA) {
+      Wire.Data.Builder data = message.getDataBuilder();
+      mergeWithFrame(DATA_FRAME, data::setFrame, data);
+      tag = in.readTag();
+    } else if (tag == FORWARD) {
+      Wire.Forward.Builder forward = message.getForwardBuilder();
+      mergeWithFrame(FORWARD_FRAME, forward::setFrame, forward);
+      tag = in.readTag();
+    }
+    mergeRest(tag, message);
+    in.popLimit(outer);
+    return message.build();
+  }
+
+  /** Reads a nested message whose first field is a frame, as a rule. */
+  private void mergeWithFrame(int frameTag, Consumer<ByteString> frame, Message.Builder others)
+      throws IOException {
+    budget.spend(1);
+    int outer = in.pushLimit(length());
+    int tag = in.readTag();
+    if (tag == frameTag) {
+      frame.accept(UnsafeByteOperations.unsafeWrap(in.readRawBytes(length())));
+      tag = in.readTag();
+    }
+    mergeRest(tag, others);
+    in.popLimit(outer);
+  }
+
+  /** Hands Protobuf the field whose tag was just read, and the rest of its message. */
+  private void mergeRest(int tag, Message.Builder builder) throws IOException {
+    if (tag == END) {
+      return;
+    }
+    byte[] rest = in.readRawBytes(in.getBytesUntilLimit());
+    byte[] fields = new byte[CodedOutputStream.computeUInt32SizeNoTag(tag) + rest.length];
+    CodedOutputStream out = CodedOutputStream.newInstance(fields);
+    out.writeUInt32NoTag(tag);
+    out.writeRawBytes(rest);
+    budget.spendOn(fields, builder.getDescriptorForType());
+    builder.mergeFrom(fields);
+  }
+
+  /** A length is checked first, so that a peer cannot claim more memory than it has sent. */
+  private int length() throws IOException {
+    int length = in.readRawVarint32();
+    if (length < 0 || length > in.getBytesUntilLimit()) {
+      throw new InvalidProtocolBufferException(
+          "a field of " + Integer.toUnsignedString(length) + " bytes is longer than its message");
+    }
+    return length;
+  }
+
+  private static int number(int field) {
+    return field << 3 | WIRETYPE_VARINT;
+  }
+
+  private static int delimited(int field) {
+    return field << 3 | WIRETYPE_LENGTH_DELIMITED;
+  }
+}

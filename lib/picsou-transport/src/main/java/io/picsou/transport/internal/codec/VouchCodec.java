@@ -1,0 +1,53 @@
+package io.picsou.transport.internal.codec;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.picsou.core.protocol.Message;
+import io.picsou.transport.Wire;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The wire form of a {@link Message.Vouch}. Stateless and thread-safe. */
+final class VouchCodec {
+  private static final int DIGEST_BYTES = 32;
+
+  /** What a run costs on the wire, at most. */
+  static final int RUN_BYTES = DIGEST_BYTES + 28;
+
+  private VouchCodec() {}
+
+  static Wire.Vouch encode(Message.Vouch vouch) {
+    Wire.Vouch.Builder out = Wire.Vouch.newBuilder();
+    for (Message.Run run : vouch.runs()) {
+      out.addRuns(
+          Wire.Run.newBuilder()
+              .setFirst(run.first())
+              .setLast(run.last())
+              .setDigest(UnsafeByteOperations.unsafeWrap(run.digest())));
+    }
+    return out.build();
+  }
+
+  /**
+   * Reads what a peer sent.
+   *
+   * @throws IllegalArgumentException if no sane peer would send it
+   */
+  static Message.Vouch decode(Wire.Vouch vouch) {
+    List<Message.Run> runs = new ArrayList<>(vouch.getRunsCount());
+    long before = 0;
+    for (Wire.Run run : vouch.getRunsList()) {
+      if (run.getFirst() <= before
+          || run.getLast() < run.getFirst()
+          || run.getDigest().size() != DIGEST_BYTES) {
+        throw new IllegalArgumentException(
+            "a run of entries " + run.getFirst() + "-" + run.getLast() + " after " + before);
+      }
+      before = run.getLast();
+      runs.add(new Message.Run(run.getFirst(), run.getLast(), run.getDigest().toByteArray()));
+    }
+    if (runs.isEmpty()) {
+      throw new IllegalArgumentException("vouches for nothing");
+    }
+    return new Message.Vouch(runs);
+  }
+}

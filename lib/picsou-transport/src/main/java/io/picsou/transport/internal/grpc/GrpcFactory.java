@@ -1,0 +1,213 @@
+package io.picsou.transport.internal.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.DecompressorRegistry;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.picsou.transport.ConnectionOptions;
+import io.picsou.transport.DirectChannel;
+import io.picsou.transport.settings.HostPort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
+
+/**
+ * Channels and servers as links have them, set up from the options. Callbacks run on event loops
+ * that all endpoints of the process share: they decode and post, and never block. Thread-safe.
+ */
+public final class GrpcFactory {
+  /** How often a client may ping at most. gRPC clients do at most once in 10 s. */
+  private static final long PERMIT_KEEP_ALIVE_SECONDS = 5;
+
+  /**
+   * How much a stream may hold back before it is not ready for more. A driver sleeps between two
+   * cycles, so this is what a connection can carry meanwhile.
+   */
+  public static final int READY_BYTES = 1 << 20;
+
+  /** How long a connection may have no call. A peer opens a new connection for each call. */
+  private static final int IDLE_SECONDS = 30;
+
+  /** How many calls a connection may cancel in that time. */
+  private static final int MAX_RESETS = 20;
+
+  /** The caller of a service method. */
+  public static final Context.Key<SocketAddress> CALLER = Context.key("caller");
+
+  /** Of the stream that a service method is called for; null without TLS. */
+  public static final Context.Key<SSLSession> TLS_SESSION = Context.key("tls-session");
+
+  /** Chunks of the pool are so many times, as a power of two, as large as its pages: 16 MB. */
+  private static final int CHUNK_ORDER = 11;
+
+  /**
+   * Where batches lie on their way to the network. In gRPC's own pool a chunk is 2 MB, which one
+   * batch of more than 1 MB fills, so chunks come and go with batches.
+   */
+  private static final ByteBufAllocator POOL =
+      new PooledByteBufAllocator(
+          true,
+          PooledByteBufAllocator.defaultNumHeapArena(),
+          PooledByteBufAllocator.defaultNumDirectArena(),
+          PooledByteBufAllocator.defaultPageSize(),
+          CHUNK_ORDER);
+
+  private static final boolean EPOLL = Epoll.isAvailable();
+
+  /**
+   * A connection stays with the loop that it was given to. With one loop for each processor, which
+   * is what gRPC takes, some get more of the busy connections than others, and processors wait for
+   * them; with some more the system spreads the work.
+   */
+  private static final int LOOPS_PER_PROCESSOR = 4;
+
+  /** Their daemon threads start when they are first needed, and sleep when there is nothing. */
+  private static final EventLoopGroup LOOPS =
+      new MultiThreadIoEventLoopGroup(
+          LOOPS_PER_PROCESSOR * Runtime.getRuntime().availableProcessors(),
+          new DefaultThreadFactory("picsou-network", true),
+          EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+
+  private GrpcFactory() {}
+
+  private static <Q, R> ServerCall.Listener<Q> prepare(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    call.setOnReadyThreshold(READY_BYTES);
+    Context context =
+        Context.current()
+            .withValue(TLS_SESSION, tlsSession(call.getAttributes()))
+            .withValue(CALLER, call.getAttributes().get(io.grpc.Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    return Contexts.interceptCall(context, call, headers, next);
+  }
+
+  /** The TLS session among the attributes of a call; null without TLS. */
+  public static SSLSession tlsSession(Attributes attributes) {
+    return attributes.get(io.grpc.Grpc.TRANSPORT_ATTR_SSL_SESSION);
+  }
+
+  /**
+   * A channel to host:port; it connects when it is first used. The caller shuts it down.
+   *
+   * @param tls null for plaintext
+   * @throws IllegalArgumentException if the address is malformed
+   */
+  public static ManagedChannel channel(String address, ConnectionOptions options, SslContext tls) {
+    NettyChannelBuilder builder =
+        DirectChannel.builder(HostPort.parse(address))
+            .eventLoopGroup(LOOPS)
+            .channelFactory(
+                () -> LargeFrames.on(EPOLL ? new EpollSocketChannel() : new NioSocketChannel()))
+            .directExecutor();
+    return (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
+        .disableRetry()
+        .withOption(ChannelOption.ALLOCATOR, POOL)
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) options.connectTimeout().toMillis())
+        .keepAliveTime(options.keepAlive().toNanos(), TimeUnit.NANOSECONDS)
+        .keepAliveTimeout(options.keepAliveTimeout().toNanos(), TimeUnit.NANOSECONDS)
+        .flowControlWindow(options.flowWindowBytes())
+        .maxInboundMessageSize(options.maxMessageBytes())
+        .build();
+  }
+
+  /**
+   * The same for a service with a handshake.
+   *
+   * @param limits apply to each connection until the service lifts them; null for none
+   */
+  public static Server serve(
+      BindableService service,
+      String address,
+      String owner,
+      ConnectionOptions options,
+      SslContext tls,
+      HandshakeLimits limits) {
+    HostPort own = HostPort.parse(address);
+    InetSocketAddress local = new InetSocketAddress(own.host(), own.port());
+    if (local.isUnresolved()) {
+      throw cannotListen(address, owner, new UnknownHostException("the host has no address"));
+    }
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(local)
+            .bossEventLoopGroup(LOOPS)
+            .workerEventLoopGroup(LOOPS)
+            .channelFactory(
+                () ->
+                    serverChannel(tls == null ? new NonGrpcConnectionFilter(owner) : null, limits));
+    Server server =
+        (tls == null ? builder : builder.sslContext(tls))
+            .directExecutor()
+            .withChildOption(ChannelOption.ALLOCATOR, POOL)
+            .addService(ServerInterceptors.intercept(service, GrpcFactory::prepare))
+            .keepAliveTime(options.keepAlive().toNanos(), TimeUnit.NANOSECONDS)
+            .keepAliveTimeout(options.keepAliveTimeout().toNanos(), TimeUnit.NANOSECONDS)
+            .permitKeepAliveTime(PERMIT_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .maxConcurrentCallsPerConnection(1)
+            .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
+            .maxRstFramesPerWindow(MAX_RESETS, IDLE_SECONDS)
+            .decompressorRegistry(DecompressorRegistry.emptyInstance())
+            .flowControlWindow(options.flowWindowBytes())
+            .maxInboundMessageSize(options.maxMessageBytes())
+            .build();
+    try {
+      return server.start();
+    } catch (IOException e) {
+      throw cannotListen(address, owner, e);
+    }
+  }
+
+  private static ServerChannel serverChannel(
+      NonGrpcConnectionFilter filter, HandshakeLimits limits) {
+    ServerChannel server =
+        LargeFrames.onAccepted(
+            EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel());
+    if (filter != null) {
+      server.pipeline().addLast(filter);
+    }
+    if (limits != null) {
+      server.pipeline().addLast(limits.acceptor());
+    }
+    return server;
+  }
+
+  private static UncheckedIOException cannotListen(String address, String owner, IOException e) {
+    String reason = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
+    return new UncheckedIOException(
+        "cannot listen on "
+            + address
+            + " for "
+            + owner
+            + ": "
+            + reason
+            + "; correct its address in picsou.receiving.replicas, or set picsou.listen to an"
+            + " address of this machine. If receivers may move, use picsou.receiving.places",
+        e);
+  }
+}

@@ -1,0 +1,148 @@
+package io.picsou.transport.internal.grpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the connections to a receiver until their hello is accepted: in bytes, in time and in
+ * number. It works on raw bytes, below TLS and gRPC. Thread-safe.
+ */
+public final class HandshakeLimits {
+  /** Beyond this number the oldest is closed, so that idle connections cannot lock out a peer. */
+  public static final int MAX_CONNECTIONS = 256;
+
+  /** HTTP/2's preface and headers, and a hello with the stakes of two large clusters. */
+  static final int MAX_BYTES = 16 << 10;
+
+  /** The JDK's limit for a TLS handshake message, such as a certificate chain. */
+  private static final int TLS_BYTES = 32 << 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(HandshakeLimits.class);
+
+  private final String owner;
+  private final Duration timeout;
+  private final int maxBytes;
+  private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+  /** Oldest first. */
+  private final Map<SocketAddress, Guard> pending = new LinkedHashMap<>();
+
+  /**
+   * @param owner of the port, for the log
+   */
+  public HandshakeLimits(String owner, Duration timeout, boolean tls) {
+    this.owner = owner;
+    this.timeout = timeout;
+    this.maxBytes = MAX_BYTES + (tls ? TLS_BYTES : 0);
+  }
+
+  /** The handler for the pipeline of a server channel. */
+  ChannelHandler acceptor() {
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object accepted) {
+        Channel connection = (Channel) accepted;
+        connection.pipeline().addFirst(new Guard(connection));
+        context.fireChannelRead(accepted);
+      }
+    };
+  }
+
+  /** The caller's hello was accepted. Call this before the answer is sent. */
+  public synchronized void lift(SocketAddress caller) {
+    Guard guard = pending.remove(caller);
+    if (guard != null) {
+      guard.lifted = true;
+    }
+  }
+
+  private void register(Guard guard) {
+    Guard evicted;
+    synchronized (this) {
+      evicted = pending.put(guard.caller, guard);
+      if (pending.size() > MAX_CONNECTIONS) {
+        evicted = pending.remove(pending.keySet().iterator().next());
+      }
+    }
+    if (evicted != null) {
+      evicted.refuse("more than " + MAX_CONNECTIONS + " connections await their handshake");
+    }
+  }
+
+  private synchronized void forget(Guard guard) {
+    pending.remove(guard.caller, guard);
+  }
+
+  private final class Guard extends ChannelInboundHandlerAdapter {
+    private final Channel connection;
+    private final SocketAddress caller;
+    private volatile boolean lifted;
+    private Future<?> deadline;
+    private long bytes;
+
+    Guard(Channel connection) {
+      this.connection = connection;
+      this.caller = connection.remoteAddress();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+      String late = "no valid hello within " + timeout.toMillis() + " ms";
+      deadline =
+          context.executor().schedule(() -> refuse(late), timeout.toNanos(), TimeUnit.NANOSECONDS);
+      register(this);
+    }
+
+    /** Also called when the connection is closed. */
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+      deadline.cancel(false);
+      forget(this);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      if (lifted) {
+        context.pipeline().remove(this);
+      } else if (message instanceof ByteBuf buffer) {
+        bytes += buffer.readableBytes();
+        if (bytes > maxBytes) {
+          buffer.release();
+          refuse("more than " + maxBytes + " bytes before a valid hello");
+          return;
+        }
+      }
+      context.fireChannelRead(message);
+    }
+
+    /** Closes the socket itself: gRPC's handler would first wait for open calls. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing follows the closing
+    void refuse(String reason) {
+      ChannelHandlerContext head = connection.pipeline().firstContext();
+      if (lifted || head == null) {
+        return;
+      }
+      if (reported.add(reason)) {
+        LOG.warn(
+            "{} refused a connection from {}: {}. More of the same are not logged",
+            owner,
+            caller,
+            reason);
+      }
+      head.close();
+    }
+  }
+}
