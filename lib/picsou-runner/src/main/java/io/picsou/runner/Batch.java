@@ -55,8 +55,8 @@ record Batch(
   }
 
   /** From where the source reads what comes next. */
-  Places.Place behind() {
-    return Places.Place.behind(sent.get(sent.size() - 1), end());
+  ReplayIndex.Position behind() {
+    return ReplayIndex.Position.behind(sent.get(sent.size() - 1), end());
   }
 
   /** The offset after the last record. */

@@ -106,7 +106,7 @@ final class OffsetsFile implements AutoCloseable {
   }
 
   /** Takes note of confirmed records of a connector; {@link #save} makes it last. */
-  synchronized void confirmed(String connector, InFlight.Released released) {
+  synchronized void confirmed(String connector, InFlightRecords.Released released) {
     topics.merge(released.topic().name(), released.first() + released.records().size(), Math::max);
     Map<Map<String, ?>, Map<String, ?>> latest = new HashMap<>();
     Map<String, ?> noted = null;

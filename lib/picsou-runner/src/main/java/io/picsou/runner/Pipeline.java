@@ -41,7 +41,7 @@ public final class Pipeline implements AutoCloseable {
   private final List<Connector> connectors = new ArrayList<>();
   private final List<SourceWorker> sources = new ArrayList<>();
   private final List<SinkWorker> sinks = new ArrayList<>();
-  private final Committer committer;
+  private final OffsetCommitter committer;
   private final Consumer<Failure> onFailure;
   private final List<Failure> failures = new CopyOnWriteArrayList<>();
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -51,7 +51,7 @@ public final class Pipeline implements AutoCloseable {
     this.options = options;
     this.offsets = offsets;
     this.onFailure = onFailure;
-    this.committer = new Committer(sources, offsets, this::abort);
+    this.committer = new OffsetCommitter(sources, offsets, this::abort);
   }
 
   /**

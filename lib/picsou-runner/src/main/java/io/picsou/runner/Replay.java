@@ -14,7 +14,7 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
  * Reads again what a topic does not hold any more: by a second task of the source that filled it,
- * from the last known {@link Places place} before it. That finds the same records at the same
+ * from the last known {@link ReplayIndex place} before it. That finds the same records at the same
  * offsets as long as the topic has that one source, whose log has not been cut. Not thread-safe.
  */
 final class Replay implements AutoCloseable {
@@ -22,11 +22,11 @@ final class Replay implements AutoCloseable {
   private final SourceTask task;
 
   /** Where the last batch began, and where the next one does. */
-  private Places.Place last;
+  private ReplayIndex.Position last;
 
-  private Places.Place next;
+  private ReplayIndex.Position next;
 
-  private Replay(Topic topic, SourceTask task, Places.Place from) {
+  private Replay(Topic topic, SourceTask task, ReplayIndex.Position from) {
     this.topic = topic;
     this.task = task;
     this.last = from;
@@ -39,7 +39,7 @@ final class Replay implements AutoCloseable {
       long offset,
       Class<? extends SourceTask> type,
       Map<String, String> taskSettings) {
-    Places.Place from = topic.places().before(offset);
+    ReplayIndex.Position from = topic.places().before(offset);
     try {
       SourceTask task = type.getDeclaredConstructor().newInstance();
       task.initialize(new From(from, taskSettings));
@@ -91,7 +91,7 @@ final class Replay implements AutoCloseable {
     task.stop();
   }
 
-  private record From(Places.Place place, Map<String, String> configs)
+  private record From(ReplayIndex.Position place, Map<String, String> configs)
       implements SourceTaskContext, OffsetStorageReader {
     @Override
     public OffsetStorageReader offsetStorageReader() {

@@ -31,8 +31,8 @@ final class SinkWorker extends Worker {
   private final Map<TopicPartition, Subscription> subscriptions = new LinkedHashMap<>();
   private final long commitNanos;
   private final Runnable onConfirmed;
-  private final Retries putRetries;
-  private final Retries commitRetries;
+  private final RetryBackoff putRetries;
+  private final RetryBackoff commitRetries;
   private SinkContext context;
   private long lastCommit;
   private final AtomicLong confirmed = new AtomicLong();
@@ -48,8 +48,8 @@ final class SinkWorker extends Worker {
     this.taskSettings = plugin.taskSettings();
     this.commitNanos = commitInterval.toNanos();
     this.onConfirmed = onConfirmed;
-    this.putRetries = new Retries(plugin.name());
-    this.commitRetries = new Retries(plugin.name());
+    this.putRetries = new RetryBackoff(plugin.name());
+    this.commitRetries = new RetryBackoff(plugin.name());
   }
 
   /** Adds a topic to read; before the start. */

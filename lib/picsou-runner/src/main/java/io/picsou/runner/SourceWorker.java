@@ -33,8 +33,8 @@ final class SourceWorker extends Worker {
   private final Map<String, String> taskSettings;
   private final Map<String, Topic> topics;
   private final OffsetsFile offsets;
-  private final InFlight inFlight = new InFlight();
-  private final Retries retries;
+  private final InFlightRecords inFlight = new InFlightRecords();
+  private final RetryBackoff retries;
   private final AtomicLong polled = new AtomicLong();
   private final AtomicLong committed = new AtomicLong();
   private volatile boolean started;
@@ -52,7 +52,7 @@ final class SourceWorker extends Worker {
     this.taskSettings = plugin.taskSettings();
     this.topics = topics;
     this.offsets = offsets;
-    this.retries = new Retries(plugin.name());
+    this.retries = new RetryBackoff(plugin.name());
   }
 
   @Override
@@ -152,7 +152,7 @@ final class SourceWorker extends Worker {
   }
 
   /** Takes out what the sinks have confirmed since the last call. */
-  List<InFlight.Released> release() {
+  List<InFlightRecords.Released> release() {
     return inFlight.release();
   }
 
@@ -160,7 +160,7 @@ final class SourceWorker extends Worker {
    * Tells the task that records are safe for good: at the sinks and in the offsets file. As in a
    * Connect worker, a task that cannot bear to hear it goes on all the same.
    */
-  void committed(List<InFlight.Released> released) throws InterruptedException {
+  void committed(List<InFlightRecords.Released> released) throws InterruptedException {
     try {
       tell(released);
     } catch (RuntimeException e) {
@@ -177,8 +177,8 @@ final class SourceWorker extends Worker {
     }
   }
 
-  private void tell(List<InFlight.Released> released) throws InterruptedException {
-    for (InFlight.Released run : released) {
+  private void tell(List<InFlightRecords.Released> released) throws InterruptedException {
+    for (InFlightRecords.Released run : released) {
       long offset = run.first();
       for (SourceRecord record : run.records()) {
         task.commitRecord(

@@ -33,7 +33,7 @@ final class Topic {
   private final Condition room = lock.newCondition();
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final TreeMap<Long, Batch> held = new TreeMap<>();
-  private final Places places = new Places();
+  private final ReplayIndex places = new ReplayIndex();
   private LongFunction<Replay> replays = offset -> null;
   private long heldBytes;
   private long end;
@@ -76,7 +76,7 @@ final class Topic {
    *
    * @return false if the topic was closed and nothing was taken
    */
-  boolean append(List<SourceRecord> records, InFlight inFlight) throws InterruptedException {
+  boolean append(List<SourceRecord> records, InFlightRecords inFlight) throws InterruptedException {
     long bytes = Batch.bytes(records);
     lock.lockInterruptibly();
     try {
@@ -115,7 +115,7 @@ final class Topic {
   }
 
   /** From where its source reads records again. */
-  Places places() {
+  ReplayIndex places() {
     return places;
   }
 

@@ -26,10 +26,10 @@ class OffsetsFileTest {
     file = directory.resolve("offsets");
   }
 
-  private static InFlight.Released released(long first, SourceRecord... records) {
+  private static InFlightRecords.Released released(long first, SourceRecord... records) {
     PipelineOptions options =
         new PipelineOptions(Path.of("unused"), Duration.ZERO, 1, 1, Duration.ZERO);
-    return new InFlight.Released(new Topic("t", 0, options), first, List.of(records));
+    return new InFlightRecords.Released(new Topic("t", 0, options), first, List.of(records));
   }
 
   private static SourceRecord record(Map<String, String> partition, long sequence) {

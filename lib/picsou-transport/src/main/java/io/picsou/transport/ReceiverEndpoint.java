@@ -7,7 +7,7 @@ import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
 import io.picsou.transport.internal.endpoint.EndpointLoop;
 import io.picsou.transport.internal.endpoint.Progress;
-import io.picsou.transport.internal.handshake.Identity;
+import io.picsou.transport.internal.handshake.EndpointIdentity;
 import io.picsou.transport.internal.loop.FrameQueue;
 import io.picsou.transport.metrics.Backlog;
 import io.picsou.transport.metrics.Figures;
@@ -43,7 +43,7 @@ public final class ReceiverEndpoint implements AutoCloseable {
 
   private volatile ReceiverCounters counters;
 
-  private ReceiverEndpoint(Identity identity, ReceiverProtocol core) {
+  private ReceiverEndpoint(EndpointIdentity identity, ReceiverProtocol core) {
     this.core = core;
     this.loop = new EndpointLoop(identity, core);
     this.delivered = core.delivered();
@@ -62,7 +62,7 @@ public final class ReceiverEndpoint implements AutoCloseable {
    */
   public static ReceiverEndpoint open(
       Link link, int replica, EndpointOptions options, long delivered) {
-    Identity identity = Identity.of(link, Peer.receiver(replica), options);
+    EndpointIdentity identity = EndpointIdentity.of(link, Peer.receiver(replica), options);
     return open(identity, options.strategy().receiver(link, replica, options.link(), delivered));
   }
 
@@ -72,10 +72,10 @@ public final class ReceiverEndpoint implements AutoCloseable {
    */
   public static ReceiverEndpoint open(
       Link link, int replica, EndpointOptions options, ReceiverProtocol core) {
-    return open(Identity.of(link, Peer.receiver(replica), options), core);
+    return open(EndpointIdentity.of(link, Peer.receiver(replica), options), core);
   }
 
-  private static ReceiverEndpoint open(Identity identity, ReceiverProtocol core) {
+  private static ReceiverEndpoint open(EndpointIdentity identity, ReceiverProtocol core) {
     ReceiverEndpoint endpoint = new ReceiverEndpoint(identity, core);
     endpoint.shown = JmxBean.show(endpoint.figures());
     endpoint.loop.start(endpoint.new Delivery());

@@ -8,7 +8,7 @@ import io.picsou.core.protocol.SenderProtocol;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.transport.internal.endpoint.EndpointLoop;
 import io.picsou.transport.internal.endpoint.Progress;
-import io.picsou.transport.internal.handshake.Identity;
+import io.picsou.transport.internal.handshake.EndpointIdentity;
 import io.picsou.transport.internal.loop.Driver;
 import io.picsou.transport.internal.loop.FrameQueue;
 import io.picsou.transport.metrics.Backlog;
@@ -55,7 +55,7 @@ public final class SenderEndpoint implements AutoCloseable {
   private volatile SenderCounters counters;
   private volatile Runnable progress = () -> {};
 
-  private SenderEndpoint(Identity identity, SenderProtocol core) {
+  private SenderEndpoint(EndpointIdentity identity, SenderProtocol core) {
     this.core = core;
     this.strategy = identity.options().strategy();
     this.loop = new EndpointLoop(identity, core);
@@ -74,7 +74,7 @@ public final class SenderEndpoint implements AutoCloseable {
    * @throws IllegalArgumentException if the sending cluster has no such replica
    */
   public static SenderEndpoint open(Link link, int replica, EndpointOptions options, long after) {
-    Identity identity = Identity.of(link, Peer.sender(replica), options);
+    EndpointIdentity identity = EndpointIdentity.of(link, Peer.sender(replica), options);
     return open(identity, options.strategy().sender(link, replica, options.link(), after));
   }
 
@@ -84,10 +84,10 @@ public final class SenderEndpoint implements AutoCloseable {
    */
   public static SenderEndpoint open(
       Link link, int replica, EndpointOptions options, SenderProtocol core) {
-    return open(Identity.of(link, Peer.sender(replica), options), core);
+    return open(EndpointIdentity.of(link, Peer.sender(replica), options), core);
   }
 
-  private static SenderEndpoint open(Identity identity, SenderProtocol core) {
+  private static SenderEndpoint open(EndpointIdentity identity, SenderProtocol core) {
     SenderEndpoint endpoint = new SenderEndpoint(identity, core);
     endpoint.shown = JmxBean.show(endpoint.figures());
     endpoint.loop.start(endpoint.new Feed());

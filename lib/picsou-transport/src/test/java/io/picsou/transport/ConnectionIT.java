@@ -91,7 +91,7 @@ class ConnectionIT {
   @Test
   void aGhostThatDoesNotAnswerIsReplaced() {
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0);
-        Ghost ghost = new Ghost(link, options)) {
+        ScriptedSender ghost = new ScriptedSender(link, options)) {
       ghost.awaitAdmitted();
       try (SenderEndpoint sender = SenderEndpoint.open(link, 0, options, 0)) {
         awaitStatus(sender, ": connected");
@@ -108,7 +108,7 @@ class ConnectionIT {
   @Test
   void aCorruptFrameIsDroppedAndCountedAndTheStreamGoesOn() throws InterruptedException {
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0);
-        Ghost ghost = new Ghost(link, options)) {
+        ScriptedSender ghost = new ScriptedSender(link, options)) {
       ghost.awaitAdmitted();
       ghost.send(Loopback.run(1, 2, 100), true);
       ghost.send(Loopback.run(1, 2, 100), false);

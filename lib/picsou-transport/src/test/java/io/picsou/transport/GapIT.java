@@ -98,7 +98,8 @@ class GapIT {
   private void send(int replica, long end) {
     SenderProtocol core = options.strategy().sender(link, replica, options.link(), 0);
     SenderEndpoint sender =
-        SenderEndpoint.open(link, replica, options, FastTime.of(SenderProtocol.class, core));
+        SenderEndpoint.open(
+            link, replica, options, AcceleratedClock.of(SenderProtocol.class, core));
     senders.add(sender);
     start(
         () -> {
@@ -128,7 +129,8 @@ class GapIT {
   private List<Long> receive(int replica) {
     ReceiverProtocol core = options.strategy().receiver(link, replica, options.link(), 0);
     ReceiverEndpoint receiver =
-        ReceiverEndpoint.open(link, replica, options, FastTime.of(ReceiverProtocol.class, core));
+        ReceiverEndpoint.open(
+            link, replica, options, AcceleratedClock.of(ReceiverProtocol.class, core));
     receivers.add(receiver);
     List<Long> delivered = Collections.synchronizedList(new ArrayList<>());
     start(

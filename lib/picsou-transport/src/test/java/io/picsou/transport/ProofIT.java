@@ -41,7 +41,7 @@ class ProofIT {
   void aForgedEntryIsRefusedAndTheOtherSenderRepairsIt() throws Exception {
     List<Entry> good = prover.prove(Loopback.run(1, 200, 100).entries());
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0);
-        Ghost liar = new Ghost(link, options)) {
+        ScriptedSender liar = new ScriptedSender(link, options)) {
       liar.awaitAdmitted();
       List<Entry> forged = new ArrayList<>(good.subList(0, 50));
       Entry third = forged.get(2);

@@ -57,7 +57,7 @@ public record PemFile(String setting, Path path) {
               + " -out NEW-FILE, and name that");
     }
     try {
-      return KeyForms.read(block, curve);
+      return PrivateKeyParser.read(block, curve);
     } catch (IllegalArgumentException e) {
       throw wrong("cannot be used: " + e.getMessage());
     }

@@ -71,11 +71,11 @@ class PemFileTest {
   @Test
   void readsKeysAsOlderToolsWriteThem() throws Exception {
     X509Bundle rsa = issue(Algorithm.rsa2048);
-    assertReads(rsa, OldKeyForms.pkcs1(rsa.getKeyPair().getPrivate()));
+    assertReads(rsa, LegacyKeyEncoder.pkcs1(rsa.getKeyPair().getPrivate()));
     for (Algorithm curve : new Algorithm[] {Algorithm.ecp256, Algorithm.ecp384}) {
       X509Bundle ec = issue(curve);
-      assertReads(ec, OldKeyForms.sec1(ec.getKeyPair().getPrivate(), true));
-      assertReads(ec, OldKeyForms.sec1(ec.getKeyPair().getPrivate(), false));
+      assertReads(ec, LegacyKeyEncoder.sec1(ec.getKeyPair().getPrivate(), true));
+      assertReads(ec, LegacyKeyEncoder.sec1(ec.getKeyPair().getPrivate(), false));
     }
   }
 
@@ -84,7 +84,7 @@ class PemFileTest {
     String old = "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\nAAAA";
     PemFile[] encrypted = {
       file("-----BEGIN RSA PRIVATE KEY-----\n" + old + "\n-----END RSA PRIVATE KEY-----\n"),
-      file(OldKeyForms.pem("ENCRYPTED PRIVATE KEY", new byte[100]))
+      file(LegacyKeyEncoder.pem("ENCRYPTED PRIVATE KEY", new byte[100]))
     };
     for (PemFile file : encrypted) {
       assertWrong(file::privateKey, "openssl pkey -in x.pem");
@@ -100,11 +100,12 @@ class PemFileTest {
     assertWrong(file("no PEM")::certificates, "no certificate");
     assertWrong(file("")::certificates, "no certificate");
     assertWrong(
-        file(OldKeyForms.pem("OPENSSH PRIVATE KEY", new byte[9]))::privateKey,
+        file(LegacyKeyEncoder.pem("OPENSSH PRIVATE KEY", new byte[9]))::privateKey,
         "cannot use its OPEN");
     assertWrong(file("-----BEGIN PRIVATE KEY-----\nMC4C")::privateKey, "has no end");
     assertWrong(
-        file(OldKeyForms.pem("EC PRIVATE KEY", new byte[] {0x30, 0x7f}))::privateKey, "damaged");
+        file(LegacyKeyEncoder.pem("EC PRIVATE KEY", new byte[] {0x30, 0x7f}))::privateKey,
+        "damaged");
   }
 
   @Test
@@ -139,7 +140,7 @@ class PemFileTest {
     String[] types = {"PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "CERTIFICATE"};
     Path path = Files.createTempFile("damaged", ".pem");
     try {
-      Files.writeString(path, OldKeyForms.pem(types[random.nextInt(types.length)], content));
+      Files.writeString(path, LegacyKeyEncoder.pem(types[random.nextInt(types.length)], content));
       PemFile file = new PemFile("the.setting", path);
       assertThatThrownBy(file::privateKey).isInstanceOf(ConfigException.class);
       assertThatThrownBy(file::certificates).isInstanceOf(ConfigException.class);

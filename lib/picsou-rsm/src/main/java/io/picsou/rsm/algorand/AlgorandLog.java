@@ -23,7 +23,7 @@ public final class AlgorandLog implements LogReaderFactory {
 
   /** The names of the marks that a reader keeps. Each is a hash of 32 bytes in Base64. */
   public static Set<String> marks() {
-    return Set.of(Chain.GENESIS_HASH, Chain.BLOCK_HASH);
+    return Set.of(ChainVerifier.GENESIS_HASH, ChainVerifier.BLOCK_HASH);
   }
 
   /** Whether a mark has the right form. */

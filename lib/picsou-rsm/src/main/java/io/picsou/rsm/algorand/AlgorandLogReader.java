@@ -17,7 +17,7 @@ import java.util.Map;
  */
 final class AlgorandLogReader implements CommittedLogReader {
   private final long base;
-  private final Chain chain;
+  private final ChainVerifier chain;
   private final BlockFetcher blocks;
 
   /** The marks of the run that was returned last. */
@@ -28,7 +28,7 @@ final class AlgorandLogReader implements CommittedLogReader {
 
   AlgorandLogReader(AlgorandConfig config, LogPosition after) {
     this.base = config.baseRound();
-    this.chain = new Chain(config.endpoint().toString(), base + after.sequence(), after);
+    this.chain = new ChainVerifier(config.endpoint().toString(), base + after.sequence(), after);
     this.blocks = new BlockFetcher(config, chain);
   }
 

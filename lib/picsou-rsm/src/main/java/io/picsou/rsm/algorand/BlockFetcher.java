@@ -1,6 +1,6 @@
 package io.picsou.rsm.algorand;
 
-import io.picsou.rsm.algorand.Algod.Answer;
+import io.picsou.rsm.algorand.AlgodClient.Answer;
 import io.picsou.rsm.internal.Backoff;
 import java.io.EOFException;
 import java.io.IOException;
@@ -38,11 +38,11 @@ final class BlockFetcher {
     BLOCK
   }
 
-  private final Algod node;
-  private final Chain chain;
+  private final AlgodClient node;
+  private final ChainVerifier chain;
   private final Backoff backoff;
   private final int requests;
-  private final NodeTrouble trouble;
+  private final NodeErrors trouble;
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /** The blocks that were asked for, by their rounds. */
@@ -63,12 +63,12 @@ final class BlockFetcher {
   private long resumeNanos = System.nanoTime();
   private String outage;
 
-  BlockFetcher(AlgorandConfig config, Chain chain) {
-    this.node = new Algod(config);
+  BlockFetcher(AlgorandConfig config, ChainVerifier chain) {
+    this.node = new AlgodClient(config);
     this.chain = chain;
     this.backoff = config.backoff();
     this.requests = config.catchUpRequests();
-    this.trouble = new NodeTrouble(node.toString());
+    this.trouble = new NodeErrors(node.toString());
   }
 
   /**

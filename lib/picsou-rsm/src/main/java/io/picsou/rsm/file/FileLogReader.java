@@ -40,7 +40,7 @@ public final class FileLogReader implements CommittedLogReader {
 
   private final Path path;
   private final IfMissing ifMissing;
-  private final TailWatch tailWatch;
+  private final TornTailTracker tailWatch;
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /** Behind the last entry that was returned; its offset may be only a guess at first. */
@@ -53,7 +53,7 @@ public final class FileLogReader implements CommittedLogReader {
     this.path = path;
     this.place = place;
     this.ifMissing = ifMissing;
-    this.tailWatch = new TailWatch(path);
+    this.tailWatch = new TornTailTracker(path);
   }
 
   /** Reads from behind a sequence, 0 for all; waits for a file that is missing. */

@@ -14,13 +14,13 @@ import java.util.concurrent.TimeUnit;
  * replicas and all runs have the same log.
  */
 public final class GeneratorReader implements CommittedLogReader {
-  private final Template template;
+  private final EntryTemplate template;
   private final long limit;
   private final CountDownLatch closed = new CountDownLatch(1);
   private long next;
 
   private GeneratorReader(int payloadBytes, long after, long limit) {
-    this.template = new Template(payloadBytes);
+    this.template = new EntryTemplate(payloadBytes);
     this.limit = limit;
     this.next = after + 1;
   }
@@ -52,7 +52,7 @@ public final class GeneratorReader implements CommittedLogReader {
 
   /** The entry of a sequence in the log with payloads of that size; slow, for comparison. */
   public static Entry entry(long sequence, int payloadBytes) {
-    return new Template(payloadBytes).run(sequence, 1).entries().get(0);
+    return new EntryTemplate(payloadBytes).run(sequence, 1).entries().get(0);
   }
 
   @Override

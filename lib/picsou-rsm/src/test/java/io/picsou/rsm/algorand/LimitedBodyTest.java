@@ -48,7 +48,7 @@ class LimitedBodyTest {
         .isInstanceOfSatisfying(
             ExecutionException.class,
             failure ->
-                assertThatThrownBy(() -> new NodeTrouble("http://node:1").throwIfTooLarge(failure))
+                assertThatThrownBy(() -> new NodeErrors("http://node:1").throwIfTooLarge(failure))
                     .isInstanceOf(RsmException.class)
                     .hasMessageContainingAll("http://node:1", "more than 10 bytes"));
   }

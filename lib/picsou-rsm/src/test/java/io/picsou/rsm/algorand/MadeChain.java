@@ -44,7 +44,7 @@ public final class MadeChain {
     for (int more = random.nextInt(16); more > 0; more--) {
       header.put("z" + more, more % 2 == 0 ? bytes(more) : List.of(more, true, Map.of("a", "b")));
     }
-    previous = hash(Pack.of(header));
+    previous = hash(MessagePackWriter.of(header));
     Map<String, Object> block = new TreeMap<>(header);
     if (random.nextBoolean()) {
       block.put("txns", Collections.nCopies(random.nextInt(20), Map.of("txn", bytes(100))));
@@ -59,8 +59,8 @@ public final class MadeChain {
                 Map.of("dig", previous),
                 "vote",
                 List.of(bytes(50), bytes(50)));
-    blocks.add(Pack.of(block));
-    answers.add(Pack.of(Map.of("block", block, "cert", certificate)));
+    blocks.add(MessagePackWriter.of(block));
+    answers.add(MessagePackWriter.of(Map.of("block", block, "cert", certificate)));
   }
 
   private byte[] bytes(int length) {

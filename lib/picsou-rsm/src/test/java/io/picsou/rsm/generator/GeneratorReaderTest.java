@@ -52,7 +52,7 @@ class GeneratorReaderTest {
 
   @Example
   void runsEndWithTheTemplateAndGoOnBehindIt() throws Exception {
-    int inTemplate = Template.MAX_BYTES / (EntryCodec.OVERHEAD_BYTES + 100);
+    int inTemplate = EntryTemplate.MAX_BYTES / (EntryCodec.OVERHEAD_BYTES + 100);
     try (GeneratorReader reader = GeneratorReader.open(100, 0)) {
       Frame first = Frame.verified(reader.read(1 << 20, NOW).bytes());
       Frame second = Frame.verified(reader.read(1 << 20, NOW).bytes());

@@ -90,7 +90,7 @@ public final class BatchCodec {
   }
 
   /** Frames are wrapped, not copied: gRPC copies them once, into its network buffers. */
-  public static Wire.Batch encode(Epochs epochs, List<Message> messages, WireAcks acks) {
+  public static Wire.Batch encode(Epochs epochs, List<Message> messages, AckEncoder acks) {
     Wire.Batch.Builder batch =
         Wire.Batch.newBuilder()
             .setSendingEpoch(epochs.sending())
@@ -126,7 +126,7 @@ public final class BatchCodec {
     return new Decoded(epochs, messages, corrupt, problem, List.of(), 0);
   }
 
-  private static Wire.Message encode(Message message, WireAcks acks) {
+  private static Wire.Message encode(Message message, AckEncoder acks) {
     Wire.Message.Builder out = Wire.Message.newBuilder();
     if (message instanceof Message.Data data) {
       out.setData(
@@ -187,7 +187,7 @@ public final class BatchCodec {
     };
   }
 
-  private static Wire.Acknowledge.Builder acknowledge(Message.Acknowledge told, WireAcks acks) {
+  private static Wire.Acknowledge.Builder acknowledge(Message.Acknowledge told, AckEncoder acks) {
     Wire.Acknowledge.Builder out = Wire.Acknowledge.newBuilder();
     for (long word : told.heard()) {
       out.addHeard(word);

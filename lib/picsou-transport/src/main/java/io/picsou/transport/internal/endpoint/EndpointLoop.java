@@ -10,14 +10,14 @@ import io.picsou.core.protocol.Protocol;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.TlsFiles;
-import io.picsou.transport.internal.address.Whereabouts;
+import io.picsou.transport.internal.address.PeerAddressResolver;
 import io.picsou.transport.internal.grpc.GrpcFactory;
-import io.picsou.transport.internal.handshake.Identity;
+import io.picsou.transport.internal.handshake.EndpointIdentity;
 import io.picsou.transport.internal.handshake.TlsContexts;
 import io.picsou.transport.internal.loop.Driver;
 import io.picsou.transport.internal.loop.LingerTime;
-import io.picsou.transport.internal.peer.Network;
-import io.picsou.transport.internal.peer.Reception;
+import io.picsou.transport.internal.peer.ConnectionAcceptor;
+import io.picsou.transport.internal.peer.PeerNetwork;
 import io.picsou.transport.metrics.Figures;
 import io.picsou.transport.settings.HostPort;
 import java.io.UncheckedIOException;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * network. One cycle of the driver: messages go into the core, time passes, what the application
  * has goes in, what comes out goes to the peers.
  */
-public final class EndpointLoop implements Driver.Work, Network.Inlet {
+public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   /** The application's side of the core. Called by the driver thread only. */
   public interface Application {
     /**
@@ -57,7 +57,7 @@ public final class EndpointLoop implements Driver.Work, Network.Inlet {
 
   private final boolean vouches;
 
-  private final Network network;
+  private final PeerNetwork network;
   private final Driver driver;
   private final Set<String> reported = new HashSet<>();
   private Application application;
@@ -66,7 +66,7 @@ public final class EndpointLoop implements Driver.Work, Network.Inlet {
   private boolean ticked;
   private volatile NetworkCounters counters = new NetworkCounters(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-  public EndpointLoop(Identity identity, Protocol core) {
+  public EndpointLoop(EndpointIdentity identity, Protocol core) {
     this.core = core;
     this.vouches = identity.vouches();
     for (int id = 0; !vouches && id < identity.link().sending().size(); id++) {
@@ -80,7 +80,7 @@ public final class EndpointLoop implements Driver.Work, Network.Inlet {
                     identity.options().batching().linger(),
                     identity.peers(),
                     Driver.runningPerProcessor()));
-    this.network = new Network(identity, driver, this, System.nanoTime());
+    this.network = new PeerNetwork(identity, driver, this, System.nanoTime());
   }
 
   /**
@@ -89,8 +89,8 @@ public final class EndpointLoop implements Driver.Work, Network.Inlet {
    * @throws UncheckedIOException if there is none; says what is wrong with the best one
    */
   public int listen() {
-    Reception reception = network.receive();
-    List<HostPort> addresses = Whereabouts.toListen(network.identity());
+    ConnectionAcceptor reception = network.receive();
+    List<HostPort> addresses = PeerAddressResolver.toListen(network.identity());
     UncheckedIOException failure = null;
     for (HostPort address : addresses) {
       try {
@@ -114,8 +114,8 @@ public final class EndpointLoop implements Driver.Work, Network.Inlet {
     throw failure;
   }
 
-  private Server serve(Reception reception, String address) {
-    Identity identity = network.identity();
+  private Server serve(ConnectionAcceptor reception, String address) {
+    EndpointIdentity identity = network.identity();
     String owner = identity.self() + " of link " + identity.link().id();
     TlsFiles tls = identity.options().tls();
     SslContext context = tls == null ? null : new TlsContexts(tls).server();
@@ -134,7 +134,7 @@ public final class EndpointLoop implements Driver.Work, Network.Inlet {
 
   @Override
   public long run(long nowNanos) {
-    if (!ticked || Network.until(core.nextDeadlineNanos(), nowNanos) == 0) {
+    if (!ticked || PeerNetwork.until(core.nextDeadlineNanos(), nowNanos) == 0) {
       ticked = true;
       core.tick(nowNanos);
       transmit();
@@ -151,7 +151,8 @@ public final class EndpointLoop implements Driver.Work, Network.Inlet {
     if (more && !network.congested(nowNanos)) {
       return 0;
     }
-    return Math.min(network.idleNanos(nowNanos), Network.until(core.nextDeadlineNanos(), nowNanos));
+    return Math.min(
+        network.idleNanos(nowNanos), PeerNetwork.until(core.nextDeadlineNanos(), nowNanos));
   }
 
   /** Passes on what the core has to send. */
@@ -225,7 +226,7 @@ public final class EndpointLoop implements Driver.Work, Network.Inlet {
 
   /** What the endpoint shows: its own figures, and those of its connections. */
   public List<Figures> figures(List<Supplier<? extends Record>> own) {
-    return new EndpointFigures(network.identity(), network.remotes()).with(own);
+    return new EndpointMetrics(network.identity(), network.remotes()).with(own);
   }
 
   public String status() {

@@ -124,7 +124,8 @@ public final class GrpcFactory {
         DirectChannel.builder(HostPort.parse(address))
             .eventLoopGroup(LOOPS)
             .channelFactory(
-                () -> LargeFrames.on(EPOLL ? new EpollSocketChannel() : new NioSocketChannel()))
+                () ->
+                    LargeHttp2Frames.on(EPOLL ? new EpollSocketChannel() : new NioSocketChannel()))
             .directExecutor();
     return (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
         .disableRetry()
@@ -186,7 +187,7 @@ public final class GrpcFactory {
   private static ServerChannel serverChannel(
       NonGrpcConnectionFilter filter, HandshakeLimits limits) {
     ServerChannel server =
-        LargeFrames.onAccepted(
+        LargeHttp2Frames.onAccepted(
             EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel());
     if (filter != null) {
       server.pipeline().addLast(filter);

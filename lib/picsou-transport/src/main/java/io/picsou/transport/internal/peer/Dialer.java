@@ -7,11 +7,11 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.Wire;
-import io.picsou.transport.internal.address.Places;
-import io.picsou.transport.internal.address.Whereabouts;
+import io.picsou.transport.internal.address.AddressRotation;
+import io.picsou.transport.internal.address.PeerAddressResolver;
 import io.picsou.transport.internal.codec.BatchMarshaller;
 import io.picsou.transport.internal.grpc.GrpcFactory;
-import io.picsou.transport.internal.handshake.Greeting;
+import io.picsou.transport.internal.handshake.HandshakeValidator;
 import io.picsou.transport.internal.handshake.PeerText;
 import io.picsou.transport.settings.HostPort;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * each pause. Every attempt has a channel of its own, so that addresses are looked up anew and
  * gRPC's own back-off does not add to this one. Driver thread only.
  */
-final class Dialer implements Session.Owner {
+final class Dialer implements PeerSession.Owner {
   /** Opens channels to an address. */
   @FunctionalInterface
   public interface Channels {
@@ -40,21 +40,21 @@ final class Dialer implements Session.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
 
   private final RemotePeer remote;
-  private final Network network;
+  private final PeerNetwork network;
   private final Channels channels;
   private final ConnectionOptions options;
 
   /** Null for a peer that can only be at its address. */
-  private final Whereabouts whereabouts;
+  private final PeerAddressResolver whereabouts;
 
-  private final Places places = new Places();
+  private final AddressRotation places = new AddressRotation();
   private boolean lookingUp;
 
   /** The message about this round if it finds nobody. */
   private String report;
 
   private ManagedChannel channel;
-  private Session session;
+  private PeerSession session;
   private int failures;
   private long dialledNanos;
 
@@ -66,9 +66,9 @@ final class Dialer implements Session.Owner {
    */
   Dialer(
       RemotePeer remote,
-      Network network,
+      PeerNetwork network,
       Channels channels,
-      Whereabouts whereabouts,
+      PeerAddressResolver whereabouts,
       long nowNanos) {
     this.remote = remote;
     this.whereabouts = whereabouts;
@@ -102,17 +102,17 @@ final class Dialer implements Session.Owner {
   }
 
   @Override
-  public void greeted(Session answered, Wire.Hello hello, long nowNanos) {
+  public void greeted(PeerSession answered, Wire.Hello hello, long nowNanos) {
     if (answered != session) {
       return;
     }
     Status refusal = network.greeting().refusal(hello, answered.tlsSession());
     if (refusal != null) {
       miss("refused: " + refusal.getDescription(), true, nowNanos);
-    } else if (!Greeting.peer(hello).equals(remote.peer())) {
+    } else if (!HandshakeValidator.peer(hello).equals(remote.peer())) {
       miss(
           "refused: "
-              + Greeting.peer(hello)
+              + HandshakeValidator.peer(hello)
               + " answers there; correct the addresses in picsou.receiving.replicas",
           whereabouts == null,
           nowNanos);
@@ -128,12 +128,12 @@ final class Dialer implements Session.Owner {
   }
 
   @Override
-  public void received(Session from, Session.Inbound batch, long nowNanos) {
+  public void received(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
     network.received(from, batch, nowNanos);
   }
 
   @Override
-  public void closed(Session ended, Status status, long nowNanos) {
+  public void closed(PeerSession ended, Status status, long nowNanos) {
     ended.ended();
     if (ended == session && connected()) {
       fail(reason(status), isRefusal(status), nowNanos);

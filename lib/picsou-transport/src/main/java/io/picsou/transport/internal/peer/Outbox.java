@@ -5,8 +5,8 @@ import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
 import io.picsou.transport.BatchOptions;
 import io.picsou.transport.Wire;
+import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
-import io.picsou.transport.internal.codec.WireAcks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ final class Outbox {
 
   private final BatchOptions options;
   private final OutboxPool pool;
-  private final WireAcks acks;
+  private final AckEncoder acks;
   private final ArrayDeque<Message> entries = new ArrayDeque<>();
   private final ArrayDeque<Message> requests = new ArrayDeque<>();
   private final ArrayDeque<Message> vouches = new ArrayDeque<>();
@@ -37,7 +37,7 @@ final class Outbox {
   private long entryBytes;
   private long dropped;
 
-  Outbox(BatchOptions options, OutboxPool pool, WireAcks acks) {
+  Outbox(BatchOptions options, OutboxPool pool, AckEncoder acks) {
     this.options = options;
     this.pool = pool;
     this.acks = acks;

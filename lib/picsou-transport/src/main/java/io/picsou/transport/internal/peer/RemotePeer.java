@@ -17,8 +17,8 @@ public final class RemotePeer {
   private final String address;
   private final Outbox outbox;
   private final Congestion congestion;
-  private final Presence presence = new Presence(this);
-  private Session session;
+  private final PeerConnectionState presence = new PeerConnectionState(this);
+  private PeerSession session;
   private long incarnation;
 
   /**
@@ -53,7 +53,7 @@ public final class RemotePeer {
     return address;
   }
 
-  Session session() {
+  PeerSession session() {
     return session;
   }
 
@@ -65,7 +65,7 @@ public final class RemotePeer {
     return dropped;
   }
 
-  void connected(Session accepted, Wire.Hello hello) {
+  void connected(PeerSession accepted, Wire.Hello hello) {
     accepted.accept(peer);
     session = accepted;
     incarnation = hello.getIncarnation();
@@ -177,8 +177,8 @@ public final class RemotePeer {
   }
 
   /** Any thread. */
-  public PeerFigures figures() {
-    return new PeerFigures(
+  public PeerMetrics figures() {
+    return new PeerMetrics(
         presence.isConnected() ? 1 : 0,
         presence.state(),
         presence.connections(),

@@ -30,7 +30,7 @@ class BatchCodecTest {
   @Property(tries = 200)
   void whatIsEncodedIsDecoded(@ForAll("messages") List<Message> messages) {
     Epochs epochs = new Epochs(3, 4);
-    Wire.Batch batch = BatchCodec.encode(epochs, messages, new WireAcks());
+    Wire.Batch batch = BatchCodec.encode(epochs, messages, new AckEncoder());
     int bound = messages.stream().mapToInt(BatchCodec::wireBytes).sum();
     assertThat(batch.getSerializedSize()).isLessThanOrEqualTo(16 + bound);
 
@@ -50,7 +50,7 @@ class BatchCodecTest {
     Message good = new Message.Data(Loopback.run(1, 3, 50), false, 0);
     Message bad = new Message.Data(Loopback.run(4, 6, 50), false, 0);
     Wire.Batch.Builder batch =
-        BatchCodec.encode(new Epochs(0, 0), List.of(bad, good), new WireAcks()).toBuilder();
+        BatchCodec.encode(new Epochs(0, 0), List.of(bad, good), new AckEncoder()).toBuilder();
     byte[] frame = batch.getMessages(0).getData().getFrame().toByteArray();
     frame[frame.length - 1] ^= 1;
     batch.getMessagesBuilder(0).getDataBuilder().setFrame(ByteString.copyFrom(frame));
@@ -90,7 +90,7 @@ class BatchCodecTest {
     Descriptor known =
         FileDescriptor.buildFrom(file, new FileDescriptor[0]).getMessageTypes().get(0);
     Message told = new Message.Probe(7, 9, 5, new long[] {6, 8});
-    Wire.Batch batch = BatchCodec.encode(new Epochs(0, 0), List.of(told), new WireAcks());
+    Wire.Batch batch = BatchCodec.encode(new Epochs(0, 0), List.of(told), new AckEncoder());
 
     DynamicMessage read =
         DynamicMessage.parseFrom(known, batch.getMessages(0).getProbe().toByteString());

@@ -39,7 +39,7 @@ class BatchParserTest {
             new Message.Probe(1, 2),
             new Message.Data(Loopback.run(1, 3, 10_000), true, 7),
             new Message.Forward(Loopback.run(4, 5, 10_000), new Ack(1, 2, new long[] {4})));
-    byte[] bytes = BatchCodec.encode(new Epochs(3, 4), sent, new WireAcks()).toByteArray();
+    byte[] bytes = BatchCodec.encode(new Epochs(3, 4), sent, new AckEncoder()).toByteArray();
     List<byte[]> written = new ArrayList<>();
     var stream =
         new ByteArrayInputStream(bytes) {

@@ -120,7 +120,7 @@ class WireFuzzTest {
   }
 
   private static byte[] encode(List<Message> messages) {
-    return BatchCodec.encode(new Epochs(3, 4), messages, new WireAcks()).toByteArray();
+    return BatchCodec.encode(new Epochs(3, 4), messages, new AckEncoder()).toByteArray();
   }
 
   /** Well-formed fields with random numbers and types. */

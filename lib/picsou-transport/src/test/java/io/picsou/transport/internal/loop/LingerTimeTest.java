@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.protocol.Peer;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.Loopback;
-import io.picsou.transport.internal.handshake.Identity;
+import io.picsou.transport.internal.handshake.EndpointIdentity;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +40,7 @@ class LingerTimeTest {
   void anEndpointHasStreamsWithTheOtherClusterAndReceiversWithTheirPeers() {
     var link = Loopback.link("peers", 4, 7);
     var options = EndpointOptions.defaults();
-    assertThat(Identity.of(link, Peer.sender(0), options).peers()).isEqualTo(7);
-    assertThat(Identity.of(link, Peer.receiver(0), options).peers()).isEqualTo(10);
+    assertThat(EndpointIdentity.of(link, Peer.sender(0), options).peers()).isEqualTo(7);
+    assertThat(EndpointIdentity.of(link, Peer.receiver(0), options).peers()).isEqualTo(10);
   }
 }

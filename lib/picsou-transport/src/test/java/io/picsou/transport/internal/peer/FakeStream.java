@@ -20,8 +20,8 @@ final class FakeStream extends ServerCallStreamObserver<Wire.Batch> {
   private boolean closed;
 
   /** A session over this stream, as if a peer had dialled. */
-  Session session(Driver driver) {
-    Session session = new Session(null, driver, new InboundBudget(1), null);
+  PeerSession session(Driver driver) {
+    PeerSession session = new PeerSession(null, driver, new InboundBudget(1), null);
     session.serve(this, null);
     requested = 0;
     return session;

@@ -9,8 +9,8 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.transport.BatchOptions;
 import io.picsou.transport.Loopback;
+import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
-import io.picsou.transport.internal.codec.WireAcks;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class OutboxTest {
 
   private final OutboxPool pool = new OutboxPool(2 * COST);
   private final Outbox outbox =
-      new Outbox(new BatchOptions(2 * COST, Duration.ZERO, 4 * COST), pool, new WireAcks());
+      new Outbox(new BatchOptions(2 * COST, Duration.ZERO, 4 * COST), pool, new AckEncoder());
 
   private void add(Message message) {
     outbox.add(new Envelope(Peer.receiver(0), new Epochs(0, 0), message));
@@ -77,8 +77,8 @@ class OutboxTest {
   void thePoolIsRoomBeyondItsOwn() {
     OutboxPool large = new OutboxPool(6 * COST);
     BatchOptions options = new BatchOptions(COST, Duration.ZERO, COST);
-    Outbox greedy = new Outbox(options, large, new WireAcks());
-    Outbox modest = new Outbox(options, large, new WireAcks());
+    Outbox greedy = new Outbox(options, large, new AckEncoder());
+    Outbox modest = new Outbox(options, large, new AckEncoder());
     for (int sequence = 1; sequence <= 10; sequence++) {
       greedy.add(new Envelope(Peer.receiver(0), new Epochs(0, 0), data(sequence)));
     }

@@ -10,8 +10,8 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.transport.BatchOptions;
 import io.picsou.transport.Loopback;
 import io.picsou.transport.Wire;
+import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
-import io.picsou.transport.internal.codec.WireAcks;
 import io.picsou.transport.internal.loop.Driver;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +38,7 @@ class RemotePeerTest {
           new Outbox(
               new BatchOptions(COST, Duration.ZERO, (long) CAPACITY * COST),
               new OutboxPool(0),
-              new WireAcks()));
+              new AckEncoder()));
   private long next = 1;
 
   @BeforeEach

@@ -1,0 +1,71 @@
+package io.picsou.rsm.algorand;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Writes MessagePack as Algorand does: the shortest form, keys in order. */
+final class MessagePackWriter {
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+  private MessagePackWriter() {}
+
+  static byte[] of(Object value) {
+    MessagePackWriter pack = new MessagePackWriter();
+    pack.write(value);
+    return pack.out.toByteArray();
+  }
+
+  private void write(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      head(0x80, 15, 0xde, map.size());
+      new TreeMap<>(map)
+          .forEach(
+              (key, each) -> {
+                write(key);
+                write(each);
+              });
+    } else if (value instanceof List<?> list) {
+      head(0x90, 15, 0xdc, list.size());
+      list.forEach(this::write);
+    } else if (value instanceof String text) {
+      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+      head(0xa0, 31, 0xda, bytes.length);
+      out.writeBytes(bytes);
+    } else if (value instanceof byte[] bytes) {
+      out.write(0xc5);
+      number(bytes.length, 2);
+      out.writeBytes(bytes);
+    } else if (value instanceof Boolean truth) {
+      out.write(truth ? 0xc3 : 0xc2);
+    } else {
+      whole(((Number) value).longValue());
+    }
+  }
+
+  private void head(int shortForm, int most, int longForm, int size) {
+    if (size <= most) {
+      out.write(shortForm + size);
+    } else {
+      out.write(longForm);
+      number(size, 2);
+    }
+  }
+
+  private void whole(long value) {
+    if (value >= 0 && value < 0x80) {
+      out.write((int) value);
+    } else {
+      out.write(0xcf);
+      number(value, 8);
+    }
+  }
+
+  private void number(long value, int bytes) {
+    for (int i = bytes - 1; i >= 0; i--) {
+      out.write((int) (value >>> (i * Byte.SIZE)));
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.picsou.transport.internal.endpoint;
+
+import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.Side;
+import io.picsou.transport.internal.handshake.EndpointIdentity;
+import io.picsou.transport.internal.peer.PeerMetrics;
+import io.picsou.transport.internal.peer.RemotePeer;
+import io.picsou.transport.metrics.Figures;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Names the figures of an endpoint and of its peers. */
+record EndpointMetrics(EndpointIdentity identity, Collection<RemotePeer> remotes) {
+  /**
+   * How an endpoint gets on with its peers.
+   *
+   * @param peersConnected peers with a connection
+   * @param peersAway peers without one
+   * @param reconnects connections that replaced an earlier one
+   */
+  private record Peers(long peersConnected, long peersAway, long reconnects) {}
+
+  /**
+   * All of them.
+   *
+   * @param own what the endpoint itself has to tell
+   */
+  List<Figures> with(List<Supplier<? extends Record>> own) {
+    String end = name(identity.self().side());
+    List<Supplier<? extends Record>> all = new ArrayList<>(own);
+    all.add(this::peers);
+    List<Figures> figures = new ArrayList<>();
+    figures.add(new Figures(end, tags(), all));
+    for (RemotePeer remote : remotes) {
+      Peer peer = remote.peer();
+      Map<String, String> tags = tags();
+      tags.put("peer", name(peer.side()) + "-" + peer.replica());
+      figures.add(new Figures(end + "-peer", tags, List.of(remote::figures)));
+    }
+    return figures;
+  }
+
+  private Map<String, String> tags() {
+    Map<String, String> tags = new LinkedHashMap<>();
+    tags.put("link", identity.link().id());
+    tags.put("replica", Integer.toString(identity.self().replica()));
+    return tags;
+  }
+
+  private static String name(Side side) {
+    return side == Side.SENDING ? "sender" : "receiver";
+  }
+
+  private Peers peers() {
+    long connected = 0;
+    long reconnects = 0;
+    for (RemotePeer remote : remotes) {
+      PeerMetrics peer = remote.figures();
+      connected += peer.connected();
+      reconnects += Math.max(0, peer.connections() - 1);
+    }
+    return new Peers(connected, remotes.size() - connected, reconnects);
+  }
+}

@@ -1,0 +1,96 @@
+package io.picsou.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.transport.metrics.Figures;
+import io.picsou.transport.metrics.Meaning;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.management.ObjectName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What the two ends of a link show while it works, stands still and ends. */
+@Timeout(120)
+class MetricsIT {
+  private static final long ENTRIES = 1_000;
+
+  @Test
+  void showWhetherTheLinkKeepsUp() throws Exception {
+    try (LinkFixture fixture =
+        new LinkFixture(Loopback.link("fig,\"*", 1, 3), Loopback.options(), ENTRIES, 100, 100)) {
+      fixture.startSender(0);
+      Figures sender = fixture.sender(0).figures().get(0);
+      await().until(() -> sender.values().get("LagEntries").equals(ENTRIES));
+      assertThat(sender.values())
+          .containsEntry("LastEntry", 0L)
+          .containsEntry("PeersConnected", 0L)
+          .containsEntry("PeersAway", 3L);
+      assertThat((long) sender.values().get("LagBytes")).isGreaterThan(100 * ENTRIES);
+      assertThat((double) sender.values().get("LagSeconds")).isPositive();
+
+      fixture.startReceiver(0);
+      fixture.startReceiver(1);
+      fixture.awaitAllDelivered();
+
+      Figures receiver = fixture.receiver(0).figures().get(0);
+      for (Figures end : List.of(sender, receiver)) {
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(end.values())
+                        .containsEntry("LastEntry", ENTRIES)
+                        .containsEntry("LagEntries", 0L)
+                        .containsEntry("LagBytes", 0L)
+                        .containsEntry("LagSeconds", 0.0)
+                        .containsEntry("EntriesInFlight", 0L)
+                        .containsEntry("PeersConnected", 2L));
+      }
+      assertPeers(fixture.sender(0).figures());
+      assertMeanings(fixture.sender(0).figures(), fixture.receiver(0).figures());
+      fixture.stopReceiver(1);
+      await().until(() -> sender.values().get("PeersAway").equals(2L));
+      fixture.startReceiver(1);
+      await().until(() -> sender.values().get("Reconnects").equals(1L));
+    }
+    assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(all("fig,\"*"), null))
+        .isEmpty();
+  }
+
+  private static ObjectName all(String link) throws Exception {
+    return new ObjectName("io.picsou:link=" + ObjectName.quote(link) + ",*");
+  }
+
+  private static void assertPeers(List<Figures> figures) throws Exception {
+    assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(all("fig,\"*"), null))
+        .as("the sender with 3 peers, two receivers with 3 each")
+        .hasSize(4 + 4 + 4);
+    assertThat(figures.stream().skip(1))
+        .extracting(
+            peer -> peer.type() + " " + peer.tags().get("peer") + " " + state(peer.values()))
+        .satisfiesExactly(
+            first -> assertThat(first).isEqualTo("sender-peer receiver-0 1 connected"),
+            second -> assertThat(second).isEqualTo("sender-peer receiver-1 1 connected"),
+            third -> assertThat(third).startsWith("sender-peer receiver-2 0 not reachable"));
+  }
+
+  private static String state(Map<String, Object> peer) {
+    return peer.get("Connected") + " " + peer.get("State");
+  }
+
+  private static void assertMeanings(List<Figures> sender, List<Figures> receiver) {
+    Stream.concat(sender.stream(), receiver.stream())
+        .forEach(
+            figures ->
+                assertThat(figures.values().keySet())
+                    .as("figures of a %s, as the manual has them", figures.type())
+                    .containsExactlyInAnyOrderElementsOf(
+                        Meaning.ALL.stream()
+                            .filter(meaning -> meaning.types().contains(figures.type()))
+                            .map(Meaning::figure)
+                            .toList()));
+  }
+}

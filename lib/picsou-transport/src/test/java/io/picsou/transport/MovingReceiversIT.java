@@ -1,0 +1,95 @@
+package io.picsou.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Replica;
+import io.picsou.core.cluster.Thresholds;
+import io.picsou.local.LocalPorts;
+import io.picsou.transport.settings.HostPorts;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Receivers without an address of their own, as Connect moves them from worker to worker. */
+@Timeout(120)
+class MovingReceiversIT {
+  private static final int REPLICAS = 3;
+
+  private final HostPorts range = freeRange();
+  private final EndpointOptions options =
+      Loopback.options()
+          .withListen(range.toString())
+          .withPlaces(List.of(HostPorts.parse("no-such-host.invalid:7100"), range));
+
+  @Test
+  void areFoundWhereverTheyAre() throws IOException {
+    try (LinkFixture fixture = new LinkFixture(link("places"), options, 20_000, 100, 100)) {
+      fixture.startAll().awaitDelivered(1, 1_000);
+
+      fixture.stopReceiver(1);
+      try (ServerSocket other = new ServerSocket(range.first() + 1)) {
+        fixture.startReceiver(1);
+        assertThat(fixture.receiver(1).port()).isNotEqualTo(other.getLocalPort());
+        fixture.awaitAllDelivered();
+      }
+    }
+  }
+
+  /** Senders of older releases know fixed addresses only. */
+  @Test
+  void takeTheirOwnPortsWhateverTheOrder() {
+    try (LinkFixture fixture = new LinkFixture(link("order"), options, 10, 100, 10)) {
+      for (int i : new int[] {2, 0, 1}) {
+        fixture.startReceiver(i);
+        assertThat(fixture.receiver(i).port()).isEqualTo(range.first() + i);
+      }
+    }
+  }
+
+  /** Several links share the places, as connectors share workers. */
+  @Test
+  void areToldFromThoseOfOtherLinks() {
+    try (LinkFixture first = new LinkFixture(link("first"), options, 2_000, 100, 100);
+        LinkFixture second = new LinkFixture(link("second"), options, 2_000, 100, 100)) {
+      first.startAll();
+      second.startAll();
+      first.awaitAllDelivered();
+      second.awaitAllDelivered();
+    }
+  }
+
+  @Test
+  void areNamedWhenTheyAreNowhere() {
+    try (LinkFixture fixture = new LinkFixture(link("nowhere"), options, 10, 100, 10)) {
+      fixture.startSender(0);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(fixture.sender(0).status())
+                      .contains(
+                          "receiver 2: not found at any address in picsou.receiving.places, which are"
+                              + " 127.0.0.1:"));
+    }
+  }
+
+  private static Link link(String id) {
+    List<Replica> replicas =
+        IntStream.range(0, REPLICAS).mapToObj(i -> new Replica(i, "", 1)).toList();
+    Thresholds thresholds = Thresholds.crash(REPLICAS);
+    return new Link(
+        id, new Cluster("s", 0, replicas, thresholds), new Cluster("r", 0, replicas, thresholds));
+  }
+
+  /** Ports for two links and one more. */
+  private static HostPorts freeRange() {
+    int count = 2 * REPLICAS + 1;
+    int first = LocalPorts.range(count);
+    return new HostPorts("127.0.0.1", first, first + count - 1);
+  }
+}
