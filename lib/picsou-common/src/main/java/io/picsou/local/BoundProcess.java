@@ -6,18 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts programs that know nothing of this one and yet die with it, however it ends: even a kill
- * -9 closes the pipe that is their standard input, and a watcher beside each waits for just that.
+ * Starts programs that are killed when this JVM ends, even by {@code kill -9}. The end of the JVM
+ * closes a pipe, and a watcher process beside each program kills it when it reads the end of that
+ * pipe.
  */
 public final class BoundProcess {
-  /** The shell becomes the program, so that the process id is the program's own. */
+  /** The shell is replaced by the program, so that the process ID is the program's own. */
   private static final String SCRIPT =
       "exec 3<&0; (cat <&3 >/dev/null 2>&1; kill -9 $$ 2>/dev/null) >/dev/null 2>&1 &"
           + " exec \"$@\" 3<&- </dev/null";
 
   private BoundProcess() {}
 
-  /** A builder for a command, whose standard input it keeps for itself. */
+  /**
+   * Returns a builder for a command. The command's standard input is not usable, because it serves
+   * as the watched pipe.
+   */
   public static ProcessBuilder builder(List<String> command) {
     List<String> bound = new ArrayList<>(List.of("sh", "-c", SCRIPT, "sh"));
     bound.addAll(command);

@@ -9,17 +9,16 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Ports on the loopback interface for servers that a demo, a benchmark or a test starts on this
- * machine.
+ * Allocates loopback ports for the servers that demos, benchmarks and tests start.
  *
- * <p>No port is given out twice, not even to two processes: each takes whole blocks, and holds the
- * first port of a block open until it ends. All lie below the ports that the system gives to
- * outgoing connections, so a server that was killed finds its port still free. Thread-safe.
+ * <p>No port is allocated twice, even across processes: a process reserves a whole block by keeping
+ * its first port open until it exits. All ports are below the ephemeral range, so a server that was
+ * killed finds its port still free when it restarts. Thread-safe.
  */
 public final class LocalPorts {
-  private static final int LOWEST = 12_000;
-  private static final int BEYOND = 32_000;
-  private static final int BLOCK = 100;
+  private static final int FIRST_PORT = 12_000;
+  private static final int END_PORT = 32_000;
+  private static final int BLOCK_SIZE = 100;
 
   private static final List<ServerSocket> HELD = new ArrayList<>();
   private static int next;
@@ -28,61 +27,62 @@ public final class LocalPorts {
   private LocalPorts() {}
 
   /**
-   * A port that nobody listens on.
+   * Returns a free port.
    *
-   * @throws IllegalStateException if all are taken
+   * @throws IllegalStateException if all ports are taken
    */
   public static int next() {
     return range(1);
   }
 
   /**
-   * Several such ports, in any order.
+   * Returns several free ports, which need not be consecutive.
    *
-   * @throws IllegalStateException if there are not so many
+   * @throws IllegalStateException if too few ports are free
    */
   public static List<Integer> next(int count) {
     return Stream.generate(LocalPorts::next).limit(count).toList();
   }
 
   /**
-   * The first of several such ports in a row.
+   * Returns the first of several consecutive free ports.
    *
    * @param count 1 to 99
-   * @throws IllegalStateException if there are not so many
+   * @throws IllegalStateException if too few ports are free
    */
   public static synchronized int range(int count) {
-    if (count >= BLOCK) {
-      throw new IllegalArgumentException("at most " + (BLOCK - 1) + " ports in a row");
+    if (count >= BLOCK_SIZE) {
+      throw new IllegalArgumentException("at most " + (BLOCK_SIZE - 1) + " ports in a row");
     }
     int first = next;
     while (next < first + count) {
       if (next == end) {
-        takeBlock();
+        reserveBlock();
         first = next;
       }
-      if (!isFree(next++)) {
+      int port = next++;
+      if (!isFree(port)) {
         first = next;
       }
     }
     return first;
   }
 
-  private static void takeBlock() {
-    int blocks = (BEYOND - LOWEST) / BLOCK;
+  private static void reserveBlock() {
+    int blocks = (END_PORT - FIRST_PORT) / BLOCK_SIZE;
     int start = ThreadLocalRandom.current().nextInt(blocks);
     for (int i = 0; i < blocks; i++) {
-      int first = LOWEST + (start + i) % blocks * BLOCK;
+      int first = FIRST_PORT + (start + i) % blocks * BLOCK_SIZE;
       try {
         HELD.add(open(first));
         next = first + 1;
-        end = first + BLOCK;
+        end = first + BLOCK_SIZE;
         return;
       } catch (IOException taken) {
-        // by another process, which has the whole block
+        // Another process has reserved this block.
       }
     }
-    throw new IllegalStateException("no free ports between " + LOWEST + " and " + BEYOND);
+    throw new IllegalStateException("no free ports between " + FIRST_PORT + " and " + END_PORT);
   }
 
   private static boolean isFree(int port) {

@@ -15,9 +15,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * gRPC channels that connect to a host directly. gRPC's own way to a host refuses names with
- * underscores, and goes through the proxy that the Java-wide {@code https.proxyHost} names. That
- * proxy is for web sites: Kafka's clients go past it, and so do links and etcd connections.
+ * Builds gRPC channels that connect directly to a host. gRPC's default resolver rejects host names
+ * with underscores, and uses the JVM-wide {@code https.proxyHost}. That proxy is meant for web
+ * traffic: Kafka's clients bypass it, and so do links and etcd connections.
  */
 public final class DirectChannel {
   private static final String SCHEME = "picsou-direct";
@@ -28,10 +28,14 @@ public final class DirectChannel {
 
   private DirectChannel() {}
 
-  /** Starts a channel to an address. It looks the host up whenever it connects. */
+  /**
+   * Returns a builder for a channel to an address. The channel resolves the host each time it
+   * connects.
+   */
   public static NettyChannelBuilder builder(HostPort address) {
     try {
-      // A random start, because a link makes a new channel for each attempt.
+      // The rotation of addresses starts at random, because a link creates a new channel for
+      // each attempt.
       AtomicInteger lookUps = new AtomicInteger(ThreadLocalRandom.current().nextInt(1 << 16));
       return NettyChannelBuilder.forTarget(new URI(SCHEME, "", "/" + address, null).toASCIIString())
           .setNameResolverArg(DirectResolver.LOOK_UPS, lookUps);
@@ -58,7 +62,7 @@ public final class DirectChannel {
       return true;
     }
 
-    /** The lowest, so that targets without a scheme stay with gRPC's own resolver. */
+    /** The lowest priority, so that targets without a scheme still use gRPC's own resolver. */
     @Override
     protected int priority() {
       return 0;

@@ -17,11 +17,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Looks up the addresses of one host by Java's own means. gRPC calls it in the channel's
- * synchronization context only; the look-up itself blocks, so another thread does it.
+ * Resolves one host with the JDK's resolver. gRPC calls this class only in the channel's
+ * synchronization context. The lookup blocks, so it runs on the offload executor.
  */
 final class DirectResolver extends NameResolver {
-  /** Counts the look-ups of a channel, which makes a new resolver each time it leaves idleness. */
+  /**
+   * Counts the lookups of a channel. It outlives the resolver, because a channel creates a new one
+   * each time it leaves the idle state.
+   */
   static final Args.Key<AtomicInteger> LOOK_UPS = Args.Key.create("look-ups");
 
   private final AtomicInteger lookUps;
@@ -37,8 +40,9 @@ final class DirectResolver extends NameResolver {
   }
 
   /**
-   * TLS checks the server's certificate for the host in here. gRPC finds it by {@link URI}; where
-   * that does not know the form, gRPC takes all of this for the host, so the port stays out.
+   * Returns the authority against which TLS verifies the server's certificate. gRPC extracts the
+   * host with {@link URI}. If that cannot parse the name, gRPC treats the whole authority as the
+   * host, so the port must be left out.
    */
   @Override
   public String getServiceAuthority() {
@@ -81,8 +85,9 @@ final class DirectResolver extends NameResolver {
   }
 
   /**
-   * gRPC stays with the first address that accepts a connection, even if the server there hangs. So
-   * each look-up starts at another address, within the address family that Java prefers.
+   * Rotates the addresses of the family that Java prefers, so that each lookup starts at a
+   * different one. Otherwise gRPC would always pick the first address that accepts a connection,
+   * even if the server there hangs.
    */
   static List<InetAddress> rotated(InetAddress[] found, int distance) {
     List<InetAddress> preferred = new ArrayList<>();
@@ -90,7 +95,8 @@ final class DirectResolver extends NameResolver {
     for (InetAddress each : found) {
       (each.getClass() == found[0].getClass() ? preferred : others).add(each);
     }
-    // A name server may rotate them too, which could undo this rotation.
+    // Sort first, because the DNS server may rotate the addresses too, which could cancel out
+    // this rotation.
     preferred.sort(Comparator.comparing(InetAddress::getAddress, Arrays::compareUnsigned));
     Collections.rotate(preferred, -distance);
     preferred.addAll(others);

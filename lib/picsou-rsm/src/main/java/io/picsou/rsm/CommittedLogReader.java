@@ -5,37 +5,40 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Reads the committed log of a replicated state machine at one of its replicas, in sequence order
- * and without gaps, from the sequence it was opened at. A gap is never skipped silently.
+ * Reads the committed log of a replicated state machine from one of its replicas. Entries are
+ * returned in order, starting after the position at which the reader was opened. A gap is never
+ * skipped silently.
  *
- * <p>Not thread-safe: one thread reads; {@link #close} may come from any thread and ends a waiting
- * {@link #read}.
+ * <p>Only one thread may read. Any thread may call {@link #close}, which ends a waiting {@link
+ * #read}.
  */
 public interface CommittedLogReader extends AutoCloseable {
   /**
-   * The next run of entries, as many as are there without waiting, up to a size.
+   * Returns the next entries. It waits for the first one, and adds those that are available without
+   * waiting.
    *
-   * @param maxBytes roughly how many encoded bytes to return; at least one entry always fits
-   * @param timeout how long to wait for the first one
-   * @return null if none came within the timeout, or the reader was closed
-   * @throws RsmException if the log cannot be read on: damage, a gap, a server that stays away
+   * @param maxBytes the approximate limit of the encoded size; at least one entry always fits
+   * @param timeout how long to wait for the first entry
+   * @return null on timeout, or if the reader was closed
+   * @throws RsmException if reading cannot continue, because of corruption, a gap or a server that
+   *     stays unreachable
    */
   Frame read(int maxBytes, Duration timeout) throws InterruptedException;
 
   /**
-   * Why the log gave no answer to the last {@link #read}, for people: a server is out of reach, a
-   * file does not exist yet. Null if it did answer, be it without a new entry.
+   * Returns why the log did not respond to the last {@link #read}, for example because a server is
+   * unreachable or a file does not exist yet. Returns null if it responded, even with no new entry.
    */
   default String outage() {
     return null;
   }
 
   /**
-   * What to keep with an entry's sequence in the connector's offset, such as a hash by which a
-   * later reader knows its log again. It comes back in {@link LogPosition}. Any name will do but
-   * {@code seq}.
+   * Returns metadata to store with an entry's sequence number in the connector's offset, such as a
+   * hash by which a later reader recognizes its log. It is passed back in {@link LogPosition}. The
+   * key {@code seq} is reserved.
    *
-   * @param sequence an entry of the run that {@link #read} gave last
+   * @param sequence an entry of the frame that {@link #read} returned last
    */
   default Map<String, String> marks(long sequence) {
     return Map.of();

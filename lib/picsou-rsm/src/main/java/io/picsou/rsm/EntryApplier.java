@@ -3,19 +3,19 @@ package io.picsou.rsm;
 import io.picsou.core.entry.Frame;
 
 /**
- * Applies entries to a replicated state machine in sequence order, exactly once across restarts:
- * what was applied is remembered together with the data. Not thread-safe.
+ * Applies entries to a replicated state machine in order, and exactly once across restarts. For
+ * this, the applier stores its checkpoint together with the data. Not thread-safe.
  */
 public interface EntryApplier extends AutoCloseable {
-  /** The highest sequence that is applied durably; 0 at the beginning. */
+  /** Returns the highest sequence number that is durably applied, or 0 if there is none. */
   long applied();
 
   /**
-   * Applies a run. Entries up to {@link #applied} are skipped. They may be buffered until {@link
-   * #flush}.
+   * Applies a frame, skipping entries up to {@link #applied}. The entries may be buffered until
+   * {@link #flush}.
    *
-   * @throws RsmException if the run leaves a gap, an entry cannot be applied, or the target stays
-   *     away; nothing before the failing entry is lost
+   * @throws RsmException if the frame leaves a gap, an entry cannot be applied, or the target stays
+   *     unreachable; entries before the failing one are not lost
    */
   void apply(Frame run) throws InterruptedException;
 
@@ -23,11 +23,11 @@ public interface EntryApplier extends AutoCloseable {
   void flush() throws InterruptedException;
 
   /**
-   * Does what is due, to be called after each run and about once a second while none comes. By
-   * default it does what {@link #flush} does. An applier may hold back entries that change nothing,
-   * and may check that the target still has what was applied.
+   * Does periodic work. It is called after each frame, and about once a second while there are
+   * none. The default calls {@link #flush}. An applier may instead defer entries that change
+   * nothing, and may check that the target still has what was applied.
    *
-   * @throws SetBackException if the target has fewer entries than {@link #applied} says
+   * @throws SetBackException if the target has fewer entries than {@link #applied} reports
    * @throws RsmException as {@link #apply} does
    */
   default void keepUp() throws InterruptedException {

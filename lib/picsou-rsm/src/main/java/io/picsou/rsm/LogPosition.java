@@ -3,10 +3,11 @@ package io.picsou.rsm;
 import java.util.Map;
 
 /**
- * A place in a log, as a connector keeps it in its offset.
+ * A position in a log, as a connector stores it in its offset.
  *
- * @param sequence the last entry before the place; 0 at the beginning of the log
- * @param marks what {@link CommittedLogReader#marks} gave for that entry; empty if nothing is known
+ * @param sequence the last entry before the position, or 0 at the start of the log
+ * @param marks the metadata that {@link CommittedLogReader#marks} returned for that entry; empty if
+ *     there is none
  */
 public record LogPosition(long sequence, Map<String, String> marks) {
   /** The beginning of a log. */

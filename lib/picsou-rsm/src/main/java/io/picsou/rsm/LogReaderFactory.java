@@ -4,19 +4,20 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * Opens the log of a state machine that these connectors do not know. Implement it, and name your
+ * The extension point for reading the log of your own state machine. Implement it, and name your
  * class in the setting {@code reader.class} of an {@code RsmSourceConnector}. The class needs a
  * public constructor without parameters.
  */
 @FunctionalInterface
 public interface LogReaderFactory {
   /**
-   * Opens a log at one replica. A server need not be there yet: connecting is better done in {@link
-   * CommittedLogReader#read}, which may take its time and be repeated.
+   * Opens the log of one replica. The server need not be running yet. It is better to connect in
+   * {@link CommittedLogReader#read}, which may wait and is retried.
    *
-   * @param settings the connector's settings that begin with {@code reader.}, without that
-   * @param after where to go on
-   * @throws IllegalArgumentException or Kafka's {@code ConfigException} if a setting is wrong
+   * @param settings the connector's settings that begin with {@code reader.}, with that prefix
+   *     removed
+   * @param after the position after which to resume
+   * @throws IllegalArgumentException or Kafka's {@code ConfigException} if a setting is invalid
    * @throws IOException or {@link RsmException} if the log cannot be opened
    */
   CommittedLogReader open(Map<String, String> settings, LogPosition after)

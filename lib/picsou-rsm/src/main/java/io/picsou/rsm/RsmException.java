@@ -1,8 +1,8 @@
 package io.picsou.rsm;
 
 /**
- * A replicated state machine's log cannot be read on, or an entry cannot be applied. The message
- * names the place (file, record, revision, endpoint) and what to do.
+ * Thrown if a log cannot be read, or an entry cannot be applied. The message names the file,
+ * record, revision or endpoint, and says what to do.
  */
 public class RsmException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -14,12 +14,15 @@ public class RsmException extends RuntimeException {
     this.retriable = retriable;
   }
 
-  /** A failure that trying again cannot mend: damage, a gap, a bad entry. */
+  /** Creates a failure that retrying cannot fix, such as corruption, a gap or an invalid entry. */
   public static RsmException fatal(String message) {
     return new RsmException(message, false, null);
   }
 
-  /** Whether the same call may succeed later: the server was away. */
+  /**
+   * Returns whether the same call may succeed later, for example because the server was
+   * unreachable.
+   */
   public boolean retriable() {
     return retriable;
   }

@@ -1,8 +1,8 @@
 package io.picsou.rsm;
 
 /**
- * The target has fewer entries than were applied to it: it was restored from a backup, or set up
- * anew. An applier that is opened again says where to go on.
+ * Thrown if the target has fewer entries than were applied to it, because it was restored from a
+ * backup or recreated. Open the applier again to find out where to resume.
  */
 public final class SetBackException extends RsmException {
   private static final long serialVersionUID = 1L;

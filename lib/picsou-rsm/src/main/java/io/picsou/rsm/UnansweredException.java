@@ -1,8 +1,8 @@
 package io.picsou.rsm;
 
 /**
- * A server has neither answered nor failed so far, which says nothing about its health. The same
- * call again goes on waiting for the answer.
+ * Thrown if a request has neither succeeded nor failed yet, which says nothing about the server's
+ * health. Repeating the call continues to wait for the same response.
  */
 public final class UnansweredException extends RsmException {
   private static final long serialVersionUID = 1L;

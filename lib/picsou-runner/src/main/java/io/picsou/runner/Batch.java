@@ -7,12 +7,12 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Consecutive records of one topic, in both their forms; the unit in which records move.
+ * Consecutive records of one topic, both as source records and as sink records.
  *
  * @param first the topic offset of the first record
- * @param sent as the source task made them
- * @param records as sink tasks get them
- * @param bytes roughly what they hold
+ * @param sent the records as the source task created them
+ * @param records the records as sink tasks receive them
+ * @param bytes their approximate size in memory
  */
 record Batch(
     Topic topic, long first, List<SourceRecord> sent, List<SinkRecord> records, long bytes) {
@@ -38,7 +38,7 @@ record Batch(
     return new Batch(topic, first, sent, records, bytes);
   }
 
-  /** Roughly the memory that records hold. */
+  /** Estimates the size of records in memory. */
   static long bytes(List<SourceRecord> records) {
     long bytes = 0;
     for (SourceRecord record : records) {
@@ -54,9 +54,9 @@ record Batch(
     return value instanceof CharSequence text ? text.length() : 0;
   }
 
-  /** From where the source reads what comes next. */
-  ReplayIndex.Position behind() {
-    return ReplayIndex.Position.behind(sent.get(sent.size() - 1), end());
+  /** Returns the position from which the source reads the records after this batch. */
+  ReplayIndex.Position endPosition() {
+    return ReplayIndex.Position.after(sent.get(sent.size() - 1), end());
   }
 
   /** The offset after the last record. */

@@ -21,7 +21,7 @@ final class ConnectorClasses {
     this.installed = List.copyOf(installed);
   }
 
-  /** Those that the class path declares as services. */
+  /** Returns the connectors that the class path declares as services. */
   static ConnectorClasses installed() {
     List<Class<? extends Connector>> found = new ArrayList<>();
     ServiceLoader.load(SourceConnector.class).stream().forEach(each -> found.add(each.type()));
@@ -30,9 +30,10 @@ final class ConnectorClasses {
   }
 
   /**
-   * The class that a name stands for.
+   * Returns the class with a full or simple name.
    *
-   * @throws ClassNotFoundException if there is none or more than one, with those there are
+   * @throws ClassNotFoundException if no class or more than one matches; the message lists the
+   *     candidates
    */
   Class<?> find(String name) throws ClassNotFoundException {
     List<Class<? extends Connector>> named =

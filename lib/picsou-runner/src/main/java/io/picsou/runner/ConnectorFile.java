@@ -6,9 +6,9 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * One connector's settings, as a properties file for Connect's standalone mode holds them.
+ * One connector's settings, as in a properties file for Connect's standalone mode.
  *
- * @param origin where they came from, for messages
+ * @param origin where the settings came from, for error messages
  * @param settings never null
  */
 public record ConnectorFile(String origin, Map<String, String> settings) {

@@ -1,12 +1,12 @@
 package io.picsou.runner;
 
 /**
- * How far one connector is.
+ * The progress of one connector.
  *
  * @param connector its name
- * @param state whether its task still runs
- * @param records how many records its task has handed over or taken since the start
- * @param confirmed how many of them are safe for good
+ * @param state whether its task is still running
+ * @param records how many records its task has produced or consumed since the start
+ * @param confirmed how many of those are durable
  */
 public record ConnectorProgress(
     String connector, ConnectorState state, long records, long confirmed) {}

@@ -1,9 +1,9 @@
 package io.picsou.runner;
 
-/** What a connector's one task is doing. */
+/** The state of a connector's only task. */
 public enum ConnectorState {
-  /** It works, or could. */
+  /** The task is running, or waiting for work. */
   RUNNING,
-  /** It ended by an error and does not start again by itself. */
+  /** The task has failed, and is not restarted automatically. */
   FAILED
 }

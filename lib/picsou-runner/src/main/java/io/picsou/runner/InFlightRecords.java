@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** What one source has sent and the sinks have not confirmed yet, in order. Thread-safe. */
+/**
+ * The records that one source has sent and that the sinks have not confirmed yet, in order.
+ * Thread-safe.
+ */
 final class InFlightRecords {
   /**
    * Confirmed records of one batch.
@@ -25,8 +28,8 @@ final class InFlightRecords {
   }
 
   /**
-   * Takes no more, because a sink has failed: a source's records are released in order, and what
-   * that sink has not confirmed never will be.
+   * Ignores all later batches, because a sink has failed. Records are released in order, and those
+   * that the failed sink has not confirmed never will be.
    */
   synchronized void freeze() {
     frozen = true;
@@ -36,7 +39,7 @@ final class InFlightRecords {
     return batches.isEmpty();
   }
 
-  /** Takes out everything confirmed up to the first record that is not. */
+  /** Removes and returns all confirmed records up to the first unconfirmed one. */
   synchronized List<Released> release() {
     List<Released> released = new ArrayList<>();
     while (!batches.isEmpty()) {

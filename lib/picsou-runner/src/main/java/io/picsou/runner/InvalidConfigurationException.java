@@ -2,7 +2,7 @@ package io.picsou.runner;
 
 import java.util.List;
 
-/** Connector files that cannot be run. The message lists every problem found, one a line. */
+/** Thrown if connector files cannot be run. The message lists every problem, one per line. */
 public final class InvalidConfigurationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

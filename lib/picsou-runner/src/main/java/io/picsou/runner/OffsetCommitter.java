@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Carries confirmations from the sinks back to the sources, off both their threads: what every sink
- * has confirmed goes into the offsets file first and to {@code commitRecord} then, so a source
- * never hears of a record that a restart would read again.
+ * Commits the records that all sinks have confirmed, on its own thread. It saves their offsets
+ * before it calls the source task's {@code commitRecord}, so a task is never told about a record
+ * that it would read again after a restart.
  */
 final class OffsetCommitter extends Worker {
-  /** How long to wait for news, should a wake-up have been missed. */
+  /** The maximum time between two commits, in case a wake-up is missed. */
   private static final Duration IDLE = Duration.ofSeconds(1);
 
   private final List<SourceWorker> sources;
@@ -30,15 +30,15 @@ final class OffsetCommitter extends Worker {
   @Override
   void work() throws InterruptedException {
     while (!stopping()) {
-      if (!round()) {
+      if (!commitConfirmed()) {
         park(IDLE.toNanos());
       }
     }
-    round();
+    commitConfirmed();
   }
 
-  /** Handles what is confirmed by now; returns whether that was anything. */
-  private boolean round() throws InterruptedException {
+  /** Commits all confirmed records. Returns whether there were any. */
+  private boolean commitConfirmed() throws InterruptedException {
     Map<SourceWorker, List<InFlightRecords.Released>> released = new LinkedHashMap<>();
     for (SourceWorker source : sources) {
       List<InFlightRecords.Released> runs = source.release();

@@ -22,15 +22,15 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
- * The source offsets of a pipeline's connectors and the next offsets of its topics, in a file of
- * JSON. {@link #save} replaces the file whole, so that a crash at any moment leaves either the old
- * or the new state; a lock beside it keeps a second process away. Thread-safe.
+ * A JSON file with the source offsets of a pipeline's connectors and the next offsets of its
+ * topics. {@link #save} replaces the file atomically, so a crash leaves either the old or the new
+ * state. A lock file keeps other pipelines out. Thread-safe.
  */
 final class OffsetsFile implements AutoCloseable {
   private static final ObjectMapper JSON =
       JsonMapper.builder().enable(DeserializationFeature.USE_LONG_FOR_INTS).build();
 
-  /** The file's form. */
+  /** The JSON structure of the file. */
   private record Content(Map<String, List<SourceOffset>> connectors, Map<String, Long> topics) {}
 
   private record SourceOffset(Map<String, Object> partition, Map<String, Object> offset) {}
@@ -47,9 +47,9 @@ final class OffsetsFile implements AutoCloseable {
   }
 
   /**
-   * Opens the file, or starts an empty one with the first {@link #save}.
+   * Opens the file. If it does not exist, it is created when the first offsets are saved.
    *
-   * @throws InvalidConfigurationException if it is damaged, in use or out of reach
+   * @throws InvalidConfigurationException if it is corrupt, in use or inaccessible
    */
   static OffsetsFile open(Path path) {
     Path file = path.toAbsolutePath();
@@ -69,7 +69,10 @@ final class OffsetsFile implements AutoCloseable {
     }
   }
 
-  /** What it finds is to be saved again: after a failed sync the disk may lack what is read. */
+  /**
+   * Loads the file and marks it as dirty, because after a failed fsync the content that we read may
+   * not be on disk.
+   */
   private void load() {
     if (!Files.exists(file)) {
       return;
@@ -105,16 +108,19 @@ final class OffsetsFile implements AutoCloseable {
     return topics.getOrDefault(topic, 0L);
   }
 
-  /** Takes note of confirmed records of a connector; {@link #save} makes it last. */
+  /**
+   * Records the offsets of a connector's confirmed records. They are durable after {@link #save}.
+   */
   synchronized void confirmed(String connector, InFlightRecords.Released released) {
     topics.merge(released.topic().name(), released.first() + released.records().size(), Math::max);
     Map<Map<String, ?>, Map<String, ?>> latest = new HashMap<>();
-    Map<String, ?> noted = null;
+    Map<String, ?> previousPartition = null;
     for (int i = released.records().size() - 1; i >= 0; i--) {
       SourceRecord record = released.records().get(i);
-      // Going backwards, the first of a partition is its latest; most sources have only one.
-      if (record.sourcePartition() != null && record.sourcePartition() != noted) {
-        noted = record.sourcePartition();
+      // Going backwards, the first offset of a source partition is its latest. Most sources have
+      // only one partition.
+      if (record.sourcePartition() != null && record.sourcePartition() != previousPartition) {
+        previousPartition = record.sourcePartition();
         latest.putIfAbsent(record.sourcePartition(), record.sourceOffset());
       }
     }
@@ -164,7 +170,7 @@ final class OffsetsFile implements AutoCloseable {
     return new Content(all, topics);
   }
 
-  /** What a connector's task sees of it. */
+  /** Returns the view of the offsets for one connector's task. */
   OffsetStorageReader reader(String connector) {
     return new Reader(connector);
   }

@@ -10,12 +10,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps a second pipeline, of this process or another, away from an offsets file, by a lock on a
- * file beside it: the offsets file itself is replaced with each save. The lock goes with the
- * process.
+ * Ensures that an offsets file has one user across all processes. It locks a file beside it,
+ * because each save replaces the offsets file itself. The operating system releases the lock when
+ * the process ends.
  */
 final class OffsetsLock implements AutoCloseable {
-  /** Locks of this process; to open a locked file again and close it would release the lock. */
+  /**
+   * The locks that this process holds. They are checked first, because opening and closing a locked
+   * file again would release its POSIX lock.
+   */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
   private final Path lockFile;
@@ -27,9 +30,10 @@ final class OffsetsLock implements AutoCloseable {
   }
 
   /**
-   * Takes the lock, without waiting.
+   * Acquires the lock without waiting.
    *
-   * @throws InvalidConfigurationException if somebody else has it, or it cannot be had at all
+   * @throws InvalidConfigurationException if another pipeline holds it, or the file cannot be
+   *     locked
    */
   static OffsetsLock acquire(Path offsets) {
     Path lockFile = offsets.resolveSibling(offsets.getFileName() + ".lock");

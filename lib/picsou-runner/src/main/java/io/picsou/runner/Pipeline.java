@@ -18,19 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connector tasks wired without a broker: what a source sends to a topic goes to every sink of this
- * pipeline that reads it. Nothing is lost by a crash at any moment: a source resumes after the last
- * record that all sinks had confirmed. Records after that one come twice, so sinks must know them
- * again (Picsou's do, by the sequence).
+ * Runs connector tasks in one process, without a broker. Every record that a source sends to a
+ * topic goes to all sinks that subscribe to it.
  *
- * <p>As in a Connect worker, a task that fails ends alone. What a failed source had sent is still
- * delivered and its offsets are saved; what a failed sink had not confirmed is read again after a
- * restart, however far other sinks of the same topic are.
+ * <p>Delivery is at least once: after a crash, a source resumes after the last record that all
+ * sinks had confirmed. Sinks must therefore recognize duplicates, which Picsou's sinks do by the
+ * sequence number.
+ *
+ * <p>As in a Connect worker, a failed task does not stop the others. The records that a failed
+ * source had sent are still delivered, and their offsets are saved. The records that a failed sink
+ * had not confirmed are read again after a restart, regardless of the progress of other sinks.
  *
  * <p>Thread-safe.
  */
 public final class Pipeline implements AutoCloseable {
-  /** Why a connector ended by itself. */
+  /** The failure of a connector. */
   public record Failure(String connector, Throwable cause) {}
 
   private static final Logger log = LoggerFactory.getLogger(Pipeline.class);
@@ -55,10 +57,10 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
-   * Checks the connectors, wires them and starts them.
+   * Validates the connectors, connects them through topics, and starts them.
    *
-   * @param onFailure told at once of every connector that fails, by any thread
-   * @throws InvalidConfigurationException with every problem found; nothing runs then
+   * @param onFailure called at once, on any thread, for every connector that fails
+   * @throws InvalidConfigurationException with all problems found; nothing is left running
    */
   public static Pipeline start(
       List<ConnectorFile> files, PipelineOptions options, Consumer<Failure> onFailure) {
@@ -66,7 +68,7 @@ public final class Pipeline implements AutoCloseable {
     Pipeline pipeline = new Pipeline(options, OffsetsFile.open(options.offsets()), onFailure);
     try {
       checked.forEach(pipeline::add);
-      pipeline.topics.values().forEach(pipeline::letReplay);
+      pipeline.topics.values().forEach(pipeline::enableReplay);
     } catch (RuntimeException e) {
       pipeline.close();
       throw e;
@@ -91,8 +93,8 @@ public final class Pipeline implements AutoCloseable {
     }
   }
 
-  /** A topic that exactly one source has as its own can be read again from that source. */
-  private void letReplay(Topic topic) {
+  /** Lets sinks replay a topic from its source, if exactly one source is configured to write it. */
+  private void enableReplay(Topic topic) {
     List<SourceWorker> own = new ArrayList<>();
     for (SourceWorker source : sources) {
       if (topic.name().equals(source.ownTopic())) {
@@ -118,7 +120,7 @@ public final class Pipeline implements AutoCloseable {
     }
   }
 
-  /** Without offsets nothing can be kept safe. */
+  /** Ends the whole pipeline, because no progress can be recorded if offsets cannot be saved. */
   private void abort(String what, Throwable cause) {
     fail(what, cause);
     ended.countDown();
@@ -129,20 +131,21 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
-   * Waits until the pipeline has ended by itself: no connector is left, or offsets cannot be saved.
+   * Waits until the pipeline has ended, which it does if all connectors have failed or offsets
+   * cannot be saved.
    *
-   * @return false if the time passed first
+   * @return false on timeout
    */
   public boolean await(Duration timeout) throws InterruptedException {
     return ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** The connectors that have failed, the first one first. */
+  /** Returns the failures in the order in which they occurred. */
   public List<Failure> failures() {
     return List.copyOf(failures);
   }
 
-  /** How far every connector is, sources first. */
+  /** Returns the progress of every connector, sources first. */
   public List<ConnectorProgress> progress() {
     List<ConnectorProgress> progress = new ArrayList<>();
     for (SourceWorker source : sources) {
@@ -158,7 +161,9 @@ public final class Pipeline implements AutoCloseable {
     return progress;
   }
 
-  /** The sources that may have more to read but cannot, by name, each with the reason. */
+  /**
+   * Returns the sources that cannot read their logs at the moment, by name, each with the reason.
+   */
   public Map<String, String> outages() {
     Map<String, String> outages = new LinkedHashMap<>();
     for (SourceWorker source : sources) {
@@ -171,9 +176,9 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
-   * Whether the log of every source has answered that there is nothing new, and everything that was
-   * read is confirmed by the sinks that have not failed, and saved unless a failed sink stands in
-   * the way.
+   * Returns whether the pipeline has caught up: every source has reported that its log has nothing
+   * new, every running sink has confirmed all records, and the offsets are saved unless a failed
+   * sink prevents that.
    */
   public boolean drained() {
     return outages().isEmpty()
@@ -183,9 +188,9 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
-   * Stops the tasks in the order that loses the least work: sources stop sending, sinks say what is
-   * safe, offsets are saved, sources hear of it, all end. Takes at most {@code stopTimeout} for
-   * each step.
+   * Stops the pipeline in the order that loses the least work: sources stop polling, sinks commit,
+   * offsets are saved and committed to the sources, and then the source tasks stop. Each step waits
+   * at most {@code stopTimeout} per task.
    */
   @Override
   public synchronized void close() {
@@ -200,8 +205,8 @@ public final class Pipeline implements AutoCloseable {
     sinks.forEach(this::join);
     committer.requestStop();
     join(committer);
-    sources.forEach(source -> attempt(source.name(), source::stopTask));
-    connectors.forEach(connector -> attempt(connector.getClass().getName(), connector::stop));
+    sources.forEach(source -> stopQuietly(source.name(), source::stopTask));
+    connectors.forEach(connector -> stopQuietly(connector.getClass().getName(), connector::stop));
     offsets.close();
     ended.countDown();
   }
@@ -216,8 +221,11 @@ public final class Pipeline implements AutoCloseable {
     }
   }
 
-  /** One connector that cannot stop must not keep the others from it. */
-  private static void attempt(String name, Runnable stop) {
+  /**
+   * Runs a stop action and logs any failure, so that one connector cannot keep the others from
+   * stopping.
+   */
+  private static void stopQuietly(String name, Runnable stop) {
     try {
       stop.run();
     } catch (RuntimeException e) {

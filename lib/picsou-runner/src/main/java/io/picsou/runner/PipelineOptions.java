@@ -4,14 +4,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * How a {@link Pipeline} runs.
+ * The settings of a {@link Pipeline}.
  *
- * @param offsets the file that keeps the source connectors' offsets
- * @param commitInterval the longest pause between two {@code preCommit} calls to a sink; a sink is
- *     asked sooner when its topic is full
- * @param topicBytes how much an in-memory topic holds that its sinks have not confirmed; one batch
- *     of a source always fits
- * @param topicRecords the same in records
+ * @param offsets the file that stores the source connectors' offsets
+ * @param commitInterval the maximum time between two {@code preCommit} calls to a sink; it is
+ *     called sooner if its topic is full
+ * @param topicBytes the maximum size of the unconfirmed records in an in-memory topic; one batch of
+ *     a source always fits
+ * @param topicRecords the maximum number of those records
  * @param stopTimeout how long each connector task may take to stop
  */
 public record PipelineOptions(

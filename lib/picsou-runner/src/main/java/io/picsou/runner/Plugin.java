@@ -5,10 +5,10 @@ import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.connector.Task;
 
 /**
- * A started connector with its one task, which is not started yet.
+ * A started connector with its only task, which is not started yet.
  *
  * @param name the connector's name
- * @param taskSettings what the connector wants its task to be started with
+ * @param taskSettings the configuration that the connector created for the task
  */
 record Plugin<T extends Task>(
     String name, Connector connector, T task, Map<String, String> taskSettings) {}

@@ -5,7 +5,7 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a connector, as opposed to its task, may ask for. */
+/** The context that a connector receives. Its task has a separate context. */
 final class PluginContext implements SourceConnectorContext {
   private static final Logger log = LoggerFactory.getLogger(PluginContext.class);
 

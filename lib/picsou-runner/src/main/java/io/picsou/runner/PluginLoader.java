@@ -15,13 +15,16 @@ import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
 
 /**
- * Turns connector files into connectors, collecting every problem on the way instead of stopping at
- * the first.
+ * Creates connectors from connector files. Validation reports all problems together, instead of
+ * stopping at the first.
  */
 final class PluginLoader {
   private static final String REPLICA_ID = "picsou.replica.id";
 
-  /** Settings that Connect itself knows; the embedded runtime needs no converters. */
+  /**
+   * Settings of the Connect framework that are accepted in every file. The pipeline needs no
+   * converters, and ignores them.
+   */
   private static final Set<String> FRAMEWORK =
       Set.of(
           ConnectorFile.NAME,
@@ -57,7 +60,7 @@ final class PluginLoader {
       return connector instanceof SinkConnector;
     }
 
-    /** The topics that a sink wants. */
+    /** Returns the topics to which a sink subscribes. */
     Set<String> topics() {
       Set<String> topics = new TreeSet<>();
       for (String topic : file.settings().getOrDefault(ConnectorFile.TOPICS, "").split(",", -1)) {
@@ -109,9 +112,9 @@ final class PluginLoader {
       return null;
     }
     try {
-      Object made = classes.find(className).getDeclaredConstructor().newInstance();
-      if (made instanceof SourceConnector || made instanceof SinkConnector) {
-        return (Connector) made;
+      Object instance = classes.find(className).getDeclaredConstructor().newInstance();
+      if (instance instanceof SourceConnector || instance instanceof SinkConnector) {
+        return (Connector) instance;
       }
       problem(
           file, ConnectorFile.CONNECTOR_CLASS, className + " is not a source or sink connector");
@@ -126,18 +129,18 @@ final class PluginLoader {
 
   private void checkSettings(Checked plugin) {
     ConnectorFile file = plugin.file();
-    List<String> complaints = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
     try {
       for (ConfigValue value : plugin.connector().validate(file.settings()).configValues()) {
         for (String message : value.errorMessages()) {
           problem(file, value.name(), message);
-          complaints.add(value.name() + ' ' + message);
+          errors.add(value.name() + ' ' + message);
         }
       }
     } catch (ConfigException e) {
       problems.add(file.origin() + ": " + e.getMessage());
     }
-    checkKeys(plugin, String.join(" ", complaints));
+    checkKeys(plugin, String.join(" ", errors));
     if (plugin.connector().config().names().contains(REPLICA_ID)
         && !file.settings().containsKey(REPLICA_ID)) {
       problem(file, REPLICA_ID, "is missing; without a Connect cluster a connector is one replica");
@@ -147,7 +150,7 @@ final class PluginLoader {
     }
   }
 
-  private void checkKeys(Checked plugin, String complaints) {
+  private void checkKeys(Checked plugin, String errors) {
     ConnectorFile file = plugin.file();
     Set<String> known = plugin.connector().config().names();
     for (String key : new TreeSet<>(file.settings().keySet())) {
@@ -156,7 +159,7 @@ final class PluginLoader {
       } else if (!known.contains(key)
           && !isFramework(key)
           && !OwnClass.takes(known, key)
-          && !complaints.contains(key)) {
+          && !errors.contains(key)) {
         problem(file, key, "is not a setting of " + file.connectorClass());
       }
     }
@@ -166,7 +169,7 @@ final class PluginLoader {
     return FRAMEWORK.contains(key) || FRAMEWORK_PREFIXES.stream().anyMatch(key::startsWith);
   }
 
-  /** Starts a checked connector and makes its one task. */
+  /** Starts a validated connector, and creates its only task. */
   static <T extends Task> Plugin<T> start(Checked checked, Class<T> type, OffsetsFile offsets) {
     ConnectorFile file = checked.file();
     Connector connector = checked.connector();

@@ -13,15 +13,16 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
- * Reads again what a topic does not hold any more: by a second task of the source that filled it,
- * from the last known {@link ReplayIndex place} before it. That finds the same records at the same
- * offsets as long as the topic has that one source, whose log has not been cut. Not thread-safe.
+ * Reads records that a topic no longer holds. It starts a second task of the topic's source at the
+ * closest earlier position in the {@link ReplayIndex}. That task yields the same records at the
+ * same offsets, provided that the topic has only one source and its log was not truncated. Not
+ * thread-safe.
  */
 final class Replay implements AutoCloseable {
   private final Topic topic;
   private final SourceTask task;
 
-  /** Where the last batch began, and where the next one does. */
+  /** The position at which the last batch began. The next batch begins at {@link #next}. */
   private ReplayIndex.Position last;
 
   private ReplayIndex.Position next;
@@ -33,16 +34,16 @@ final class Replay implements AutoCloseable {
     this.next = from;
   }
 
-  /** Starts another task of the given kind, to read an offset. */
+  /** Starts another task of the given class, positioned at or before a topic offset. */
   static Replay start(
       Topic topic,
       long offset,
       Class<? extends SourceTask> type,
       Map<String, String> taskSettings) {
-    ReplayIndex.Position from = topic.places().before(offset);
+    ReplayIndex.Position from = topic.replayIndex().before(offset);
     try {
       SourceTask task = type.getDeclaredConstructor().newInstance();
-      task.initialize(new From(from, taskSettings));
+      task.initialize(new ReplayContext(from, taskSettings));
       task.start(taskSettings);
       return new Replay(topic, task, from);
     } catch (ReflectiveOperationException e) {
@@ -50,24 +51,25 @@ final class Replay implements AutoCloseable {
     }
   }
 
-  /** Whether an offset is still to come. */
+  /** Returns whether this replay has not passed an offset yet. */
   boolean reaches(long offset) {
     return offset >= next.next();
   }
 
   /**
-   * Records from an offset on, up to another; empty if the source has none for the moment.
+   * Returns the next records from {@code offset} up to but excluding {@code end}, or none if the
+   * source has none at the moment.
    *
-   * @param offset one that it {@link #reaches}
-   * @param end above {@code offset}
+   * @param offset an offset that this replay {@link #reaches}
+   * @param end an offset above {@code offset}
    */
   List<SinkRecord> read(long offset, long end) throws InterruptedException {
     List<SourceRecord> polled = poll();
     while (polled != null && !polled.isEmpty()) {
       Batch batch = Batch.of(topic, next.next(), polled, 0);
       last = next;
-      next = batch.behind();
-      topic.places().passed(next);
+      next = batch.endPosition();
+      topic.replayIndex().passed(next);
       if (next.next() > offset) {
         int to = (int) (Math.min(batch.end(), end) - batch.first());
         return batch.records().subList((int) (offset - batch.first()), to);
@@ -81,17 +83,17 @@ final class Replay implements AutoCloseable {
     try {
       return task.poll();
     } catch (RetriableException e) {
-      return null; // the sink asks again
+      return null; // the sink will read again
     }
   }
 
   @Override
   public void close() {
-    topic.places().ended(last); // who goes on may need a part of that batch
+    topic.replayIndex().ended(last); // the next replay may need part of that batch
     task.stop();
   }
 
-  private record From(ReplayIndex.Position place, Map<String, String> configs)
+  private record ReplayContext(ReplayIndex.Position position, Map<String, String> configs)
       implements SourceTaskContext, OffsetStorageReader {
     @Override
     public OffsetStorageReader offsetStorageReader() {
@@ -99,9 +101,11 @@ final class Replay implements AutoCloseable {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // as the source itself has made it
+    @SuppressWarnings("unchecked") // the source task itself created this offset
     public <T> Map<String, Object> offset(Map<String, T> partition) {
-      return partition.equals(place.partition()) ? (Map<String, Object>) place.offset() : null;
+      return partition.equals(position.partition())
+          ? (Map<String, Object>) position.offset()
+          : null;
     }
 
     @Override

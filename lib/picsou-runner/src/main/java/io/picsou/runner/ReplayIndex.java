@@ -8,43 +8,47 @@ import java.util.TreeMap;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * From where a source reads some records of a topic again, so that nobody has to read a long log
- * from its beginning for its last entries. It knows few places that are spread over the topic, and
- * those where readers stopped last, because these mostly go on there. Thread-safe.
+ * A sparse index from topic offsets to source offsets, so that a replay need not read a long log
+ * from its start. It holds a bounded number of positions that are spread over the topic. It also
+ * holds the positions at which recent replays stopped, because the next one usually resumes there.
+ * Thread-safe.
  */
 final class ReplayIndex {
   /** The beginning of every topic. */
   private static final Position BEGINNING = new Position(0, null, null);
 
-  private static final int MOST_SPREAD = 4096;
-  private static final int MOST_ENDS = 64;
+  private static final int MAX_SPREAD = 4096;
+  private static final int MAX_ENDS = 64;
 
   private final TreeMap<Long, Position> spread = new TreeMap<>();
   private final Deque<Position> ends = new ArrayDeque<>();
   private long stride = 256;
 
   /**
-   * One place.
+   * A position in both the topic and the source.
    *
-   * @param next the topic's offset of the record that comes next
-   * @param partition of the source, as its records name it; null at the beginning
-   * @param offset with which the source goes on; null at the beginning
+   * @param next the topic offset of the next record
+   * @param partition the source partition; null at the start of the topic
+   * @param offset the source offset after which the source resumes; null at the start of the topic
    */
   record Position(long next, Map<String, ?> partition, Map<String, ?> offset) {
-    /** The place behind a record. */
-    static Position behind(SourceRecord record, long next) {
+    /** Returns the position after a record. */
+    static Position after(SourceRecord record, long next) {
       return new Position(next, record.sourcePartition(), record.sourceOffset());
     }
   }
 
-  /** A record has been written or read; remembers the place behind it if it knows none near it. */
-  synchronized void passed(Position place) {
-    Long below = spread.floorKey(place.next());
-    if (below != null && place.next() - below < stride) {
+  /**
+   * Adds the position after a record that was written or read, unless a position shortly before it
+   * is already known.
+   */
+  synchronized void passed(Position position) {
+    Long below = spread.floorKey(position.next());
+    if (below != null && position.next() - below < stride) {
       return;
     }
-    spread.put(place.next(), place);
-    if (spread.size() > MOST_SPREAD) {
+    spread.put(position.next(), position);
+    if (spread.size() > MAX_SPREAD) {
       stride *= 2;
       thin();
     }
@@ -62,26 +66,28 @@ final class ReplayIndex {
     }
   }
 
-  /** A reader stops here. */
-  synchronized void ended(Position place) {
-    ends.removeIf(each -> each.next() == place.next());
-    ends.addLast(place);
-    if (ends.size() > MOST_ENDS) {
+  /** Adds the position at which a replay stopped. */
+  synchronized void ended(Position position) {
+    ends.removeIf(each -> each.next() == position.next());
+    ends.addLast(position);
+    if (ends.size() > MAX_ENDS) {
       ends.removeFirst();
     }
   }
 
-  /** The last known place at or before a record. */
+  /** Returns the last known position at or before a topic offset. */
   synchronized Position before(long next) {
     Map.Entry<Long, Position> below = spread.floorEntry(next);
     Position best = below == null ? BEGINNING : below.getValue();
     for (Position end : ends) {
-      best = end.next() <= next && end.next() > best.next() ? end : best;
+      if (end.next() <= next && end.next() > best.next()) {
+        best = end;
+      }
     }
     return best;
   }
 
-  /** How many places it remembers. */
+  /** Returns the number of known positions. */
   synchronized int size() {
     return spread.size() + ends.size();
   }

@@ -7,9 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How often and how long a task's {@link RetriableException}s are answered with another try: pauses
- * double from one to the next, and after a bound without a success the task has failed. Not
- * thread-safe.
+ * Exponential backoff for a task's {@link RetriableException}s. The task fails if it has had no
+ * success for {@link #LIMIT}. Not thread-safe.
  */
 final class RetryBackoff {
   static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -35,10 +34,10 @@ final class RetryBackoff {
   }
 
   /**
-   * Takes note of a failure.
+   * Records a failure.
    *
-   * @return how long to wait before the next try
-   * @throws ConnectException if there should be none
+   * @return how long to wait before the next attempt
+   * @throws ConnectException if the task must not retry any more
    */
   Duration failed(RetriableException failure, long nowNanos) {
     if (!failing) {

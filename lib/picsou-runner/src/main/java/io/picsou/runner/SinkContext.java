@@ -9,7 +9,10 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
-/** What a sink task asks of its worker. Thread-safe: tasks may call it from their own threads. */
+/**
+ * Collects a sink task's requests until its worker handles them. It is thread-safe, because tasks
+ * may call it from their own threads.
+ */
 final class SinkContext implements SinkTaskContext {
   private final Map<String, String> settings;
   private final Set<TopicPartition> assignment;
@@ -43,7 +46,7 @@ final class SinkContext implements SinkTaskContext {
     seeks.put(partition, offset);
   }
 
-  /** The wanted offsets; the next call has only newer ones. */
+  /** Returns and clears the requested seeks. */
   synchronized Map<TopicPartition, Long> takeSeeks() {
     if (seeks.isEmpty()) {
       return Map.of();
@@ -58,7 +61,10 @@ final class SinkContext implements SinkTaskContext {
     timeoutMillis = timeoutMs;
   }
 
-  /** The wait before the next try that the task wanted, or else the given one. */
+  /**
+   * Returns and clears the retry timeout that the task requested, or returns the given backoff if
+   * there is none.
+   */
   synchronized Duration takeTimeout(Duration backoff) {
     Duration wanted = timeoutMillis < 0 ? backoff : Duration.ofMillis(timeoutMillis);
     timeoutMillis = -1;
@@ -84,7 +90,7 @@ final class SinkContext implements SinkTaskContext {
     commitRequested = true;
   }
 
-  /** Whether a commit was asked for since the last call. */
+  /** Returns whether a commit was requested since the last call. */
   synchronized boolean takeCommitRequest() {
     boolean requested = commitRequested;
     commitRequested = false;

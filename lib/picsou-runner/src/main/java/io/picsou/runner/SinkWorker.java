@@ -15,16 +15,16 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
 
 /**
- * Puts the records of its topics into one sink task and asks it regularly, by {@code preCommit},
- * what is safe. As in a Connect worker, a batch that failed with a {@link RetriableException} is
- * put again, and an idle task gets empty batches.
+ * Runs one sink task. It puts the records of the task's topics, and regularly calls {@code
+ * preCommit} to learn which are durable. As in a Connect worker, a batch that failed with a {@link
+ * RetriableException} is put again, and an idle task receives empty batches.
  */
 final class SinkWorker extends Worker {
   /** The pause between two empty batches, and the longest wait for records. */
   private static final Duration IDLE = Duration.ofMillis(100);
 
   /** The shortest pause between two {@code preCommit} calls, when a topic is full. */
-  private static final Duration HURRY = Duration.ofMillis(5);
+  private static final Duration MIN_COMMIT_INTERVAL = Duration.ofMillis(5);
 
   private final SinkTask task;
   private final Map<String, String> taskSettings;
@@ -52,7 +52,7 @@ final class SinkWorker extends Worker {
     this.commitRetries = new RetryBackoff(plugin.name());
   }
 
-  /** Adds a topic to read; before the start. */
+  /** Subscribes to a topic. Call this before the worker starts. */
   void subscribe(Topic topic) {
     subscriptions.put(topic.partition(), topic.subscribe(this::wake));
   }
@@ -80,14 +80,14 @@ final class SinkWorker extends Worker {
         step();
       }
     } catch (RuntimeException | Error failure) {
-      confirmLast(failure);
+      commitAfterFailure(failure);
       throw failure;
     }
     commit();
   }
 
-  /** As in a Connect worker, a task that failed is asked once more what is safe. */
-  private void confirmLast(Throwable failure) throws InterruptedException {
+  /** Calls {@code preCommit} one last time for a failed task, as a Connect worker does. */
+  private void commitAfterFailure(Throwable failure) throws InterruptedException {
     try {
       commit();
     } catch (RuntimeException e) {
@@ -136,7 +136,7 @@ final class SinkWorker extends Worker {
     return moved;
   }
 
-  /** Puts records into the task; returns whether it took some. */
+  /** Puts records into the task. Returns whether it accepted any. */
   private boolean put(List<SinkRecord> records) {
     try {
       task.put(records);
@@ -161,7 +161,7 @@ final class SinkWorker extends Worker {
     if (since >= commitNanos || context.takeCommitRequest()) {
       return true;
     }
-    return since >= HURRY.toNanos()
+    return since >= MIN_COMMIT_INTERVAL.toNanos()
         && subscriptions.values().stream().anyMatch(s -> s.topic().full());
   }
 
@@ -177,16 +177,16 @@ final class SinkWorker extends Worker {
       pause(commitRetries.failed(e, System.nanoTime()));
       return;
     }
-    boolean news = false;
+    boolean advanced = false;
     for (Map.Entry<TopicPartition, OffsetAndMetadata> entry : safe.entrySet()) {
       Subscription subscription = subscriptions.get(entry.getKey());
       if (subscription != null) {
         long offset = Math.min(entry.getValue().offset(), subscription.position());
         confirmed.addAndGet(Math.max(0, offset - subscription.confirmed()));
-        news |= subscription.confirm(offset);
+        advanced |= subscription.confirm(offset);
       }
     }
-    if (news) {
+    if (advanced) {
       onConfirmed.run();
     }
   }
@@ -201,7 +201,7 @@ final class SinkWorker extends Worker {
     return put.get();
   }
 
-  /** How many of those are safe. */
+  /** How many of those are durable. */
   long confirmedRecords() {
     return confirmed.get();
   }

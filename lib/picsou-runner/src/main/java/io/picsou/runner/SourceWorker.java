@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 final class SourceWorker extends Worker {
   private static final String TOPIC = "topic";
 
-  /** How often a failed task looks whether its last records are safe, should it not be told. */
+  /**
+   * How often a failed task checks whether its last records are committed, in case a wake-up is
+   * missed.
+   */
   private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final Logger log = LoggerFactory.getLogger(SourceWorker.class);
@@ -71,8 +74,8 @@ final class SourceWorker extends Worker {
   }
 
   /**
-   * As in a Connect worker, what the task had sent before it failed is still delivered and its
-   * offsets are saved; only then the task is stopped.
+   * Stops a failed task, but only after the records that it had sent are delivered and their
+   * offsets are saved, as in a Connect worker.
    */
   @Override
   void afterFailure() {
@@ -101,7 +104,7 @@ final class SourceWorker extends Worker {
     }
   }
 
-  /** Until the records are in their topics, this source is not drained. */
+  /** Appends records to their topics. The source does not count as drained meanwhile. */
   private boolean handOver(List<SourceRecord> records) throws InterruptedException {
     handingOver = true;
     outage = null;
@@ -138,38 +141,41 @@ final class SourceWorker extends Worker {
     return topic;
   }
 
-  /** The topic in the task's settings, by the name that is usual for it; null if there is none. */
+  /** Returns the task's {@code topic} setting, or null if it has none. */
   String ownTopic() {
     return taskSettings.get(TOPIC);
   }
 
   /**
-   * Reads a topic of this source again from an offset, beside the running task; null if it cannot.
+   * Starts a replay of a topic beside the running task, or returns null if the source cannot repeat
+   * its records.
    */
   Replay replay(Topic topic, long offset) {
     boolean repeatable = !(task instanceof SourceHealth health) || health.isRepeatable();
     return !repeatable ? null : Replay.start(topic, offset, task.getClass(), taskSettings);
   }
 
-  /** Takes out what the sinks have confirmed since the last call. */
+  /** Removes and returns the records that the sinks have confirmed since the last call. */
   List<InFlightRecords.Released> release() {
     return inFlight.release();
   }
 
   /**
-   * Tells the task that records are safe for good: at the sinks and in the offsets file. As in a
-   * Connect worker, a task that cannot bear to hear it goes on all the same.
+   * Reports to the task that records are durable in the sinks and in the offsets file. As in a
+   * Connect worker, an exception from the task is only logged.
    */
   void committed(List<InFlightRecords.Released> released) throws InterruptedException {
     try {
-      tell(released);
+      commitRecords(released);
     } catch (RuntimeException e) {
       log.error("{} failed to commit acknowledged records", name(), e);
     }
     released.forEach(run -> committed.addAndGet(run.records().size()));
   }
 
-  /** Lets a failed task end once nothing of it is on its way; after {@link #committed}. */
+  /**
+   * Lets a failed task stop once it has no records in flight. Call this after {@link #committed}.
+   */
   void settle() {
     if (failed() && drained()) {
       settled = true;
@@ -177,7 +183,7 @@ final class SourceWorker extends Worker {
     }
   }
 
-  private void tell(List<InFlightRecords.Released> released) throws InterruptedException {
+  private void commitRecords(List<InFlightRecords.Released> released) throws InterruptedException {
     for (InFlightRecords.Released run : released) {
       long offset = run.first();
       for (SourceRecord record : run.records()) {
@@ -193,7 +199,7 @@ final class SourceWorker extends Worker {
     return polled.get();
   }
 
-  /** How many of those are safe for good. */
+  /** How many of those are committed. */
   long committedRecords() {
     return committed.get();
   }
@@ -203,13 +209,13 @@ final class SourceWorker extends Worker {
   }
 
   /**
-   * Why the log gives no answer, for people; null once it has answered, be it without a new entry.
+   * Returns why the log does not respond, or null once it has responded, even with no new entry.
    */
   String outage() {
     return outage;
   }
 
-  /** Stops the task if that was not done yet, after the last poll. */
+  /** Stops the task unless it is already stopped. Call this after the last poll. */
   void stopTask() {
     if (started) {
       started = false;

@@ -20,16 +20,18 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * What a running pipeline counts, as a file of JSON that is replaced whole each time, for programs
- * that watch it. The links' counters are those that the connectors show over JMX.
+ * A JSON file with the counters of a running pipeline, for programs that monitor it. Each update
+ * replaces the file atomically. The links' counters are the metrics that the connectors publish
+ * over JMX.
  */
 public final class StatisticsFile {
   /**
-   * The file's form.
+   * The JSON structure of the file.
    *
-   * @param updated when it was written, in milliseconds since 1970
-   * @param connectors how far they are
-   * @param links the numbers of each MBean in the domain {@code io.picsou}, by the bean's name
+   * @param updated when it was written, in milliseconds since the epoch
+   * @param connectors the progress of each connector
+   * @param links the numeric attributes of each MBean in the domain {@code io.picsou}, by the
+   *     bean's name
    */
   public record Content(
       long updated, List<ConnectorProgress> connectors, Map<String, Map<String, Long>> links) {}
@@ -67,7 +69,7 @@ public final class StatisticsFile {
         try {
           links.put(name.getCanonicalName(), numbers(server, name));
         } catch (InstanceNotFoundException e) {
-          // its task has ended since
+          // The bean's task has stopped since the query.
         }
       }
     } catch (JMException | JMRuntimeException e) {

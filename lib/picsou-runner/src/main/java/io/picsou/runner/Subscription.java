@@ -3,7 +3,10 @@ package io.picsou.runner;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 
-/** One sink's place in one topic. The sink's thread moves it; {@link #confirmed} any may read. */
+/**
+ * One sink's position in one topic. Only the sink's thread moves it, but any thread may read {@link
+ * #confirmed}.
+ */
 final class Subscription {
   private final Topic topic;
   private final Runnable onRecords;
@@ -29,7 +32,7 @@ final class Subscription {
   }
 
   /**
-   * Goes on from elsewhere.
+   * Sets the offset of the next record to read.
    *
    * @throws IllegalArgumentException if the offset is negative
    */
@@ -41,8 +44,8 @@ final class Subscription {
   }
 
   /**
-   * Reads on, where need be what the topic does not hold any more; the place moves only by {@link
-   * #seek}.
+   * Reads the records at the current position, by a replay if the topic no longer holds them. Only
+   * {@link #seek} moves the position.
    */
   List<SinkRecord> read() throws InterruptedException {
     if (topic.holds(position)) {
@@ -58,7 +61,7 @@ final class Subscription {
     return replay.read(position, topic.end());
   }
 
-  /** Ends reading what the topic does not hold; the next {@link #read} may begin it again. */
+  /** Stops any replay. The next {@link #read} may start a new one. */
   void close() {
     if (replay != null) {
       replay.close();
@@ -66,12 +69,12 @@ final class Subscription {
     }
   }
 
-  /** Every record before this offset is safe at this sink. */
+  /** Returns the offset before which all records are durable in this sink. */
   long confirmed() {
     return confirmed;
   }
 
-  /** Says that everything before an offset is safe; returns whether that is news. */
+  /** Confirms all records before an offset. Returns whether the confirmed offset advanced. */
   boolean confirm(long offset) {
     if (offset <= confirmed) {
       return false;
@@ -81,7 +84,9 @@ final class Subscription {
     return true;
   }
 
-  /** Marks that nobody reads on: its records need not be kept, and are never confirmed. */
+  /**
+   * Marks the sink as failed. The topic need not keep records for it, and they are never confirmed.
+   */
   void abandon() {
     abandoned = true;
     topic.onConfirmed();

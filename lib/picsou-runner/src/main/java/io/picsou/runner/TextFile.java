@@ -19,20 +19,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the text files that people write for the command: in UTF-8, or in the encoding that a
- * byte-order mark names. Bytes that are no text in it are an error, never guessed at.
+ * Reads the text files that users write for the command. They are in UTF-8, or in the encoding that
+ * a byte-order mark specifies. Invalid bytes are an error, and no other encoding is guessed.
  */
 public final class TextFile {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
-  private static final Pattern NO_ESCAPE =
+  private static final Pattern INVALID_ESCAPE =
       Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*\\\\u(?![0-9a-fA-F]{4})");
 
   private TextFile() {}
 
   /**
-   * The text of a file, without its byte-order mark.
+   * Returns the text of a file, without its byte-order mark.
    *
-   * @throws InvalidConfigurationException if it cannot be read, with its name, line and remedy
+   * @throws InvalidConfigurationException if it cannot be read; the message names the file and
+   *     line, and says what to do
    */
   public static String read(Path file) {
     try {
@@ -55,9 +56,10 @@ public final class TextFile {
     try {
       properties.load(new StringReader(text));
     } catch (IOException | IllegalArgumentException e) {
-      Matcher wrong = NO_ESCAPE.matcher(text);
-      String place = wrong.find() ? place(file, text.substring(0, wrong.end())) : file.toString();
-      throw invalid(place + ": \\u needs four hexadecimal digits; write a backslash as \\\\");
+      Matcher wrong = INVALID_ESCAPE.matcher(text);
+      String location =
+          wrong.find() ? location(file, text.substring(0, wrong.end())) : file.toString();
+      throw invalid(location + ": \\u needs four hexadecimal digits; write a backslash as \\\\");
     }
     return properties;
   }
@@ -71,13 +73,13 @@ public final class TextFile {
     int zero = text.indexOf('\0');
     if (zero >= 0) {
       throw invalid(
-          place(file, text.substring(0, zero))
+          location(file, text.substring(0, zero))
               + ": there is a zero byte, as in UTF-16 without a byte-order mark; save it as UTF-8");
     }
     if (result.isError()) {
       throw invalid(
           "%s: byte %02X is not %s, so the file has another encoding; save it as UTF-8"
-              .formatted(place(file, text), in.get(), charset));
+              .formatted(location(file, text), in.get(), charset));
     }
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
   }
@@ -91,8 +93,8 @@ public final class TextFile {
     };
   }
 
-  /** The file and the line that some text ends in. */
-  private static String place(Path file, String text) {
+  /** Names the file, and the line on which the given prefix of its text ends. */
+  private static String location(Path file, String text) {
     return file + ", line " + (1 + text.chars().filter(c -> c == '\n').count());
   }
 

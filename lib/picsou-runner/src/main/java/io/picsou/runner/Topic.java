@@ -13,15 +13,17 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * A topic of one partition in memory. It holds what its sinks have not confirmed yet, bounded in
- * bytes and records, and blocks sources that are ahead. A sink that has failed does not hold up the
- * others, but what it had not confirmed counts as unconfirmed, so that a restart reads it again;
- * sources wait once no sink is left. Thread-safe; locks are taken per batch.
+ * An in-memory topic with one partition. It holds the records that its sinks have not confirmed
+ * yet, up to a limit in bytes and records, and blocks sources while it is full.
+ *
+ * <p>A failed sink does not block the other sinks, but its unconfirmed records stay uncommitted, so
+ * that they are read again after a restart. If all sinks have failed, sources block. Thread-safe;
+ * it locks once per batch.
  */
 final class Topic {
   static final int PARTITION = 0;
 
-  /** Up to this much, small batches are joined into one read. */
+  /** Small batches are joined into one read, up to these limits. */
   private static final int READ_RECORDS = 4096;
 
   private static final long READ_BYTES = 4L << 20;
@@ -33,7 +35,7 @@ final class Topic {
   private final Condition room = lock.newCondition();
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final TreeMap<Long, Batch> held = new TreeMap<>();
-  private final ReplayIndex places = new ReplayIndex();
+  private final ReplayIndex replayIndex = new ReplayIndex();
   private LongFunction<Replay> replays = offset -> null;
   private long heldBytes;
   private long end;
@@ -60,7 +62,7 @@ final class Topic {
     return new TopicPartition(name, PARTITION);
   }
 
-  /** Adds a reader; before the first record. */
+  /** Adds a subscription. Call this before the first record is appended. */
   Subscription subscribe(Runnable onRecords) {
     Subscription subscription = new Subscription(this, end, onRecords);
     subscriptions.add(subscription);
@@ -72,9 +74,10 @@ final class Topic {
   }
 
   /**
-   * Appends records, after waiting for room, and notes them as in flight before any sink sees them.
+   * Appends records, waiting for room. They are registered as in flight before any sink can see
+   * them.
    *
-   * @return false if the topic was closed and nothing was taken
+   * @return false if the topic was closed and nothing was appended
    */
   boolean append(List<SourceRecord> records, InFlightRecords inFlight) throws InterruptedException {
     long bytes = Batch.bytes(records);
@@ -95,7 +98,7 @@ final class Topic {
       Batch batch = Batch.of(this, end, records, bytes);
       inFlight.add(batch);
       held.put(batch.first(), batch);
-      places.passed(batch.behind());
+      replayIndex.passed(batch.endPosition());
       heldBytes += bytes;
       end = batch.end();
       subscriptions.forEach(Subscription::signal);
@@ -114,9 +117,9 @@ final class Topic {
         || (heldBytes + bytes <= maxBytes && end - held.firstKey() + records <= maxRecords);
   }
 
-  /** From where its source reads records again. */
-  ReplayIndex places() {
-    return places;
+  /** Returns the index of the positions from which the source can replay records. */
+  ReplayIndex replayIndex() {
+    return replayIndex;
   }
 
   /** Whether a source waits for room. */
@@ -141,7 +144,7 @@ final class Topic {
     }
   }
 
-  /** Whether an offset is still here or yet to come. */
+  /** Returns whether an offset has not been discarded yet. This includes future offsets. */
   boolean holds(long offset) {
     lock.lock();
     try {
@@ -151,7 +154,7 @@ final class Topic {
     }
   }
 
-  /** The offset behind the last record. */
+  /** The offset after the last record. */
   long end() {
     lock.lock();
     try {
@@ -162,18 +165,18 @@ final class Topic {
   }
 
   /**
-   * Says how to read again what is confirmed and gone; before the first record.
+   * Enables replays of discarded records. Call this before the first record is appended.
    *
-   * @param starter begins to do so for an offset; gives null if that is not possible
+   * @param starter starts a replay at an offset, or returns null if that is impossible
    */
   void replayWith(LongFunction<Replay> starter) {
     replays = starter;
   }
 
   /**
-   * Begins to read again what is gone.
+   * Starts a replay of discarded records.
    *
-   * @throws ConnectException if that is not possible
+   * @throws ConnectException if that is impossible
    */
   Replay replay(long offset) {
     Replay replay = replays.apply(offset);
@@ -205,12 +208,14 @@ final class Topic {
     return records;
   }
 
-  /** Takes note that a sink has confirmed more, and lets go of what all have confirmed. */
+  /**
+   * Updates the confirmed offset, and discards the batches that all running sinks have confirmed.
+   */
   void onConfirmed() {
     lock.lock();
     try {
-      confirmed = least(subscriptions);
-      long unread = least(subscriptions.stream().filter(s -> !s.abandoned()).toList());
+      confirmed = minConfirmed(subscriptions);
+      long unread = minConfirmed(subscriptions.stream().filter(s -> !s.abandoned()).toList());
       while (!held.isEmpty() && held.firstEntry().getValue().end() <= unread) {
         heldBytes -= held.pollFirstEntry().getValue().bytes();
       }
@@ -220,7 +225,7 @@ final class Topic {
     }
   }
 
-  private long least(List<Subscription> some) {
+  private long minConfirmed(List<Subscription> some) {
     return some.stream().mapToLong(Subscription::confirmed).reduce(end, Math::min);
   }
 
@@ -229,7 +234,7 @@ final class Topic {
     return confirmed;
   }
 
-  /** Turns away what is still to come, and wakes sources that wait for room. */
+  /** Rejects further appends, and wakes sources that wait for room. */
   void close() {
     lock.lock();
     try {

@@ -5,8 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 
 /**
- * A thread that drives one connector task until it is asked to stop or the task fails, which ends
- * nobody else. Anyone may ask it to stop or wake it; the rest is its own thread's.
+ * A thread that runs one connector task until it is asked to stop or the task fails. A failure does
+ * not stop other workers. Any thread may wake the worker or request a stop.
  */
 abstract class Worker {
   private final String name;
@@ -25,7 +25,7 @@ abstract class Worker {
   /** Drives the task until {@link #stopping}. Whatever it throws is the task's failure. */
   abstract void work() throws InterruptedException;
 
-  /** What is left to do for a task that has failed, after the failure was reported. */
+  /** Cleans up after a failed task, once the failure has been reported. */
   void afterFailure() {}
 
   /** The connector's name. */
@@ -58,14 +58,14 @@ abstract class Worker {
     LockSupport.unpark(thread);
   }
 
-  /** Waits on its own thread until woken or the time has passed; may return early. */
+  /** Parks the worker's thread until it is woken or the time has passed. It may return early. */
   final void park(long nanos) {
     if (!stopping && nanos > 0) {
       LockSupport.parkNanos(this, nanos);
     }
   }
 
-  /** Waits on its own thread until the time has passed or a stop was asked for. */
+  /** Sleeps on the worker's thread until the time has passed or a stop is requested. */
   final void pause(Duration time) {
     long deadline = System.nanoTime() + time.toNanos();
     for (long left = time.toNanos(); left > 0 && !stopping; left = deadline - System.nanoTime()) {
@@ -94,7 +94,7 @@ abstract class Worker {
   }
 
   @SuppressWarnings(
-      "CatchingUnchecked") // Connector code may throw anything; it must not go unseen.
+      "CatchingUnchecked") // Connector code may throw anything, and every failure must be reported.
   private void run() {
     try {
       work();

@@ -26,8 +26,8 @@ public record BatchOptions(int batchBytes, Duration linger, long queueBytes) {
   }
 
   /**
-   * The defaults. Batches of 1 MB are slower: their bytes leave the processor's cache before they
-   * are used.
+   * Returns the defaults. Batches of 1 MB are slower, because their bytes leave the CPU cache
+   * before they are used.
    */
   public static BatchOptions defaults() {
     return new BatchOptions(256 << 10, Duration.ofMillis(1), 8L << 20);

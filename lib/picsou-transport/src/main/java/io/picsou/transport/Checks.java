@@ -2,7 +2,7 @@ package io.picsou.transport;
 
 import java.time.Duration;
 
-/** Guards for settings. */
+/** Argument checks for the records of options. */
 final class Checks {
   private Checks() {}
 

@@ -4,17 +4,18 @@ import io.picsou.core.entry.EntryCodec;
 import java.time.Duration;
 
 /**
- * How connections are made, watched and made again.
+ * How connections are opened, monitored and reopened.
  *
- * @param connectTimeout how long a connection may take until the peer has answered
- * @param keepAlive the silence after which a connection is pinged; gRPC makes it at least 10 s for
- *     the end that dials
- * @param keepAliveTimeout how long the answer to a ping may take before the connection is given up
- * @param reconnectMin the pause before the first attempt to reconnect; doubles up to {@code
+ * @param connectTimeout the timeout for a new connection, including its handshake
+ * @param keepAlive the idle time after which a connection is pinged; gRPC raises it to at least 10
+ *     s for the end that dials
+ * @param keepAliveTimeout the timeout for the response to a ping, after which the connection is
+ *     closed
+ * @param reconnectMin the backoff before the first attempt to reconnect; it doubles up to {@code
  *     reconnectMax}, with jitter
- * @param reconnectMax the longest such pause, and the one after a refusal
- * @param flowWindowBytes how much one connection may have under way that the other end has not read
- * @param maxMessageBytes the largest batch taken in; must admit the largest entry
+ * @param reconnectMax the maximum backoff, which also applies after a refused handshake
+ * @param flowWindowBytes the bytes that one connection may have in flight
+ * @param maxMessageBytes the largest batch that is accepted; the largest entry must fit
  */
 public record ConnectionOptions(
     Duration connectTimeout,
@@ -25,24 +26,29 @@ public record ConnectionOptions(
     int flowWindowBytes,
     int maxMessageBytes) {
 
-  /** Room for the largest entry and all that travels beside it. */
+  /**
+   * The smallest valid message limit: the largest entry, plus the control messages in its batch.
+   */
   public static final int MIN_MESSAGE_BYTES = EntryCodec.MAX_ENTRY_BYTES + (1 << 20);
 
   public ConnectionOptions {
     Checks.positive(connectTimeout, "the connect timeout");
     Checks.positive(keepAlive, "the keep-alive time");
     Checks.positive(keepAliveTimeout, "the keep-alive timeout");
-    Checks.positive(reconnectMin, "the reconnect pause");
+    Checks.positive(reconnectMin, "the reconnect backoff");
     Checks.require(
         reconnectMax.compareTo(reconnectMin) >= 0,
-        "the longest reconnect pause must not be below the shortest");
+        "the maximum reconnect backoff must not be below the minimum");
     Checks.require(flowWindowBytes >= 1 << 16, "the flow window must be at least 65536 bytes");
     Checks.require(
         maxMessageBytes >= MIN_MESSAGE_BYTES,
         "the message limit must be at least " + MIN_MESSAGE_BYTES + " bytes");
   }
 
-  /** The defaults. Other flow windows (0.5 to 4 MB) and smaller socket buffers are no faster. */
+  /**
+   * Returns the defaults. Other flow windows (0.5 to 4 MB) and smaller socket buffers are no
+   * faster.
+   */
   public static ConnectionOptions defaults() {
     return new ConnectionOptions(
         Duration.ofSeconds(5),

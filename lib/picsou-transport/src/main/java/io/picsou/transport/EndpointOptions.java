@@ -9,16 +9,18 @@ import java.util.List;
 /**
  * The settings of one endpoint.
  *
- * @param link those of the protocol
- * @param strategy the protocol itself
- * @param batching how messages are gathered
- * @param connection how connections are made
- * @param listen host:port that a receiver binds to, or empty for its address in the link; differs
- *     from it behind address translation or to bind all interfaces. Of host:first-last it takes the
- *     first free port
- * @param tls how connections are authenticated and encrypted; null for plaintext
- * @param signers whose proofs a receiver demands, by epoch; empty if entries have none
- * @param places where receivers without an address of their own are looked for
+ * @param link the settings of the protocol
+ * @param strategy the protocol to run
+ * @param batching how messages are batched
+ * @param connection how connections are opened and monitored
+ * @param listen the host:port that a receiver binds to, or empty for its address in the link. Set
+ *     it behind NAT, or to bind all interfaces. With host:first-last, the receiver takes a free
+ *     port of the range
+ * @param tls the files with which connections are authenticated and encrypted, or null for
+ *     plaintext
+ * @param signers the keys, by epoch, with which a receiver verifies commit proofs; empty if entries
+ *     have no proofs
+ * @param places the endpoints at which to look for receivers that have no fixed address
  */
 public record EndpointOptions(
     LinkOptions link,
@@ -34,7 +36,7 @@ public record EndpointOptions(
     places = List.copyOf(places);
   }
 
-  /** For links whose receivers all have addresses. */
+  /** Creates options for a link whose receivers all have fixed addresses. */
   public EndpointOptions(
       LinkOptions link,
       Strategy strategy,
@@ -46,7 +48,7 @@ public record EndpointOptions(
     this(link, strategy, batching, connection, listen, tls, signers, List.of());
   }
 
-  /** The defaults. */
+  /** Returns the defaults. */
   public static EndpointOptions defaults() {
     return new EndpointOptions(
         LinkOptions.defaults(),
@@ -58,43 +60,43 @@ public record EndpointOptions(
         List.of());
   }
 
-  /** The same with other protocol settings. */
+  /** Returns a copy with other protocol settings. */
   public EndpointOptions withLink(LinkOptions other) {
     return new EndpointOptions(other, strategy, batching, connection, listen, tls, signers, places);
   }
 
-  /** The same with another protocol. */
+  /** Returns a copy with another protocol. */
   public EndpointOptions withStrategy(Strategy other) {
     return new EndpointOptions(link, other, batching, connection, listen, tls, signers, places);
   }
 
-  /** The same with other batching. */
+  /** Returns a copy with other batching settings. */
   public EndpointOptions withBatching(BatchOptions other) {
     return new EndpointOptions(link, strategy, other, connection, listen, tls, signers, places);
   }
 
-  /** The same with other connection settings. */
+  /** Returns a copy with other connection settings. */
   public EndpointOptions withConnection(ConnectionOptions other) {
     return new EndpointOptions(link, strategy, batching, other, listen, tls, signers, places);
   }
 
-  /** The same with another address to bind to. */
+  /** Returns a copy with another address to bind to. */
   public EndpointOptions withListen(String other) {
     return new EndpointOptions(link, strategy, batching, connection, other, tls, signers, places);
   }
 
-  /** The same with TLS. */
+  /** Returns a copy with other TLS files. */
   public EndpointOptions withTls(TlsFiles other) {
     return new EndpointOptions(
         link, strategy, batching, connection, listen, other, signers, places);
   }
 
-  /** The same with other keys of the sending replicas. */
+  /** Returns a copy with other public keys of the sending replicas. */
   public EndpointOptions withSigners(List<SigningCluster> other) {
     return new EndpointOptions(link, strategy, batching, connection, listen, tls, other, places);
   }
 
-  /** The same with places to look for receivers. */
+  /** Returns a copy with other endpoints at which to look for receivers. */
   public EndpointOptions withPlaces(List<HostPorts> other) {
     return new EndpointOptions(link, strategy, batching, connection, listen, tls, signers, other);
   }

@@ -24,27 +24,27 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The settings of a link, alike for both of its ends: a fragment of a connector's configuration.
- * Whatever is wrong comes as a {@link ConfigException} that names the setting. Immutable.
+ * The settings of a link, which are part of the configuration of the connectors at both ends. An
+ * invalid setting causes a {@link ConfigException} that names it. Immutable.
  */
 public final class LinkConfig {
   private final AbstractConfig config;
   private final Link link;
   private final EndpointOptions options;
   private final int replica;
-  private final boolean whole;
+  private final boolean wholeSide;
 
   /**
-   * Reads and checks the settings.
+   * Reads and validates the settings.
    *
-   * @param config whose definition includes {@link #define}
+   * @param config a configuration whose definition was extended with {@link #define}
    * @param side the side of the link that this end is on
    */
   public LinkConfig(AbstractConfig config, Side side) {
     this.config = config;
     this.link = readLink();
-    this.whole = config.getInt(LinkKeys.REPLICA_ID) == null;
-    this.replica = whole ? 0 : readReplica(side);
+    this.wholeSide = config.getInt(LinkKeys.REPLICA_ID) == null;
+    this.replica = wholeSide ? 0 : readReplica(side);
     this.options = readOptions(side);
   }
 
@@ -58,14 +58,17 @@ public final class LinkConfig {
     return link;
   }
 
-  /** The id of this replica in its own cluster; 0 if these are the settings of all replicas. */
+  /** Returns the ID of this replica in its own cluster, or 0 if {@link #isWholeSide} is true. */
   public int replica() {
     return replica;
   }
 
-  /** Whether these are the settings of all replicas of a side, and name none of them. */
+  /**
+   * Returns whether {@code picsou.replica.id} is unset, so that the settings apply to all replicas
+   * of the side.
+   */
   public boolean isWholeSide() {
-    return whole;
+    return wholeSide;
   }
 
   /** The settings of the endpoint. */
@@ -88,8 +91,8 @@ public final class LinkConfig {
   private Cluster readCluster(Side side) {
     String key = LinkKeys.replicas(side);
     List<String> texts = items(key);
-    boolean addressed = side == Side.RECEIVING && config.getList(LinkKeys.PLACES).isEmpty();
-    List<Replica> replicas = ReplicaList.parse(key, texts, addressed);
+    boolean addressRequired = side == Side.RECEIVING && config.getList(LinkKeys.PLACES).isEmpty();
+    List<Replica> replicas = ReplicaList.parse(key, texts, addressRequired);
     String id = config.getString(LinkKeys.cluster(side));
     long epoch = config.getLong(LinkKeys.epoch(side));
     try {
@@ -102,24 +105,24 @@ public final class LinkConfig {
     }
   }
 
-  /** Without r nobody lies; without u as many may fail as the others can bear. */
+  /** By default, r is 0 and u is the largest value that the total stake allows. */
   private Thresholds readThresholds(Side side, List<Replica> replicas) {
     long total = replicas.stream().mapToLong(Replica::stake).reduce(0, Math::addExact);
     Long u = config.getLong(LinkKeys.u(side));
     Long r = config.getLong(LinkKeys.r(side));
-    long liars = r == null ? 0 : r;
-    long faulty = u == null ? Math.max(0, (total - 1 - liars) / 2) : u;
-    if (liars > faulty) {
+    long byzantine = r == null ? 0 : r;
+    long faulty = u == null ? Math.max(0, (total - 1 - byzantine) / 2) : u;
+    if (byzantine > faulty) {
       throw new ConfigException(
           LinkKeys.r(side),
-          liars,
+          byzantine,
           "must not be above "
               + LinkKeys.u(side)
               + ", which is "
               + faulty
               + ": Byzantine replicas count as failures too");
     }
-    return new Thresholds(faulty, liars);
+    return new Thresholds(faulty, byzantine);
   }
 
   private int readReplica(Side side) {
@@ -151,7 +154,7 @@ public final class LinkConfig {
     String listen = config.getString(LinkKeys.LISTEN);
     if (!listen.isEmpty()) {
       ports(LinkKeys.LISTEN, listen);
-    } else if (side == Side.RECEIVING && hasAddressless()) {
+    } else if (side == Side.RECEIVING && runsReceiverWithoutAddress()) {
       throw new ConfigException(
           LinkKeys.LISTEN,
           listen,
@@ -160,9 +163,9 @@ public final class LinkConfig {
     return listen;
   }
 
-  private boolean hasAddressless() {
+  private boolean runsReceiverWithoutAddress() {
     return link.receiving().replicas().stream()
-        .filter(each -> whole || each.id() == replica)
+        .filter(each -> wholeSide || each.id() == replica)
         .anyMatch(each -> each.address().isEmpty());
   }
 
@@ -178,7 +181,7 @@ public final class LinkConfig {
     return SettingList.items(key, config.getList(key));
   }
 
-  /** All of the files, or none of them. */
+  /** Returns null if TLS is not configured. Either all three files must be set, or none. */
   private TlsFiles readTls(Side side) {
     List<String> keys = List.of(LinkKeys.TLS_CERT, LinkKeys.TLS_KEY, LinkKeys.TLS_CA);
     List<String> missing = keys.stream().filter(k -> config.getString(k).isEmpty()).toList();
@@ -192,7 +195,7 @@ public final class LinkConfig {
         new TlsFiles(path(LinkKeys.TLS_CERT), path(LinkKeys.TLS_KEY), path(LinkKeys.TLS_CA));
     Cluster own = side == Side.SENDING ? link.sending() : link.receiving();
     own.replicas().stream()
-        .filter(each -> whole || each.id() == replica)
+        .filter(each -> wholeSide || each.id() == replica)
         .forEach(each -> new TlsContexts(files).check(PeerCertificate.name(own.id(), each.id())));
     return files;
   }
@@ -203,7 +206,7 @@ public final class LinkConfig {
 
   private LinkOptions readLinkOptions() {
     requireOrder(LinkKeys.REORDER_MIN, LinkKeys.REORDER_MAX);
-    requireRoom();
+    checkWindowSizes();
     return new LinkOptions(
         config.getInt(LinkKeys.STRIPE),
         config.getInt(LinkKeys.STRIPE_BYTES),
@@ -217,8 +220,8 @@ public final class LinkConfig {
         millis(LinkKeys.REORDER_MAX));
   }
 
-  /** As {@link LinkOptions} does, but naming the settings. */
-  private void requireRoom() {
+  /** Repeats the check of {@link LinkOptions}, so that the error names the settings. */
+  private void checkWindowSizes() {
     long send = config.getLong(LinkKeys.SEND_WINDOW);
     long receive = config.getLong(LinkKeys.RECEIVE_WINDOW);
     if (send > LinkOptions.roomFor(receive)) {

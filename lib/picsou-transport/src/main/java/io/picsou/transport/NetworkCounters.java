@@ -1,18 +1,19 @@
 package io.picsou.transport;
 
 /**
- * What the connections of one endpoint did since it was opened; all are totals.
+ * Totals for the connections of one endpoint since it was opened.
  *
- * @param batchesSent batches written, over all peers
- * @param batchesReceived batches taken in
- * @param bytesReceived their size on the wire
- * @param bytesFromPeers the part of {@code bytesReceived} that came from the own cluster
- * @param dropped messages with entries that were not sent because the peer was away or too slow
- * @param corrupt messages that were dropped on arrival because they were malformed or failed their
+ * @param batchesSent batches written to all peers
+ * @param batchesReceived batches received from all peers
+ * @param bytesReceived the size of the received batches on the wire
+ * @param bytesFromPeers the part of {@code bytesReceived} that came from the endpoint's own cluster
+ * @param dropped messages with entries that were not sent, because the peer was unreachable or too
+ *     slow
+ * @param corrupt received messages that were dropped, because they were malformed or failed their
  *     checksum
- * @param evidence breaches of the protocol by peers, corrupt messages included
+ * @param evidence protocol violations by peers, including corrupt messages
  * @param connections connections made or accepted
- * @param refusals callers that were refused
+ * @param refusals incoming connections that were refused
  */
 public record NetworkCounters(
     long batchesSent,

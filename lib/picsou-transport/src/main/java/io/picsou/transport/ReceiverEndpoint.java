@@ -20,26 +20,30 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One replica's receiving end of a link: listens for senders and for local peers, and delivers the
- * sending cluster's log in order.
+ * One replica's receiving end of a link. It accepts connections from senders and from other
+ * receivers, and delivers the sending cluster's log in order.
  *
- * <p>{@link #poll} is for one thread at a time; everything else may be called by any thread.
+ * <p>Only one thread at a time may call {@link #poll}. All other methods are thread-safe.
  */
 public final class ReceiverEndpoint implements AutoCloseable {
-  /** What is delivered ahead of {@link #poll}. More only waits in the receive window. */
+  /**
+   * The capacity of the queue that {@link #poll} reads. Further entries wait in the receive window.
+   */
   static final long DELIVERY_BYTES = 8L << 20;
 
   private final ReceiverProtocol core;
   private final EndpointLoop loop;
-  private Shown shown;
+  private Shown jmxRegistration;
   private final Backlog backlog;
   private final int port;
   private final FrameQueue deliveries = new FrameQueue(DELIVERY_BYTES);
   private final AtomicLong durable = new AtomicLong();
   private volatile long delivered;
 
-  /** Whether the driver may have more than found room. Set by the driver only. */
-  private volatile boolean held;
+  /**
+   * Whether the core may hold entries that did not fit into the queue. Only the driver writes it.
+   */
+  private volatile boolean backedUp;
 
   private volatile ReceiverCounters counters;
 
@@ -56,7 +60,7 @@ public final class ReceiverEndpoint implements AutoCloseable {
   /**
    * Opens the receiving end and binds its address.
    *
-   * @param delivered everything up to this sequence was delivered before, durably
+   * @param delivered the sequence number up to which all entries are already durable
    * @throws IllegalArgumentException if the receiving cluster has no such replica
    * @throws java.io.UncheckedIOException if the address cannot be bound
    */
@@ -67,8 +71,8 @@ public final class ReceiverEndpoint implements AutoCloseable {
   }
 
   /**
-   * Opens the receiving end with a protocol core of the caller's own instead of the strategy's, for
-   * example one that misbehaves.
+   * Opens the receiving end with the caller's protocol core instead of the strategy's, for example
+   * to inject faults.
    */
   public static ReceiverEndpoint open(
       Link link, int replica, EndpointOptions options, ReceiverProtocol core) {
@@ -77,13 +81,14 @@ public final class ReceiverEndpoint implements AutoCloseable {
 
   private static ReceiverEndpoint open(EndpointIdentity identity, ReceiverProtocol core) {
     ReceiverEndpoint endpoint = new ReceiverEndpoint(identity, core);
-    endpoint.shown = JmxBean.show(endpoint.figures());
+    endpoint.jmxRegistration = JmxBean.show(endpoint.figures());
     endpoint.loop.start(endpoint.new Delivery());
     return endpoint;
   }
 
   /**
-   * The next run in sequence order, each entry exactly once, or null if none came in time.
+   * Returns the next frame, or null on timeout. Entries are returned in order, and each exactly
+   * once.
    *
    * @throws IllegalStateException if the endpoint has failed or is closed
    */
@@ -95,16 +100,16 @@ public final class ReceiverEndpoint implements AutoCloseable {
       return null;
     }
     delivered = next.last();
-    if (held) {
+    if (backedUp) {
       loop.driver().wake();
     }
     return next;
   }
 
   /**
-   * Says that every entry up to a sequence now survives a crash of this replica.
+   * Reports that all entries up to a sequence number would now survive a crash of this replica.
    *
-   * @throws IllegalArgumentException if it is above {@link #delivered}
+   * @throws IllegalArgumentException if the sequence number is above {@link #delivered}
    */
   public void durable(long sequence) {
     if (sequence > delivered) {
@@ -116,12 +121,12 @@ public final class ReceiverEndpoint implements AutoCloseable {
     }
   }
 
-  /** The highest sequence that {@link #poll} has returned. */
+  /** Returns the highest sequence number that {@link #poll} has returned. */
   public long delivered() {
     return delivered;
   }
 
-  /** The port that it listens on. */
+  /** Returns the port on which the endpoint listens. */
   public int port() {
     return port;
   }
@@ -131,28 +136,34 @@ public final class ReceiverEndpoint implements AutoCloseable {
     return loop.hasMetSender();
   }
 
-  /** Why the endpoint stopped working, or null while it is healthy. */
+  /** Returns the exception that stopped the endpoint, or null while it is healthy. */
   public Throwable failure() {
     return loop.driver().failure();
   }
 
-  /** What the protocol did so far. */
+  /** Returns the counters of the protocol. */
   public ReceiverCounters counters() {
     return counters;
   }
 
-  /** What the connections did so far. */
+  /** Returns the counters of the connections. */
   public NetworkCounters network() {
     return loop.counters();
   }
 
-  /** What it shows over JMX: its own figures first, then those of each peer. */
+  /**
+   * Returns the metrics that are published over JMX: first the endpoint's own, then those of each
+   * peer.
+   */
   public List<Figures> figures() {
     return loop.figures(
         List.of(this::progress, this::lag, this::counters, this::overflow, this::network));
   }
 
-  /** The network has a figure of the same name as the core. */
+  /**
+   * Publishes the core's {@code dropped} counter under another name, because the network has a
+   * metric called Dropped.
+   */
   private record Overflow(long entriesDropped) {}
 
   private Overflow overflow() {
@@ -168,24 +179,27 @@ public final class ReceiverEndpoint implements AutoCloseable {
     return backlog.behind(durable.get(), System.nanoTime());
   }
 
-  /** For people: one line per peer. */
+  /** Returns a readable status with one line per peer. */
   public String status() {
     return loop.status();
   }
 
-  /** Stops receiving and disconnects, within two seconds. What was not polled comes again later. */
+  /**
+   * Stops receiving and disconnects, within two seconds. Entries that were not polled are delivered
+   * again after a restart.
+   */
   @Override
   public void close() {
     loop.close();
-    shown.close();
+    jmxRegistration.close();
   }
 
-  /** Moves runs from the core to the application, and back what became durable. */
+  /** Moves frames from the core to the delivery queue, and reports durable entries to the core. */
   private final class Delivery implements EndpointLoop.Application {
     private final List<Frame> ready = new ArrayList<>();
     private long durableInCore = durable.get();
-    private final long began = delivered;
-    private long bytes;
+    private final long initialSequence = delivered;
+    private long deliveredBytes;
 
     @Override
     public boolean exchange(long nowNanos) {
@@ -194,23 +208,23 @@ public final class ReceiverEndpoint implements AutoCloseable {
         durableInCore = reached;
         core.durable(reached, nowNanos);
       }
-      held = true; // before there is no room, so that whoever makes some then notices
+      backedUp = true; // set before the room is read, so that a concurrent poll wakes the driver
       deliver(deliveries.roomBytes());
       return false;
     }
 
-    /** Hands over what is in order, as far as there is room, all at once. */
+    /** Moves as many deliverable frames to the queue as fit, in one operation. */
     private void deliver(long roomBytes) {
       long left = roomBytes;
       while (left > 0) {
         Frame next = core.deliver();
         if (next == null) {
-          held = false;
+          backedUp = false;
           break;
         }
         ready.add(next);
         left -= next.sizeBytes();
-        bytes += next.sizeBytes();
+        deliveredBytes += next.sizeBytes();
       }
       deliveries.addAll(ready);
       ready.clear();
@@ -222,10 +236,13 @@ public final class ReceiverEndpoint implements AutoCloseable {
       backlog.reached(core.known(), knownBytes(), durable.get(), System.nanoTime());
     }
 
-    /** Entries that are not here yet count as if they were as large as the others. */
+    /**
+     * Estimates the size of all known entries, assuming that those not delivered yet have the
+     * average size.
+     */
     private long knownBytes() {
-      double entries = Math.max(1, core.delivered() - began);
-      return (long) ((core.known() - began) / entries * bytes);
+      double entries = Math.max(1, core.delivered() - initialSequence);
+      return (long) ((core.known() - initialSequence) / entries * deliveredBytes);
     }
 
     @Override

@@ -22,32 +22,32 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One replica's sending end of a link: connects to every receiver, and transmits this replica's
- * share of the committed log that the application offers.
+ * One replica's sending end of a link. The application offers the whole committed log, and the
+ * endpoint sends this replica's share of it to the receivers.
  *
- * <p>{@link #offer} and {@link #history} are for one thread at a time; everything else may be
- * called by any thread.
+ * <p>Only one thread at a time may call {@link #offer} and {@link #history}. All other methods are
+ * thread-safe.
  */
 public final class SenderEndpoint implements AutoCloseable {
-  /** The most runs that go into the core in one cycle. */
-  private static final int BURST = 64;
+  /** The maximum number of frames that are passed to the core in one cycle. */
+  private static final int MAX_FRAMES_PER_CYCLE = 64;
 
-  /** How long old entries may wait for the driver. */
+  /** How long a caller waits for the driver to process history. */
   private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(30);
 
-  /** How often a caller that waits for that looks whether the endpoint is still open. */
+  /** How often that caller checks whether the endpoint is still open. */
   private static final Duration HISTORY_CHECK = Duration.ofMillis(100);
 
   private final SenderProtocol core;
   private final EndpointLoop loop;
   private final Strategy strategy;
-  private Shown shown;
+  private Shown jmxRegistration;
   private final FrameQueue offers;
   private final Backlog backlog;
   private long offeredBytes;
   private volatile long offered;
 
-  /** The last entry that the core has taken. */
+  /** The sequence number of the last entry that the core has accepted. */
   private volatile long taken;
 
   private volatile long quacked;
@@ -68,9 +68,10 @@ public final class SenderEndpoint implements AutoCloseable {
   }
 
   /**
-   * Opens the sending end; receivers need not be there yet.
+   * Opens the sending end. The receivers need not be running yet.
    *
-   * @param after everything up to this sequence is QUACKed already; the stream goes on behind it
+   * @param after the sequence number up to which all entries are already QUACKed; sending resumes
+   *     after it
    * @throws IllegalArgumentException if the sending cluster has no such replica
    */
   public static SenderEndpoint open(Link link, int replica, EndpointOptions options, long after) {
@@ -79,8 +80,8 @@ public final class SenderEndpoint implements AutoCloseable {
   }
 
   /**
-   * Opens the sending end with a protocol core of the caller's own instead of the strategy's, for
-   * example one that misbehaves.
+   * Opens the sending end with the caller's protocol core instead of the strategy's, for example to
+   * inject faults.
    */
   public static SenderEndpoint open(
       Link link, int replica, EndpointOptions options, SenderProtocol core) {
@@ -89,7 +90,7 @@ public final class SenderEndpoint implements AutoCloseable {
 
   private static SenderEndpoint open(EndpointIdentity identity, SenderProtocol core) {
     SenderEndpoint endpoint = new SenderEndpoint(identity, core);
-    endpoint.shown = JmxBean.show(endpoint.figures());
+    endpoint.jmxRegistration = JmxBean.show(endpoint.figures());
     endpoint.loop.start(endpoint.new Feed());
     return endpoint;
   }
@@ -97,18 +98,19 @@ public final class SenderEndpoint implements AutoCloseable {
   /**
    * Appends committed entries to the stream.
    *
-   * @param run starts at {@code offered() + 1}; or behind a gap in the log, and then with an entry
-   *     that {@link io.picsou.core.entry.Entry#isStart starts a snapshot}. Each such entry should
-   *     begin a run, or receivers do not learn that they can go on there. Only Picsou gets over a
-   *     gap
+   * @param run must start at {@code offered() + 1}. After a gap in the log it may start later, with
+   *     an entry that {@link io.picsou.core.entry.Entry#isStart starts a snapshot}. Every such
+   *     entry should be the first of its frame, or receivers do not learn that they can resume
+   *     there. Only the Picsou strategy supports gaps
    * @param timeout how long to wait for room in the window
-   * @return false if there was no room in time: nothing was taken, offer the same run again
-   * @throws IllegalArgumentException if the run starts elsewhere
+   * @return false on timeout, in which case nothing was accepted and the same frame must be offered
+   *     again
+   * @throws IllegalArgumentException if the frame starts at another sequence number
    * @throws IllegalStateException if the endpoint has failed or is closed
    */
   public boolean offer(Frame run, Duration timeout) throws InterruptedException {
     loop.requireOpen();
-    if (run.first() != offered + 1 && !isBehindGap(run)) {
+    if (run.first() != offered + 1 && !startsAfterGap(run)) {
       throw new IllegalArgumentException(
           run + " offered where entry " + (offered + 1) + " belongs");
     }
@@ -123,7 +125,7 @@ public final class SenderEndpoint implements AutoCloseable {
     return true;
   }
 
-  private boolean isBehindGap(Frame run) {
+  private boolean startsAfterGap(Frame run) {
     boolean gap = run.first() > offered + 1 && run.isStart();
     if (gap && strategy != Strategy.PICSOU) {
       throw new IllegalArgumentException(
@@ -133,58 +135,62 @@ public final class SenderEndpoint implements AutoCloseable {
     return gap;
   }
 
-  /** The highest sequence offered so far. */
+  /** Returns the highest sequence number offered so far. */
   public long offered() {
     return offered;
   }
 
-  /** How far the protocol has taken that; the rest waits until its window has room. */
+  /**
+   * Returns the highest sequence number that the protocol has accepted. Later entries wait for room
+   * in the send window.
+   */
   public long taken() {
     return taken;
   }
 
   /**
-   * The highest contiguous QUACK: everything up to here is held by a correct receiver, and need not
-   * be offered again after a restart.
+   * Returns the sequence number up to which all entries are QUACKed. A correct receiver holds them,
+   * so they need not be offered again after a restart.
    */
   public long quacked() {
     return quacked;
   }
 
   /**
-   * The first of the old entries that a receiver needs and this endpoint no longer holds, or 0. The
-   * application then reads its log again from there and passes it to {@link #history}.
+   * Returns the first old entry that a receiver needs and that this endpoint no longer holds, or 0
+   * if there is none. The application must then read its log again from there, and pass the entries
+   * to {@link #history}.
    */
   public long historyWanted() {
     return historyWanted;
   }
 
   /**
-   * Passes on old entries that {@link #historyWanted} asked for, and waits until the protocol has
-   * taken them in; entries nobody asked for are ignored.
+   * Supplies old entries that {@link #historyWanted} requested, and waits until the protocol has
+   * processed them. Entries that were not requested are ignored.
    *
    * @throws IllegalStateException if the endpoint has failed or is closed
    */
   public void history(Frame run) throws InterruptedException {
-    tell("the driver did not take " + run, now -> core.history(run, now));
+    runOnDriver(
+        "timed out waiting for the driver to process " + run, now -> core.history(run, now));
   }
 
   /**
-   * Says that the log no longer has an entry that {@link #historyWanted} asked for, and waits until
-   * the protocol has taken that in.
+   * Reports that the log no longer has an entry that {@link #historyWanted} requested, and waits
+   * until the protocol has processed the report.
    *
-   * @param starts the entries behind it that the log has and that {@link
-   *     io.picsou.core.entry.Entry#isStart start a snapshot}, in order: the first of them at least,
-   *     and all if senders may lie
+   * @param starts the later entries in the log that {@link io.picsou.core.entry.Entry#isStart start
+   *     a snapshot}, in order. The first one is enough, unless senders may be Byzantine
    * @throws IllegalStateException if the endpoint has failed or is closed
    */
   public void historyGone(long sequence, long... starts) throws InterruptedException {
-    tell(
-        "the driver did not hear that entry " + sequence + " is gone",
+    runOnDriver(
+        "timed out reporting to the driver that entry " + sequence + " is gone",
         now -> core.historyGone(sequence, starts, now));
   }
 
-  private void tell(String problem, Driver.Event event) throws InterruptedException {
+  private void runOnDriver(String timeoutMessage, Driver.Event event) throws InterruptedException {
     loop.requireOpen();
     CountDownLatch taken = new CountDownLatch(1);
     loop.driver()
@@ -199,35 +205,38 @@ public final class SenderEndpoint implements AutoCloseable {
     while (!taken.await(HISTORY_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
       loop.requireOpen();
       if (System.nanoTime() - end > 0) {
-        throw new IllegalStateException(problem);
+        throw new IllegalStateException(timeoutMessage);
       }
     }
   }
 
   /**
-   * Sets what runs whenever {@link #quacked} or {@link #historyWanted} changed; on the driver
-   * thread, so it must be quick and not call back.
+   * Sets a listener for changes of {@link #quacked} and {@link #historyWanted}. It runs on the
+   * driver thread, so it must return quickly and must not call the endpoint.
    */
   public void onProgress(Runnable listener) {
     progress = listener;
   }
 
-  /** Why the endpoint stopped working, or null while it is healthy. */
+  /** Returns the exception that stopped the endpoint, or null while it is healthy. */
   public Throwable failure() {
     return loop.driver().failure();
   }
 
-  /** What the protocol did so far. */
+  /** Returns the counters of the protocol. */
   public SenderCounters counters() {
     return counters;
   }
 
-  /** What the connections did so far. */
+  /** Returns the counters of the connections. */
   public NetworkCounters network() {
     return loop.counters();
   }
 
-  /** What it shows over JMX: its own figures first, then those of each receiver. */
+  /**
+   * Returns the metrics that are published over JMX: first the endpoint's own, then those of each
+   * receiver.
+   */
   public List<Figures> figures() {
     return loop.figures(List.of(this::progress, this::lag, this::counters, this::network));
   }
@@ -241,28 +250,29 @@ public final class SenderEndpoint implements AutoCloseable {
     return backlog.behind(quacked, System.nanoTime());
   }
 
-  /** For people: one line per receiver. */
+  /** Returns a readable status with one line per receiver. */
   public String status() {
     return loop.status();
   }
 
   /**
-   * Stops sending and disconnects, within two seconds. What is not QUACKed is offered anew later.
+   * Stops sending and disconnects, within two seconds. Entries that are not QUACKed must be offered
+   * again after a restart.
    */
   @Override
   public void close() {
     loop.close();
-    shown.close();
+    jmxRegistration.close();
   }
 
-  /** Moves offered runs into the core. */
+  /** Moves offered frames into the core. */
   private final class Feed implements EndpointLoop.Application {
     @Override
     public boolean exchange(long nowNanos) {
       if (!loop.reachable()) {
         return false;
       }
-      for (int i = 0; i < BURST && !loop.congested(nowNanos); i++) {
+      for (int i = 0; i < MAX_FRAMES_PER_CYCLE && !loop.congested(nowNanos); i++) {
         Frame run = offers.peek();
         if (run == null || !core.offer(run, nowNanos)) {
           return false;

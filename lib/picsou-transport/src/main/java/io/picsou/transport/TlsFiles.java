@@ -1,15 +1,14 @@
 package io.picsou.transport;
 
-import io.picsou.transport.internal.handshake.PeerCertificate;
 import java.nio.file.Path;
 
 /**
- * What a replica shows to its peers and believes them by: TLS 1.3, with certificates at both ends.
- * Connections use what the files have when they begin. Which replica a certificate stands for is up
- * to {@link PeerCertificate}, so host names are of no interest.
+ * The PEM files for mutual TLS 1.3 between replicas. Each new connection uses the current content
+ * of the files. A certificate identifies its replica by the URI {@code picsou://CLUSTER/ID} among
+ * its subject alternative names, and host names are not checked.
  *
- * @param certificate PEM file of the replica's certificate, with those between it and the authority
- * @param key PEM file of its private key without a password; it may be the same file
- * @param authorities PEM file of the certificate authorities that peers must be certified by
+ * @param certificate the replica's certificate, followed by any intermediate certificates
+ * @param key its unencrypted private key; this may be the same file
+ * @param authorities the CA certificates to trust for peers
  */
 public record TlsFiles(Path certificate, Path key, Path authorities) {}

@@ -1,11 +1,16 @@
 /**
- * Picsou endpoints over gRPC: {@link io.picsou.transport.SenderEndpoint} for one replica of a
- * link's sending cluster, {@link io.picsou.transport.ReceiverEndpoint} for one of the receiving
- * cluster, and {@link io.picsou.transport.LinkConfig} for their settings.
+ * Picsou endpoints over gRPC. {@link io.picsou.transport.SenderEndpoint} runs one replica of a
+ * link's sending cluster, and {@link io.picsou.transport.ReceiverEndpoint} runs one of the
+ * receiving cluster. {@link io.picsou.transport.LinkConfig} turns connector settings into the
+ * {@link io.picsou.transport.EndpointOptions} that both need.
  *
- * <p>An endpoint has one thread of its own, the {@link io.picsou.transport.Driver}. It alone
- * touches the protocol core, the peers' outboxes and the state of connections, so none of these
- * needs a lock. gRPC's threads only decode, verify checksums and post events to it; the application
- * reaches it through byte-bounded queues.
+ * <p>Each endpoint has one driver thread. Only that thread touches the protocol core, the send
+ * queues and the state of connections, so none of them needs a lock. gRPC's threads only decode and
+ * verify batches and post them to the driver. The application exchanges frames with the driver
+ * through queues that are bounded in bytes. The implementation is in {@code
+ * io.picsou.transport.internal}.
+ *
+ * <p>{@code DirectChannel} also belongs to this package, but ships in picsou-common, because the
+ * etcd client uses it too.
  */
 package io.picsou.transport;

@@ -31,7 +31,7 @@ final class ScriptedSender implements StreamObserver<Wire.Batch>, AutoCloseable 
     String address = link.receiving().replicas().get(0).address();
     channel = Grpc.channel(address, options.connection(), null);
     requests = PicsouLinkGrpc.newStub(channel).exchange(this);
-    requests.onNext(EndpointIdentity.of(link, Peer.sender(0), options).greeting());
+    requests.onNext(EndpointIdentity.of(link, Peer.sender(0), options).helloBatch());
   }
 
   void awaitAdmitted() {

@@ -1,91 +1,98 @@
 package io.picsou.transport.metrics;
 
 /**
- * Remembers when a log had got how far, so that the part of it that is still to be dealt with has
- * an age and a size. It keeps a few marks, however long the log is. Thread-safe.
+ * Computes the lag of a consumer of a log, in entries, bytes and seconds. It samples the log's end
+ * over time. The number of samples is bounded, so their resolution drops as the lag grows.
+ * Thread-safe.
  */
 public final class Backlog {
-  private static final int MARKS = 64;
+  private static final int MAX_SAMPLES = 64;
 
-  /** How close two marks are at least, until there are too many. */
+  /** The minimum time between two samples. It doubles whenever the samples fill their array. */
   private static final long SPACING_NANOS = 100_000_000;
 
-  /** Entries behind those of the mark before, up to this one, came at this time or later. */
-  private record Mark(long sequence, long bytes, long nanos) {}
+  /**
+   * The entries after the previous sample, up to this sequence number, arrived at this time or
+   * later.
+   */
+  private record Sample(long sequence, long bytes, long nanos) {}
 
-  private final Mark[] marks = new Mark[MARKS];
+  private final Sample[] samples = new Sample[MAX_SAMPLES];
   private int count;
   private long spacing = SPACING_NANOS;
 
-  /** Where the oldest mark begins. */
-  private Mark before;
+  /** The latest sample that was fully processed. The oldest remaining sample starts after it. */
+  private Sample before;
 
   /**
-   * @param after everything up to this sequence has been dealt with
+   * @param after the sequence number up to which all entries are already processed
    */
   public Backlog(long after) {
-    before = new Mark(after, 0, 0);
+    before = new Sample(after, 0, 0);
   }
 
   /**
-   * The log has got on.
+   * Records that the log has grown.
    *
-   * @param sequence its last entry
-   * @param bytes the size of all entries that came since the start
-   * @param done everything up to this sequence has been dealt with
+   * @param sequence the last entry of the log
+   * @param bytes the total size of all entries that were added since this object was created
+   * @param done the sequence number up to which all entries are processed
    */
   public synchronized void reached(long sequence, long bytes, long done, long nowNanos) {
-    forget(done);
-    Mark last = count == 0 ? before : marks[count - 1];
+    dropProcessed(done);
+    Sample last = count == 0 ? before : samples[count - 1];
     if (sequence <= last.sequence()) {
       return;
     }
     if (count > 0 && nowNanos - last.nanos() < spacing) {
-      marks[count - 1] = new Mark(sequence, bytes, last.nanos());
+      samples[count - 1] = new Sample(sequence, bytes, last.nanos());
       return;
     }
-    if (count == MARKS) {
-      thin();
+    if (count == MAX_SAMPLES) {
+      mergePairs();
     }
-    marks[count++] = new Mark(sequence, bytes, nowNanos);
+    samples[count++] = new Sample(sequence, bytes, nowNanos);
   }
 
-  /** How much is left when everything up to a sequence has been dealt with. */
+  /** Returns the lag, given the sequence number up to which all entries are processed. */
   public synchronized Lag behind(long done, long nowNanos) {
-    forget(done);
-    if (count == 0 || done >= marks[count - 1].sequence()) {
+    dropProcessed(done);
+    if (count == 0 || done >= samples[count - 1].sequence()) {
       return Lag.NONE;
     }
-    Mark last = marks[count - 1];
-    Mark oldest = marks[0];
+    Sample last = samples[count - 1];
+    Sample oldest = samples[0];
     long from = Math.max(done, before.sequence());
-    double part = (double) (from - before.sequence()) / (oldest.sequence() - before.sequence());
-    long doneBytes = before.bytes() + (long) (part * (oldest.bytes() - before.bytes()));
+    double fraction = (double) (from - before.sequence()) / (oldest.sequence() - before.sequence());
+    long doneBytes = before.bytes() + (long) (fraction * (oldest.bytes() - before.bytes()));
     double seconds = Math.max(0, nowNanos - oldest.nanos()) / 1e9;
     return new Lag(last.sequence() - from, last.bytes() - doneBytes, seconds);
   }
 
-  private void forget(long done) {
+  private void dropProcessed(long done) {
     int passed = 0;
-    while (passed < count && marks[passed].sequence() <= done) {
-      before = marks[passed++];
+    while (passed < count && samples[passed].sequence() <= done) {
+      before = samples[passed++];
     }
     if (passed > 0) {
       count -= passed;
-      System.arraycopy(marks, passed, marks, 0, count);
+      System.arraycopy(samples, passed, samples, 0, count);
     }
     if (count == 0) {
       spacing = SPACING_NANOS;
     }
   }
 
-  /** Joins each two marks, so that the oldest entry of both keeps its age. */
-  private void thin() {
-    for (int i = 0; i < MARKS / 2; i++) {
-      Mark later = marks[2 * i + 1];
-      marks[i] = new Mark(later.sequence(), later.bytes(), marks[2 * i].nanos());
+  /**
+   * Merges the samples in pairs. A merged sample keeps the earlier time, so that the lag is never
+   * underestimated.
+   */
+  private void mergePairs() {
+    for (int i = 0; i < MAX_SAMPLES / 2; i++) {
+      Sample later = samples[2 * i + 1];
+      samples[i] = new Sample(later.sequence(), later.bytes(), samples[2 * i].nanos());
     }
-    count = MARKS / 2;
+    count = MAX_SAMPLES / 2;
     spacing *= 2;
   }
 }

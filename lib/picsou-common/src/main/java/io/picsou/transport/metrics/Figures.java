@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The figures of one thing, such as an end of a link. They are read when somebody asks for them.
+ * A group of metrics, such as those of one endpoint of a link. The values are read on demand.
  *
- * @param type what kind of thing it is
- * @param tags what tells it from others of its kind, in this order
- * @param suppliers give records, each component of which is a figure
+ * @param type the kind of component that the metrics describe
+ * @param tags ordered tags that distinguish the component from others of its type
+ * @param suppliers supply records, each of whose components is a metric
  */
 public record Figures(
     String type, Map<String, String> tags, List<Supplier<? extends Record>> suppliers) {
-  /** The values by their names, such as LagEntries. */
+  /** Returns the current values by metric name, such as LagEntries. */
   public Map<String, Object> values() {
     Map<String, Object> values = new LinkedHashMap<>();
     for (Supplier<? extends Record> supplier : suppliers) {
@@ -27,7 +27,7 @@ public record Figures(
     return values;
   }
 
-  /** What a figure means, in a sentence for people. */
+  /** Returns the description of a metric. */
   public String meaning(String name) {
     return Meaning.of(type, name);
   }

@@ -23,33 +23,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows figures over JMX as {@code io.picsou:type=…}, one attribute each. Of several beans of one
- * name the newest is shown that has not ended. No trouble here ever stops a task. Thread-safe.
+ * Publishes a group of metrics as an MBean named {@code io.picsou:type=…}, with one attribute per
+ * metric. If several open beans have the same name, the newest one is registered. JMX errors are
+ * logged, and never fail a task. Thread-safe.
  */
 public final class JmxBean implements DynamicMBean, MBeanRegistration, Shown {
   private static final Logger LOG = LoggerFactory.getLogger(JmxBean.class);
   private static final String DOMAIN = "io.picsou";
 
-  /** What need not be quoted: our own words and numbers. */
+  /** Tag values that are not quoted: numbers and the names of peers. */
   private static final Pattern PLAIN = Pattern.compile("[0-9]+|(sender|receiver)-[0-9]+");
 
-  /** How often a name is taken over; more often only if others do the same all the time. */
+  /**
+   * How often to try to take over a name. Repeated attempts are needed only if another class loader
+   * registers it concurrently.
+   */
   private static final int ATTEMPTS = 10;
 
-  /** Those that have not ended, the newest last. Guarded by the lock of this class. */
+  /** The open beans by name, the newest last. Guarded by the lock of this class. */
   private static final Map<ObjectName, List<JmxBean>> OPEN = new HashMap<>();
 
   private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
   private final Figures figures;
 
-  /** The name, while it is shown. The server tells when another copy of this class replaced it. */
+  /**
+   * The name while this bean is registered, or null. The MBean server's callbacks clear it if a
+   * copy of this class in another class loader replaces the bean.
+   */
   private volatile ObjectName name;
 
   private JmxBean(Figures figures) {
     this.figures = figures;
   }
 
-  /** Shows figures until the result is closed. */
+  /** Publishes metrics until the result is closed. */
   public static Shown show(List<Figures> all) {
     List<JmxBean> beans = new ArrayList<>();
     for (Figures each : all) {
@@ -68,7 +75,7 @@ public final class JmxBean implements DynamicMBean, MBeanRegistration, Shown {
         takeOver(wanted);
       }
     } catch (JMException | RuntimeException e) {
-      LOG.warn("{} {} cannot be shown over JMX", figures.type(), figures.tags(), e);
+      LOG.warn("{} {} cannot be registered with JMX", figures.type(), figures.tags(), e);
     }
   }
 
@@ -86,15 +93,18 @@ public final class JmxBean implements DynamicMBean, MBeanRegistration, Shown {
     }
   }
 
-  private void unregister(ObjectName shown) throws JMException {
+  private void unregister(ObjectName registered) throws JMException {
     try {
-      server.unregisterMBean(shown);
+      server.unregisterMBean(registered);
     } catch (InstanceNotFoundException e) {
-      LOG.debug("{} has gone by itself", shown);
+      LOG.debug("{} was already unregistered", registered);
     }
   }
 
-  /** The name of a bean. Users' text is quoted, whatever is in it. */
+  /**
+   * Returns the name of a bean. Values that users choose are quoted, so they may contain any
+   * character.
+   */
   static ObjectName name(Figures figures) throws JMException {
     String tags =
         figures.tags().entrySet().stream()
@@ -141,10 +151,10 @@ public final class JmxBean implements DynamicMBean, MBeanRegistration, Shown {
         null);
   }
 
-  private MBeanAttributeInfo info(Map.Entry<String, Object> figure) {
-    String type = figure.getValue().getClass().getName();
-    String meaning = figures.meaning(figure.getKey());
-    return new MBeanAttributeInfo(figure.getKey(), type, meaning, true, false, false);
+  private MBeanAttributeInfo info(Map.Entry<String, Object> metric) {
+    String type = metric.getValue().getClass().getName();
+    String meaning = figures.meaning(metric.getKey());
+    return new MBeanAttributeInfo(metric.getKey(), type, meaning, true, false, false);
   }
 
   @Override
@@ -177,7 +187,7 @@ public final class JmxBean implements DynamicMBean, MBeanRegistration, Shown {
 
   @Override
   public void preDeregister() {
-    // Anybody may.
+    // Unregistering needs no preparation.
   }
 
   @Override
@@ -185,22 +195,24 @@ public final class JmxBean implements DynamicMBean, MBeanRegistration, Shown {
     name = null;
   }
 
-  /** Shows them no longer, but those of an older bean that has not ended. */
+  /**
+   * Unregisters this bean. If an older bean of the same name is still open, it is registered again.
+   */
   @Override
   public void close() {
     synchronized (JmxBean.class) {
-      ObjectName shown = name;
+      ObjectName registered = name;
       OPEN.values().forEach(each -> each.remove(this));
       OPEN.values().removeIf(List::isEmpty);
-      if (shown != null) {
+      if (registered != null) {
         try {
-          unregister(shown);
-          List<JmxBean> older = OPEN.getOrDefault(shown, List.of());
+          unregister(registered);
+          List<JmxBean> older = OPEN.getOrDefault(registered, List.of());
           if (!older.isEmpty()) {
-            older.get(older.size() - 1).takeOver(shown);
+            older.get(older.size() - 1).takeOver(registered);
           }
         } catch (JMException e) {
-          LOG.warn("{} cannot be withdrawn from JMX", shown, e);
+          LOG.warn("{} cannot be unregistered from JMX", registered, e);
         }
       }
     }

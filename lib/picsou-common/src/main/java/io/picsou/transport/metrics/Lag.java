@@ -1,11 +1,11 @@
 package io.picsou.transport.metrics;
 
 /**
- * How far something is behind.
+ * How far a consumer lags behind the end of a log.
  *
- * @param lagEntries entries that are still to be dealt with
+ * @param lagEntries the number of entries that are not processed yet
  * @param lagBytes their size
- * @param lagSeconds the age of the oldest of them; 0 if there is none
+ * @param lagSeconds the age of the oldest of them, or 0 if there is none
  */
 public record Lag(long lagEntries, long lagBytes, double lagSeconds) {
   static final Lag NONE = new Lag(0, 0, 0);

@@ -8,16 +8,17 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * What a figure means. The user's manual has the same words.
+ * The description of a metric. The manual uses the same text.
  *
- * @param types the kinds of things that have the figure
- * @param text a sentence for people
+ * @param types the types of components that have the metric
+ * @param figure the name of the metric
+ * @param text the description
  */
 public record Meaning(List<String> types, String figure, String text) {
-  /** Those of all figures, in the order in which people should read them. */
+  /** The descriptions of all metrics, in the order of the manual. */
   public static final List<Meaning> ALL = read();
 
-  /** That of one figure; its name if it has none. */
+  /** Returns the description of a metric, or its name if it has none. */
   static String of(String type, String figure) {
     return ALL.stream()
         .filter(each -> each.figure().equals(figure) && each.types().contains(type))

@@ -1,8 +1,8 @@
 package io.picsou.transport.metrics;
 
-/** Figures that are shown until this is closed. */
+/** A registration of metrics. They are published until it is closed. */
 public interface Shown extends AutoCloseable {
-  /** Nothing is shown. */
+  /** A registration without metrics. */
   Shown NOTHING = () -> {};
 
   @Override

@@ -5,21 +5,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Shows what a connector's task has to tell, over JMX and among the worker's metrics. */
+/**
+ * Publishes the metrics of a connector's task, both over JMX and through the worker's plugin
+ * metrics.
+ */
 public final class TaskMetrics {
-  /** Connect's own setting; workers pass it on to tasks. */
+  /** The setting with the connector's name, which workers pass on to tasks. */
   private static final String NAME = "name";
 
   private TaskMetrics() {}
 
   /**
-   * Shows figures until the result is closed.
+   * Publishes metrics until the result is closed.
    *
-   * @param kind source or sink
+   * @param kind the type of the metrics, such as source or sink
    * @param props the task's settings
-   * @param partition that of the topic, because a task may have several
-   * @param type the interface by which Connect's API describes the context
-   * @param context what the worker gave to the task
+   * @param partition the topic partition that the metrics describe, because a task may have several
+   * @param type the Connect interface that the task's context implements
+   * @param context the context that the worker gave to the task
    */
   public static <T> Shown show(
       String kind,

@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows figures among a Connect worker's own metrics. Workers offer that since Kafka 4.1; its API
- * is called by reflection, because the plugins also run where it does not exist.
+ * Publishes metrics through a Connect worker's plugin metrics, which exist since Kafka 4.1. The API
+ * is called by reflection, because the plugins also run in older workers.
  */
 public final class WorkerMetrics implements Shown {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerMetrics.class);
 
-  /** A worker names them by itself, and refuses them from a plugin. */
-  private static final List<String> OWN_TAGS = List.of("connector", "task");
+  /** The tags that a worker adds itself, and rejects from a plugin. */
+  private static final List<String> WORKER_TAGS = List.of("connector", "task");
 
   private final Object metrics;
   private final Class<?> api;
@@ -31,19 +31,19 @@ public final class WorkerMetrics implements Shown {
   }
 
   /**
-   * Shows figures until the result is closed; does nothing in an older worker.
+   * Publishes metrics until the result is closed. It does nothing in an older worker.
    *
-   * @param type the interface by which Connect's API describes the context
-   * @param context what the worker gave to the task
+   * @param type the Connect interface that the task's context implements
+   * @param context the context that the worker gave to the task
    */
   public static <T> Shown show(Class<T> type, T context, List<Figures> all) {
     try {
-      Method offer = type.getMethod("pluginMetrics");
-      Object metrics = offer.invoke(context);
+      Method pluginMetrics = type.getMethod("pluginMetrics");
+      Object metrics = pluginMetrics.invoke(context);
       if (metrics == null) {
         return NOTHING;
       }
-      WorkerMetrics shown = new WorkerMetrics(metrics, offer.getReturnType());
+      WorkerMetrics shown = new WorkerMetrics(metrics, pluginMetrics.getReturnType());
       for (Figures figures : all) {
         shown.add(figures);
       }
@@ -51,18 +51,18 @@ public final class WorkerMetrics implements Shown {
     } catch (NoSuchMethodException e) {
       return NOTHING;
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.warn("The worker does not take the task's metrics; they are shown over JMX alone", e);
+      LOG.warn("The worker rejected the task's metrics; they are available only over JMX", e);
       return NOTHING;
     }
   }
 
   private void add(Figures figures) throws ReflectiveOperationException {
     LinkedHashMap<String, String> tags = new LinkedHashMap<>(figures.tags());
-    tags.keySet().removeAll(OWN_TAGS);
+    tags.keySet().removeAll(WORKER_TAGS);
     Method name = api.getMethod("metricName", String.class, String.class, LinkedHashMap.class);
     Method add = api.getMethod("addMetric", MetricName.class, MetricValueProvider.class);
-    for (Map.Entry<String, Object> figure : figures.values().entrySet()) {
-      String key = figure.getKey();
+    for (Map.Entry<String, Object> value : figures.values().entrySet()) {
+      String key = value.getKey();
       MetricName metric = (MetricName) name.invoke(metrics, key, figures.meaning(key), tags);
       Gauge<Object> gauge = (config, now) -> figures.values().get(key);
       add.invoke(metrics, metric, gauge);
@@ -78,7 +78,7 @@ public final class WorkerMetrics implements Shown {
         remove.invoke(metrics, each);
       }
     } catch (ReflectiveOperationException e) {
-      LOG.debug("The worker has removed the metrics by itself", e);
+      LOG.debug("The worker has already removed the metrics", e);
     }
   }
 }

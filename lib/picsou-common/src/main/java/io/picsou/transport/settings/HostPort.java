@@ -6,31 +6,32 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * An address as written in settings: {@code host:port}, with IPv6 hosts in brackets. A host may
- * have underscores, as names of containers do; {@link java.net.URI} refuses those. Immutable.
+ * An address in the form {@code host:port}, with IPv6 hosts in brackets. Unlike {@link
+ * java.net.URI}, it allows underscores in the host, as in the names of containers. Immutable.
  *
- * @param host in lower case and in the ASCII form of internationalised names; IPv6 without brackets
- * @param port 0 to 65535; 0 lets the system choose, for listening only
+ * @param host the host in lower case, with international names in their ASCII form, and IPv6
+ *     addresses without brackets
+ * @param port 0 to 65535; 0 is valid only for listening, and lets the system choose
  */
 public record HostPort(String host, int port) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9_-]+(?:\\.[a-z0-9_-]+)*+\\.?");
 
-  /** DNS takes no longer names. */
+  /** The maximum length of a DNS name. */
   private static final int MAX_NAME = 254;
 
   private static final int MAX_PORT = 0xffff;
 
   /**
-   * Reads an address; spaces around it and one slash at its end do not matter.
+   * Parses an address, ignoring surrounding whitespace and one trailing slash.
    *
-   * @throws IllegalArgumentException saying what is wrong with it
+   * @throws IllegalArgumentException if it is malformed
    */
   public static HostPort parse(String text) {
     String address = text.strip();
     if (address.endsWith("/")) {
       address = address.substring(0, address.length() - 1);
     }
-    requireNothingElse(address);
+    rejectOtherUriParts(address);
     int colon = address.lastIndexOf(':');
     if (colon < 0 || (address.startsWith("[") && address.indexOf(']') != colon - 1)) {
       throw malformed(address, "has no port");
@@ -38,7 +39,7 @@ public record HostPort(String host, int port) {
     return new HostPort(host(address.substring(0, colon), address), port(address, colon + 1));
   }
 
-  private static void requireNothingElse(String address) {
+  private static void rejectOtherUriParts(String address) {
     if (address.contains("://")) {
       throw malformed(address, "has a scheme that does not belong here");
     }

@@ -6,23 +6,22 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * A range of ports of one host as written in settings, {@code host:7100-7109}, or one address.
- * Immutable.
+ * A range of ports on one host, in the form {@code host:7100-7109}, or a single address. Immutable.
  *
  * @param host as in {@link HostPort}
  * @param first the first port
- * @param last the last port, at most {@link #MAX_PORTS} in all
+ * @param last the last port; a range has at most {@link #MAX_PORTS} ports
  */
 public record HostPorts(String host, int first, int last) {
-  /** More would take too long to try one by one. */
+  /** The maximum size of a range. Trying more ports one by one would take too long. */
   public static final int MAX_PORTS = 100;
 
   private static final Pattern RANGE = Pattern.compile("(.*:)([0-9]+)\\s*-\\s*([0-9]+)/?");
 
   /**
-   * Reads host:port or host:first-last.
+   * Parses host:port or host:first-last.
    *
-   * @throws IllegalArgumentException saying what is wrong with it
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static HostPorts parse(String text) {
     Matcher range = RANGE.matcher(text.strip());
@@ -41,7 +40,7 @@ public record HostPorts(String host, int first, int last) {
     return new HostPorts(first.host(), first.port(), last.port());
   }
 
-  /** Each address, in the order of the ports. */
+  /** Returns the addresses in the order of their ports. */
   public List<HostPort> addresses() {
     return IntStream.rangeClosed(first, last).mapToObj(port -> new HostPort(host, port)).toList();
   }

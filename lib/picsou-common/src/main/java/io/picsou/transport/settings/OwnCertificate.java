@@ -8,23 +8,26 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 
 /**
- * What this process shows to others: its certificate, with those between it and the authority, and
- * the private key that belongs to it.
+ * The certificate chain that this process presents to its peers, and the private key of its first
+ * certificate.
  */
 public record OwnCertificate(X509Certificate[] chain, PrivateKey key) {
-  /** Java's EdDSA does not verify its own signature of nothing. */
+  /**
+   * The message that is signed to check a key pair. It is not empty, because Java's EdDSA fails to
+   * verify its own signature of an empty message.
+   */
   private static final byte[] PROBE = {1};
 
   /**
-   * Reads both; they may be in one file.
+   * Reads the chain and the key, which may be in the same file.
    *
-   * @throws org.apache.kafka.common.config.ConfigException if one cannot be read or they do not
-   *     belong together
+   * @throws org.apache.kafka.common.config.ConfigException if a file cannot be read, or the key
+   *     does not match the certificate
    */
   public static OwnCertificate read(PemFile certificate, PemFile key) {
     OwnCertificate own = new OwnCertificate(certificate.certificates(), key.privateKey());
-    if (!belongTogether(own.key, own.chain[0].getPublicKey())) {
-      throw key.wrong(
+    if (!isKeyPair(own.key, own.chain[0].getPublicKey())) {
+      throw key.invalid(
           "is not the key of the first certificate in "
               + certificate.path()
               + "; name its own key, and put its certificate in front of the authorities'");
@@ -32,17 +35,17 @@ public record OwnCertificate(X509Certificate[] chain, PrivateKey key) {
     return own;
   }
 
-  private static boolean belongTogether(PrivateKey secret, PublicKey open) {
-    if (secret instanceof RSAKey one && open instanceof RSAKey other) {
+  private static boolean isKeyPair(PrivateKey privateKey, PublicKey publicKey) {
+    if (privateKey instanceof RSAKey one && publicKey instanceof RSAKey other) {
       return one.getModulus().equals(other.getModulus());
     }
-    String algorithm = secret.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "EdDSA";
+    String algorithm = privateKey.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "EdDSA";
     try {
       Signature signature = Signature.getInstance(algorithm);
-      signature.initSign(secret);
+      signature.initSign(privateKey);
       signature.update(PROBE);
       byte[] signed = signature.sign();
-      signature.initVerify(open);
+      signature.initVerify(publicKey);
       signature.update(PROBE);
       return signature.verify(signed);
     } catch (GeneralSecurityException e) {

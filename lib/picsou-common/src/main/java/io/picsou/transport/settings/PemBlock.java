@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One block of a PEM file. Text around the blocks, the form of line ends and the lengths of lines
- * do not matter.
+ * One block of a PEM file. Text around the blocks, line endings and line lengths are ignored.
  *
  * @param type as in {@code -----BEGIN TYPE-----}
- * @param body all between the two marks
+ * @param body the text between the BEGIN and END lines
  */
 record PemBlock(String type, String body) {
   private static final String BEGIN = "-----BEGIN ";

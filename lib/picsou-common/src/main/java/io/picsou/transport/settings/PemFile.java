@@ -18,13 +18,14 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * A PEM file that a setting names. It may hold a certificate and its key together. Every method
- * reads it anew, and reports a {@link ConfigException} that names the setting and the file.
+ * A PEM file that a setting names. It may hold both a certificate and its key. Every method reads
+ * the file again, and reports errors as a {@link ConfigException} that names the setting and the
+ * file.
  *
- * @param setting the setting's name, for errors
+ * @param setting the name of the setting, for error messages
  */
 public record PemFile(String setting, Path path) {
-  /** Far more than a file with every public authority has. */
+  /** Far larger than a bundle of all public CA certificates. */
   private static final int MAX_BYTES = 8 << 20;
 
   private static final String CERTIFICATE_ADVICE =
@@ -42,7 +43,7 @@ public record PemFile(String setting, Path path) {
         curve = block.content();
       }
     }
-    throw wrong(
+    throw invalid(
         "has no private key, but "
             + found(blocks)
             + "; name the file that has BEGIN PRIVATE KEY, BEGIN RSA PRIVATE KEY or BEGIN EC"
@@ -51,7 +52,7 @@ public record PemFile(String setting, Path path) {
 
   private PrivateKey privateKey(PemBlock block, byte[] curve) {
     if (block.isEncrypted()) {
-      throw wrong(
+      throw invalid(
           "has a private key with a password; write a copy without one by openssl pkey -in "
               + path.getFileName()
               + " -out NEW-FILE, and name that");
@@ -59,7 +60,7 @@ public record PemFile(String setting, Path path) {
     try {
       return PrivateKeyParser.read(block, curve);
     } catch (IllegalArgumentException e) {
-      throw wrong("cannot be used: " + e.getMessage());
+      throw invalid("cannot be used: " + e.getMessage());
     }
   }
 
@@ -71,7 +72,7 @@ public record PemFile(String setting, Path path) {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
       if (blocks.isEmpty()) {
-        // It may be binary.
+        // The file may be in binary DER format.
         certificates.addAll(factory.generateCertificates(new ByteArrayInputStream(bytes)));
       }
       for (PemBlock block : blocks) {
@@ -83,10 +84,10 @@ public record PemFile(String setting, Path path) {
         }
       }
     } catch (CertificateException | IllegalArgumentException e) {
-      throw wrong("has no certificate that can be read: " + e.getMessage() + CERTIFICATE_ADVICE);
+      throw invalid("has no certificate that can be read: " + e.getMessage() + CERTIFICATE_ADVICE);
     }
     if (certificates.isEmpty()) {
-      throw wrong("has no certificate, but " + found(blocks) + CERTIFICATE_ADVICE);
+      throw invalid("has no certificate, but " + found(blocks) + CERTIFICATE_ADVICE);
     }
     return certificates.toArray(X509Certificate[]::new);
   }
@@ -95,7 +96,7 @@ public record PemFile(String setting, Path path) {
     try {
       return PemBlock.parse(new String(bytes, StandardCharsets.ISO_8859_1));
     } catch (IllegalArgumentException e) {
-      throw wrong("cannot be used: " + e.getMessage());
+      throw invalid("cannot be used: " + e.getMessage());
     }
   }
 
@@ -105,7 +106,7 @@ public record PemFile(String setting, Path path) {
         : blocks.stream().map(PemBlock::type).distinct().limit(5).collect(Collectors.joining(", "));
   }
 
-  /** What is in it now, to compare with later; empty if it cannot be read. */
+  /** Returns the current content, for detecting changes. It is empty if the file cannot be read. */
   ByteBuffer content() {
     try {
       return ByteBuffer.wrap(read());
@@ -116,24 +117,24 @@ public record PemFile(String setting, Path path) {
 
   private byte[] read() {
     if (Files.isDirectory(path)) {
-      throw wrong("is a directory; name the file in it");
+      throw invalid("is a directory; name the file in it");
     }
     if (!Files.isReadable(path)) {
-      throw wrong(
+      throw invalid(
           "there is no readable file; correct the path, or let the user of this process read it");
     }
     try (InputStream in = Files.newInputStream(path)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
-        throw wrong("is larger than " + MAX_BYTES + " bytes, so it is no PEM file");
+        throw invalid("is larger than " + MAX_BYTES + " bytes, so it is no PEM file");
       }
       return bytes;
     } catch (IOException e) {
-      throw wrong("cannot be read: " + e);
+      throw invalid("cannot be read: " + e);
     }
   }
 
-  ConfigException wrong(String why) {
+  ConfigException invalid(String why) {
     return new ConfigException(setting, path, why);
   }
 }

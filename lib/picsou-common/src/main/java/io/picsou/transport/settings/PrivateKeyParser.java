@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Private keys in the forms that people have them. Java reads PKCS#8 only; the older forms PKCS#1
- * (RSA) and SEC1 (EC) become PKCS#8 by a wrapper that names the algorithm.
+ * Parses private keys in the common PEM formats. Java reads only PKCS#8, so keys in the older
+ * formats PKCS#1 (RSA) and SEC1 (EC) are wrapped in a PKCS#8 structure that names their algorithm.
  */
 final class PrivateKeyParser {
   private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
@@ -35,10 +35,10 @@ final class PrivateKeyParser {
   private PrivateKeyParser() {}
 
   /**
-   * Reads a key.
+   * Parses a key.
    *
-   * @param curve content of the file's EC PARAMETERS; null without
-   * @throws IllegalArgumentException saying why it cannot be used
+   * @param curve the content of the file's EC PARAMETERS block, or null if it has none
+   * @throws IllegalArgumentException if the key cannot be used
    */
   static PrivateKey read(PemBlock block, byte[] curve) {
     return switch (block.type()) {
@@ -59,7 +59,7 @@ final class PrivateKeyParser {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
       } catch (GeneralSecurityException e) {
-        continue; // it is of another algorithm
+        continue; // the key is for another algorithm
       }
     }
     throw new IllegalArgumentException(
@@ -71,7 +71,10 @@ final class PrivateKeyParser {
     return element(SEQUENCE, concat(VERSION, element(SEQUENCE, algorithm), element(OCTETS, key)));
   }
 
-  /** The curve of an EC key: within the key, or else in front of it in the file. */
+  /**
+   * Returns the curve of an EC key, from the key itself or else from the parameters that precede it
+   * in the file.
+   */
   private static byte[] curve(byte[] key, byte[] before) {
     try {
       ByteBuffer fields = content(ByteBuffer.wrap(key));

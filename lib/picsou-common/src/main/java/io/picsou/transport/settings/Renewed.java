@@ -9,29 +9,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was read from files that may be replaced at any time. Files that cannot be used, such as a
- * new certificate whose key is still to come, change nothing until they have changed again.
- * Thread-safe.
+ * A value that is read from PEM files, and reloaded when they change. If the changed files are
+ * unusable, such as a new certificate whose key has not been replaced yet, the old value stays in
+ * use until they change again. Thread-safe.
  */
 public final class Renewed<T> implements Supplier<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Renewed.class);
 
   private final List<PemFile> files;
   private final Supplier<T> reader;
-  private List<ByteBuffer> seen;
-  private T last;
+  private List<ByteBuffer> lastContents;
+  private T value;
 
   /**
-   * Reads the files.
+   * Reads the files for the first time.
    *
-   * @param files that the reader reads; null stands for one that is not set
+   * @param files the files that the reader uses; null elements stand for settings that are not set
    * @throws ConfigException that names the setting whose file cannot be used
    */
   public Renewed(List<PemFile> files, Supplier<T> reader) {
     this.files = files.stream().filter(Objects::nonNull).toList();
     this.reader = reader;
-    this.seen = contents();
-    this.last = reader.get();
+    this.lastContents = contents();
+    this.value = reader.get();
   }
 
   private List<ByteBuffer> contents() {
@@ -39,15 +39,16 @@ public final class Renewed<T> implements Supplier<T> {
   }
 
   /**
-   * Reads the files again if they have changed. Returns the same object as long as they have not.
+   * Returns the value, reloading it if the files have changed. Otherwise it returns the same
+   * instance as before.
    */
   @Override
   public synchronized T get() {
     List<ByteBuffer> contents = contents();
-    if (!contents.equals(seen)) {
-      seen = contents;
+    if (!contents.equals(lastContents)) {
+      lastContents = contents;
       try {
-        last = reader.get();
+        value = reader.get();
         LOG.info("new connections use the new content of {}", files);
       } catch (ConfigException e) {
         LOG.warn(
@@ -56,6 +57,6 @@ public final class Renewed<T> implements Supplier<T> {
             e.getMessage());
       }
     }
-    return last;
+    return value;
   }
 }

@@ -9,31 +9,32 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * TLS in which every connection begins with what files have then. Connections that exist go on.
- * Thread-safe.
+ * An {@link SslContext} that gives each new connection the current content of the certificate
+ * files. Existing connections are not affected. Thread-safe.
  *
- * @param <T> what the files say
+ * @param <T> the value that is read from the files
  */
 public final class RenewedTls<T> extends SslContext {
   private final Renewed<T> files;
-  private final Function<T, SslContext> maker;
-  private T used;
+  private final Function<T, SslContext> factory;
+  private T contextSource;
   private SslContext context;
 
   /**
-   * @param maker called anew when the files have changed, so that no session of before is resumed
+   * @param factory creates a new context whenever the files have changed, so that no earlier TLS
+   *     session is resumed
    */
-  public RenewedTls(Renewed<T> files, Function<T, SslContext> maker) {
+  public RenewedTls(Renewed<T> files, Function<T, SslContext> factory) {
     this.files = files;
-    this.maker = maker;
+    this.factory = factory;
     context();
   }
 
   private synchronized SslContext context() {
-    T now = files.get();
-    if (now != used) {
-      context = maker.apply(now);
-      used = now;
+    T current = files.get();
+    if (current != contextSource) {
+      context = factory.apply(current);
+      contextSource = current;
     }
     return context;
   }
@@ -59,7 +60,7 @@ public final class RenewedTls<T> extends SslContext {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Netty declares it so
+  @SuppressWarnings("deprecation") // the method is deprecated but abstract in Netty
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
     return context().applicationProtocolNegotiator();
   }

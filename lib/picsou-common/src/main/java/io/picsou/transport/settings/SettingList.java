@@ -3,16 +3,16 @@ package io.picsou.transport.settings;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Lists in settings, which people write with a comma at the end, or with two in a row. */
+/** Cleans up list settings that have a trailing comma, or two commas in a row. */
 public final class SettingList {
   private SettingList() {}
 
   /**
-   * Returns the elements that are not empty. Kafka keeps empty ones, and an empty prefix would
-   * match every key.
+   * Returns the non-empty elements. Kafka keeps empty ones, and an empty prefix would match every
+   * key.
    *
-   * @param key the setting's name, for the error
-   * @throws ConfigException if the list has commas only: nobody can tell whether it means all or
+   * @param key the name of the setting, for the error message
+   * @throws ConfigException if the list has only commas, because it could mean either everything or
    *     nothing
    */
   public static List<String> items(String key, List<String> elements) {

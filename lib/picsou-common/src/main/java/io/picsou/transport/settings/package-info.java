@@ -1,2 +1,7 @@
-/** Addresses, lists and PEM files in the forms that people write them in settings. */
+/**
+ * Parsers for the values of settings, which links and log readers share. {@code HostPort}, {@code
+ * HostPorts} and {@code SettingList} parse addresses and lists. {@code PemFile} and {@code
+ * OwnCertificate} read certificates and keys. {@code Renewed} reloads them when the files change,
+ * and {@code RenewedTls} applies the result to new connections.
+ */
 package io.picsou.transport.settings;

@@ -26,9 +26,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Asks one Algorand node. Each request has a deadline. Thread-safe. */
+/**
+ * An HTTP client for algod, the REST API of one Algorand node. Each request has a deadline.
+ * Thread-safe.
+ */
 final class AlgodClient {
-  /** What fits into an entry. */
+  /** The largest response that is accepted. It must fit into an entry. */
   private static final int MAX_BODY = EntryCodec.MAX_ENTRY_BYTES - 1024;
 
   private static final int ERROR_CHARACTERS = 300;
@@ -42,14 +45,14 @@ final class AlgodClient {
   private volatile boolean closed;
 
   /**
-   * What the node said.
+   * A response of the node.
    *
-   * @param status of HTTP
+   * @param status the HTTP status code
    */
-  // An array that nobody compares with equals.
+  // Instances are never compared with equals.
   @SuppressWarnings("ArrayRecordComponent")
-  record Answer(int status, byte[] body) {
-    boolean isGood() {
+  record Response(int status, byte[] body) {
+    boolean isOk() {
       return status == 200;
     }
 
@@ -57,7 +60,7 @@ final class AlgodClient {
       return new String(body, StandardCharsets.UTF_8);
     }
 
-    /** A scalar field of the top-level JSON object, as text; null if there is none. */
+    /** Returns a scalar field of the top-level JSON object as text, or null if there is none. */
     String field(String name) {
       try (JsonParser json = JSON.createParser(body)) {
         if (json.nextToken() != JsonToken.START_OBJECT) {
@@ -125,31 +128,31 @@ final class AlgodClient {
     }
   }
 
-  /** Asks for something that the node has at hand. */
-  CompletableFuture<Answer> get(String path) {
+  /** Sends a request that the node answers at once. */
+  CompletableFuture<Response> get(String path) {
     return get(path, Duration.ZERO);
   }
 
   /**
-   * Asks for something that the node may wait for.
+   * Sends a long-poll request.
    *
-   * @param wait the longest that the node itself waits
+   * @param wait the maximum time that the node waits before it responds
    */
-  CompletableFuture<Answer> get(String path, Duration wait) {
+  CompletableFuture<Response> get(String path, Duration wait) {
     HttpRequest.Builder request = HttpRequest.newBuilder(endpoint.resolve(path)).GET();
     if (!token.isEmpty()) {
       request.header("X-Algo-API-Token", token);
     }
     CompletableFuture<HttpResponse<byte[]>> sent =
         http.get().sendAsync(request.build(), head -> new LimitedBody(MAX_BODY));
-    CompletableFuture<Answer> answer =
-        sent.thenApply(response -> new Answer(response.statusCode(), response.body()))
+    CompletableFuture<Response> answer =
+        sent.thenApply(response -> new Response(response.statusCode(), response.body()))
             .orTimeout(timeout.plus(wait).toNanos(), TimeUnit.NANOSECONDS);
     open.add(answer);
     answer.whenComplete(
         (given, failure) -> {
           open.remove(answer);
-          // Ends the exchange if it was given up.
+          // Aborts the HTTP exchange after a timeout or cancellation.
           sent.cancel(true);
         });
     if (closed) {
@@ -158,7 +161,7 @@ final class AlgodClient {
     return answer;
   }
 
-  /** Ends all requests. */
+  /** Cancels all current and later requests. */
   void close() {
     closed = true;
     open.forEach(each -> each.cancel(true));

@@ -31,9 +31,9 @@ public final class AlgorandConfig {
   private final URI endpoint;
 
   /**
-   * Reads the settings that a connector's own {@link ConfigDef} has parsed already.
+   * Reads the settings from a configuration whose definition was extended with {@link #define}.
    *
-   * @throws ConfigException naming the key that is wrong
+   * @throws ConfigException that names the invalid setting
    */
   public AlgorandConfig(AbstractConfig config) {
     this.config = config;
@@ -54,12 +54,12 @@ public final class AlgorandConfig {
     }
   }
 
-  /** Settings from text alone. Unknown keys are ignored. */
+  /** Parses the settings from a map. Unknown keys are ignored. */
   public static AlgorandConfig of(Map<String, String> settings) {
     return new AlgorandConfig(new AbstractConfig(define(new ConfigDef()), settings, false));
   }
 
-  /** Adds the settings. */
+  /** Adds the settings to a connector's definition. */
   public static ConfigDef define(ConfigDef def) {
     return AlgorandDefinition.add(def);
   }
@@ -72,9 +72,9 @@ public final class AlgorandConfig {
       throw new ConfigException(ENDPOINT, text, "write http://host:port or https://host:port");
     }
     try {
-      HostPort place = HostPort.parse(address.substring(end + "://".length()));
-      URI uri = URI.create(scheme + "://" + place);
-      if (uri.getHost() == null || place.port() == 0) {
+      HostPort hostPort = HostPort.parse(address.substring(end + "://".length()));
+      URI uri = URI.create(scheme + "://" + hostPort);
+      if (uri.getHost() == null || hostPort.port() == 0) {
         throw new ConfigException(
             ENDPOINT,
             text,
@@ -102,7 +102,7 @@ public final class AlgorandConfig {
     return config.getInt(CATCH_UP_REQUESTS);
   }
 
-  /** The authorities to trust; null for those that Java trusts. */
+  /** Returns the CA certificates to trust, or null for the JVM's trust store. */
   PemFile authorities() {
     String path = config.getString(SSL_CA);
     return path.isEmpty() ? null : new PemFile(SSL_CA, Path.of(path));

@@ -8,7 +8,7 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 
-/** What each setting of {@link AlgorandConfig} means, with its default and its bounds. */
+/** Defines the description, default and valid range of each setting of {@link AlgorandConfig}. */
 final class AlgorandDefinition {
   private AlgorandDefinition() {}
 

@@ -12,21 +12,24 @@ public final class AlgorandLog implements LogReaderFactory {
   private static final int HASH_BYTES = 32;
 
   /**
-   * Opens a reader; the node need not be there yet.
+   * Opens a reader. The node need not be running yet.
    *
-   * @param settings those of {@link AlgorandConfig}; others are ignored
+   * @param settings the settings of {@link AlgorandConfig}; others are ignored
    */
   @Override
   public CommittedLogReader open(Map<String, String> settings, LogPosition after) {
     return new AlgorandLogReader(AlgorandConfig.of(settings), after);
   }
 
-  /** The names of the marks that a reader keeps. Each is a hash of 32 bytes in Base64. */
+  /**
+   * Returns the keys of the offset metadata that a reader stores. Each value is a hash of 32 bytes
+   * in Base64.
+   */
   public static Set<String> marks() {
     return Set.of(ChainVerifier.GENESIS_HASH, ChainVerifier.BLOCK_HASH);
   }
 
-  /** Whether a mark has the right form. */
+  /** Returns whether a value of the offset metadata is well-formed. */
   public static boolean isMark(Object value) {
     try {
       return value instanceof String text && Base64.getDecoder().decode(text).length == HASH_BYTES;

@@ -20,11 +20,11 @@ final class AlgorandLogReader implements CommittedLogReader {
   private final ChainVerifier chain;
   private final BlockFetcher blocks;
 
-  /** The marks of the run that was returned last. */
+  /** The offset metadata of each entry in the frame that was returned last. */
   private final List<Map<String, String>> marks = new ArrayList<>();
 
   private long first;
-  private RsmException trouble;
+  private RsmException deferredError;
 
   AlgorandLogReader(AlgorandConfig config, LogPosition after) {
     this.base = config.baseRound();
@@ -45,30 +45,33 @@ final class AlgorandLogReader implements CommittedLogReader {
       block = bytes < maxBytes ? next(Duration.ZERO) : null;
     }
     if (run.isEmpty()) {
-      throwTrouble();
+      throwDeferredError();
       return null;
     }
     first = run.get(0).sequence();
     return Frame.of(run);
   }
 
-  /** The next block; trouble is kept until what came before it has been read. */
+  /**
+   * Returns the next block, or null. An error is deferred until the blocks before it have been
+   * returned.
+   */
   private Block next(Duration timeout) throws InterruptedException {
-    if (trouble != null) {
+    if (deferredError != null) {
       return null;
     }
     try {
       return blocks.next(timeout);
     } catch (RsmException e) {
-      trouble = e;
+      deferredError = e;
       return null;
     }
   }
 
-  private void throwTrouble() {
-    RsmException found = trouble;
+  private void throwDeferredError() {
+    RsmException found = deferredError;
     if (found != null) {
-      trouble = found.retriable() ? null : found;
+      deferredError = found.retriable() ? null : found;
       throw found;
     }
   }

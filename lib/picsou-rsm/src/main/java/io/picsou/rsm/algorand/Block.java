@@ -17,7 +17,19 @@ import java.util.Arrays;
  * @param certified the hash that the certificate is for; empty if it names none, as in a network
  *     without votes
  */
-// Arrays that nobody compares with equals.
+// Instances are never compared with equals.
+/**
+ * A block as a node stores it. The certificate is not part of the payload, because each node
+ * collects its own votes and so has a different certificate for the same block.
+ *
+ * @param round the block's number
+ * @param payload the bytes of the block, without the certificate
+ * @param hash the hash of the block's header, by which the next block refers to it
+ * @param previous the hash of the previous block; empty for the first block
+ * @param certifiedRound the round that the certificate is for
+ * @param certified the hash that the certificate is for; empty if it names none, as in a network
+ *     without votes
+ */
 @SuppressWarnings("ArrayRecordComponent")
 record Block(
     long round,
@@ -28,11 +40,11 @@ record Block(
     byte[] certified) {
   private static final byte[] NONE = {};
 
-  /** What Algorand hashes in front of a block's header. */
+  /** The prefix that Algorand hashes before a block's header. */
   private static final byte[] HASH_PREFIX = {'B', 'H'};
 
   /** Collects the fields, in whatever order they come. */
-  private static final class Parts {
+  private static final class Parser {
     private final byte[] answer;
     private final MessagePack in;
     private long round;
@@ -42,7 +54,7 @@ record Block(
     private long certifiedRound;
     private byte[] certified = NONE;
 
-    private Parts(byte[] answer) {
+    private Parser(byte[] answer) {
       this.answer = answer;
       this.in = new MessagePack(answer);
     }
@@ -71,7 +83,7 @@ record Block(
       for (int left = keys; left > 0; left--) {
         int key = in.position();
         switch (in.text()) {
-          case "rnd" -> round = in.whole();
+          case "rnd" -> round = in.unsignedInteger();
           case "prev" -> previous = in.bytes();
           case "txns" -> {
             in.skip();
@@ -93,7 +105,7 @@ record Block(
     private void readCertificate() throws IOException {
       for (int keys = in.map(); keys > 0; keys--) {
         switch (in.text()) {
-          case "rnd" -> certifiedRound = in.whole();
+          case "rnd" -> certifiedRound = in.unsignedInteger();
           case "prop" -> readProposal();
           default -> in.skip();
         }
@@ -112,13 +124,13 @@ record Block(
   }
 
   /**
-   * Takes a node's answer apart.
+   * Parses a node's response.
    *
-   * @throws java.io.EOFException if it is cut short
-   * @throws IOException if it is no block
+   * @throws java.io.EOFException if it is truncated
+   * @throws IOException if it is not a block
    */
   static Block parse(byte[] answer) throws IOException {
-    return new Parts(answer).read();
+    return new Parser(answer).read();
   }
 
   private static MessageDigest sha512t256() {

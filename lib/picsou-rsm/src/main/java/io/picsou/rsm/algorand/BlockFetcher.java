@@ -1,6 +1,6 @@
 package io.picsou.rsm.algorand;
 
-import io.picsou.rsm.algorand.AlgodClient.Answer;
+import io.picsou.rsm.algorand.AlgodClient.Response;
 import io.picsou.rsm.internal.Backoff;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,25 +16,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a chain's blocks from one node, in order. A node answers alike for a round that is to
- * come and for one that it has deleted. So a block is asked for only when the node's status says
- * that the chain has it. Only {@link #close} may be called by other threads.
+ * Fetches blocks from one node, in order. A node gives the same response for a future round as for
+ * one that it has pruned, so a block is requested only after the node's status shows that the round
+ * exists. Other threads may call only {@link #close}.
  */
 final class BlockFetcher {
-  /** How long a node waits for a new round before it answers all the same. */
-  private static final Duration NODE_WAITS = Duration.ofSeconds(60);
+  /** How long a node holds a long poll for a new round before it responds anyway. */
+  private static final Duration LONG_POLL = Duration.ofSeconds(60);
 
-  /** The pause between two looks at a node that is busy with itself. */
+  /** The time between two status requests to a node that is catching up or has no new round. */
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private static final Logger LOG = LoggerFactory.getLogger(BlockFetcher.class);
 
-  private enum Question {
-    /** Which network the node belongs to. */
+  private enum State {
+    /** Asks for the genesis hash, which identifies the node's network. */
     GENESIS,
     STATUS,
-    /** The status, as soon as there is another round. */
-    NEWS,
+    /** Long-polls the status until there is a new round. */
+    AWAIT_ROUND,
     BLOCK
   }
 
@@ -42,24 +42,27 @@ final class BlockFetcher {
   private final ChainVerifier chain;
   private final Backoff backoff;
   private final int requests;
-  private final NodeErrors trouble;
+  private final NodeErrors errors;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** The blocks that were asked for, by their rounds. */
-  private final TreeMap<Long, CompletableFuture<Answer>> blocks = new TreeMap<>();
+  /** The block requests in flight, by round. */
+  private final TreeMap<Long, CompletableFuture<Response>> blocks = new TreeMap<>();
 
-  private Question question = Question.GENESIS;
+  private State state = State.GENESIS;
 
-  /** The answer to a question other than for blocks; null if it is still to be asked. */
-  private CompletableFuture<Answer> pending;
+  /** The request in flight in any state but BLOCK, or null if it has not been sent yet. */
+  private CompletableFuture<Response> pending;
 
   /** The newest round that the node is known to have. */
   private long newest;
 
-  /** Whether the node had no block where its status says that there is one. */
+  /**
+   * Whether the node lacked a block that its status showed. If this happens twice in a row, the
+   * block was pruned.
+   */
   private boolean missing;
 
-  private boolean standsStill;
+  private boolean checkedFollowerMode;
   private long resumeNanos = System.nanoTime();
   private String outage;
 
@@ -68,14 +71,10 @@ final class BlockFetcher {
     this.chain = chain;
     this.backoff = config.backoff();
     this.requests = config.catchUpRequests();
-    this.trouble = new NodeErrors(node.toString());
+    this.errors = new NodeErrors(node.toString());
   }
 
-  /**
-   * The next block of the chain.
-   *
-   * @return null if it does not come within the timeout, or this was closed
-   */
+  /** Returns the next block of the chain, or null on timeout or if the fetcher was closed. */
   Block next(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (closed.getCount() > 0) {
@@ -89,30 +88,30 @@ final class BlockFetcher {
         continue;
       }
       try {
-        Answer answer = ask().get(left, TimeUnit.NANOSECONDS);
-        Block block = take(answer);
+        Response answer = currentRequest().get(left, TimeUnit.NANOSECONDS);
+        Block block = handleResponse(answer);
         if (block != null) {
           return block;
         }
       } catch (TimeoutException e) {
         return null;
       } catch (CancellationException e) {
-        forget();
+        discardRequest();
       } catch (ExecutionException e) {
-        trouble.throwIfTooLarge(e);
-        failed(trouble.text(e.getCause()));
+        errors.throwIfTooLarge(e);
+        failed(errors.text(e.getCause()));
       }
     }
     return null;
   }
 
-  /** Why the node gave no answer that helps; null if it did. */
+  /** Returns why the node gave no usable response, or null if it did. */
   String outage() {
     return outage;
   }
 
-  private CompletableFuture<Answer> ask() {
-    if (question == Question.BLOCK) {
+  private CompletableFuture<Response> currentRequest() {
+    if (state == State.BLOCK) {
       long last = Math.min(newest, chain.next() + requests - 1);
       for (long round = chain.next(); round <= last; round++) {
         blocks.computeIfAbsent(round, each -> node.get("/v2/blocks/" + each + "?format=msgpack"));
@@ -121,80 +120,79 @@ final class BlockFetcher {
     }
     if (pending == null) {
       pending =
-          switch (question) {
+          switch (state) {
             case GENESIS -> node.get("/versions");
             case STATUS -> node.get("/v2/status");
-            default ->
-                node.get("/v2/status/wait-for-block-after/" + (chain.next() - 1), NODE_WAITS);
+            default -> node.get("/v2/status/wait-for-block-after/" + (chain.next() - 1), LONG_POLL);
           };
     }
     return pending;
   }
 
-  /** Returns a block if the answer is one. */
-  private Block take(Answer answer) {
-    if (question == Question.BLOCK && trouble.isMissing(answer)) {
-      lacksBlock();
+  /** Handles a response and advances the state. Returns the block if the response contained one. */
+  private Block handleResponse(Response answer) {
+    if (state == State.BLOCK && errors.isMissing(answer)) {
+      handleMissingBlock();
       return null;
     }
-    if (!answer.isGood()) {
-      trouble.throwIfLasting(answer);
-      if (answer.status() == 503 && question != Question.GENESIS) {
-        // Its status tells whether it catches up, which may take longer than any limit.
-        turnTo(Question.STATUS);
+    if (!answer.isOk()) {
+      errors.throwIfFatal(answer);
+      if (answer.status() == 503 && state != State.GENESIS) {
+        // The status shows whether the node is in fast catchup, which may outlast any timeout.
+        transitionTo(State.STATUS);
       }
       failed(answer.toString());
       return null;
     }
-    if (question == Question.BLOCK) {
-      return block(answer);
+    if (state == State.BLOCK) {
+      return handleBlock(answer);
     }
-    if (question == Question.GENESIS) {
-      takeGenesis(answer);
+    if (state == State.GENESIS) {
+      handleGenesis(answer);
     } else {
-      takeStatus(answer);
+      handleStatus(answer);
     }
     return null;
   }
 
-  private Block block(Answer answer) {
+  private Block handleBlock(Response answer) {
     try {
       Block block = Block.parse(answer.body());
       blocks.remove(chain.next());
       chain.append(block);
-      worked();
+      succeeded();
       missing = false;
       if (chain.next() > newest) {
-        turnTo(Question.NEWS);
+        transitionTo(State.AWAIT_ROUND);
       }
       return block;
     } catch (EOFException e) {
       failed("round " + chain.next() + " is " + e.getMessage());
       return null;
     } catch (IOException e) {
-      throw trouble.malformed(chain.next(), e);
+      throw errors.malformed(chain.next(), e);
     }
   }
 
-  private void lacksBlock() {
+  private void handleMissingBlock() {
     if (missing) {
-      throw trouble.deleted(chain.next(), newest);
+      throw errors.pruned(chain.next(), newest);
     }
     missing = true;
-    turnTo(Question.STATUS);
+    transitionTo(State.STATUS);
   }
 
-  private void takeGenesis(Answer answer) {
+  private void handleGenesis(Response answer) {
     String hash = answer.field("genesis_hash_b64");
     if (hash == null) {
       failed("no genesis hash in its answer to /versions");
       return;
     }
-    chain.belongsTo(hash);
-    turnTo(Question.STATUS);
+    chain.verifyGenesis(hash);
+    transitionTo(State.STATUS);
   }
 
-  private void takeStatus(Answer answer) {
+  private void handleStatus(Response answer) {
     String last = answer.field("last-round");
     String catchpoint = answer.field("catchpoint");
     if (last == null || !last.matches("\\d{1,18}")) {
@@ -202,45 +200,51 @@ final class BlockFetcher {
       return;
     }
     if (catchpoint != null && !catchpoint.isEmpty()) {
-      catchesUp(catchpoint);
+      awaitCatchup(catchpoint);
       return;
     }
     newest = Long.parseLong(last);
     if (newest >= chain.next()) {
-      standsStill = false;
-      turnTo(Question.BLOCK);
+      checkedFollowerMode = false;
+      transitionTo(State.BLOCK);
       return;
     }
-    trouble.throwIfOutdated(answer, newest);
-    worked();
+    errors.throwIfOutdated(answer, newest);
+    succeeded();
     missing = false;
-    if (question == Question.NEWS) {
-      lookWhyNothingComes();
+    if (state == State.AWAIT_ROUND) {
+      checkFollowerMode();
     }
-    turnTo(Question.NEWS);
+    transitionTo(State.AWAIT_ROUND);
   }
 
-  /** The node fetches a newer state of the ledger, which may take hours. */
-  private void catchesUp(String catchpoint) {
+  /**
+   * Waits for a node in fast catchup, which downloads a newer state of the ledger and may take
+   * hours.
+   */
+  private void awaitCatchup(String catchpoint) {
     if (outage == null || !outage.contains(catchpoint)) {
       outage = "Algorand node " + node + " catches up to " + catchpoint;
       LOG.info("{}; waiting until it has", outage);
     }
     backoff.succeeded();
-    turnTo(Question.STATUS);
+    transitionTo(State.STATUS);
     pause(PAUSE.toNanos());
   }
 
-  /** A follower node stands still until somebody moves its sync round; others answer 404. */
-  private void lookWhyNothingComes() {
+  /**
+   * Warns once if the node is in follower mode, where it stalls until its sync round is advanced.
+   * Other nodes respond with 404.
+   */
+  private void checkFollowerMode() {
     pause(PAUSE.toNanos());
-    if (!standsStill) {
-      standsStill = true;
+    if (!checkedFollowerMode) {
+      checkedFollowerMode = true;
       var unused =
           node.get("/v2/ledger/sync")
               .thenAccept(
                   answer -> {
-                    if (answer.isGood()) {
+                    if (answer.isOk()) {
                       LOG.warn(
                           "Algorand node {} is in follower mode and paused at its sync round"
                               + " {}. Advance the sync round (POST /v2/ledger/sync/ROUND), or"
@@ -252,23 +256,23 @@ final class BlockFetcher {
     }
   }
 
-  private void worked() {
+  private void succeeded() {
     backoff.succeeded();
     outage = null;
   }
 
-  private void failed(String why) {
+  private void failed(String reason) {
     if (closed.getCount() == 0) {
       return;
     }
-    forget();
-    outage = "Algorand node " + node + " does not answer: " + why;
+    discardRequest();
+    outage = "Algorand node " + node + " does not answer: " + reason;
     long now = System.nanoTime();
     pause(backoff.failed(now));
     LOG.info("{}; retrying", outage);
     if (backoff.exhausted(now)) {
       backoff.succeeded();
-      throw trouble.away(backoff.limit(), why);
+      throw errors.unreachable(backoff.limit(), reason);
     }
   }
 
@@ -276,16 +280,19 @@ final class BlockFetcher {
     resumeNanos = System.nanoTime() + nanos;
   }
 
-  /** Has the present question asked anew; other blocks may still come. */
-  private void forget() {
+  /**
+   * Discards the current request so that it is sent again. Requests for later blocks stay in
+   * flight.
+   */
+  private void discardRequest() {
     pending = null;
     blocks.remove(chain.next());
   }
 
-  private void turnTo(Question next) {
-    question = next;
+  private void transitionTo(State next) {
+    state = next;
     pending = null;
-    if (next != Question.BLOCK) {
+    if (next != State.BLOCK) {
       blocks.values().forEach(each -> each.cancel(true));
       blocks.clear();
     }

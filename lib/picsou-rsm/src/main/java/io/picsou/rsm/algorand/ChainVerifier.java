@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 
-/** Checks that blocks follow each other, and remembers by which marks to know the chain again. */
+/**
+ * Verifies that each block follows the previous one. It tracks the hashes by which a restarted
+ * reader recognizes the same chain.
+ */
 final class ChainVerifier {
   static final String GENESIS_HASH = "genesis_hash";
   static final String BLOCK_HASH = "block_hash";
@@ -31,13 +34,13 @@ final class ChainVerifier {
     this.hash = text == null ? null : Base64.getDecoder().decode(text);
   }
 
-  /** The round that comes next. */
+  /** Returns the next expected round. */
   long next() {
     return last + 1;
   }
 
-  /** Takes the genesis hash that the node gives. */
-  void belongsTo(String found) {
+  /** Checks the node's genesis hash against the known one, or adopts it if none is known. */
+  void verifyGenesis(String found) {
     if (genesis != null && !genesis.equals(found)) {
       throw RsmException.fatal(
           ("Algorand node %s belongs to the network with genesis hash %s, but this log was read"
@@ -48,16 +51,18 @@ final class ChainVerifier {
     genesis = found;
   }
 
-  /** Takes the next block. */
+  /**
+   * Verifies the next block against its certificate and the previous block, and advances the chain.
+   */
   void append(Block block) {
     if (block.round() != next()) {
-      throw wrong("holds round " + block.round());
+      throw invalidBlock("holds round " + block.round());
     }
     if (block.certifiedRound() != next()) {
-      throw wrong("has a certificate for round " + block.certifiedRound());
+      throw invalidBlock("has a certificate for round " + block.certifiedRound());
     }
     if (block.certified().length > 0 && !Arrays.equals(block.certified(), block.hash())) {
-      throw wrong("is not the block that its certificate is for");
+      throw invalidBlock("is not the block that its certificate is for");
     }
     if (hash != null && !Arrays.equals(hash, block.previous())) {
       throw RsmException.fatal(
@@ -69,14 +74,14 @@ final class ChainVerifier {
     last = block.round();
   }
 
-  private RsmException wrong(String how) {
+  private RsmException invalidBlock(String how) {
     return RsmException.fatal(
         ("Algorand node %s returned a wrong block for round %d: it %s. Repair that node, or"
                 + " set algorand.endpoint to another one.")
             .formatted(node, next(), how));
   }
 
-  /** The marks of the block that was appended last. */
+  /** Returns the offset metadata of the block that was appended last. */
   Map<String, String> marks() {
     return Map.of(GENESIS_HASH, genesis, BLOCK_HASH, Base64.getEncoder().encodeToString(hash));
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
-/** Collects the body of an answer, up to a size. */
+/** Collects the body of an HTTP response, and fails if it exceeds a limit. */
 final class LimitedBody implements BodySubscriber<byte[]> {
   /** A node has sent more than fits into an entry. */
   static final class TooLargeException extends IOException {

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Walks over a MessagePack text without decoding more than is asked for. An {@link EOFException}
- * says that the text is cut short, every other {@link IOException} that it is malformed.
+ * A MessagePack reader that decodes only the values that are asked for. It throws {@link
+ * EOFException} if the input is truncated, and another {@link IOException} if it is malformed.
  */
 final class MessagePack {
   private static final int FIX_MAP = 0x80;
@@ -30,33 +30,35 @@ final class MessagePack {
     return at == bytes.length;
   }
 
-  /** Reads the head of a map: how many keys with values follow. */
+  /** Reads the header of a map, and returns its number of keys. */
   int map() throws IOException {
     int type = (int) number(1);
     if (type >= FIX_MAP && type < FIX_MAP + 16) {
       return type - FIX_MAP;
     }
     if (type == MAP_16 || type == MAP_32) {
-      return size(number(type == MAP_16 ? 2 : 4));
+      return checkedLength(number(type == MAP_16 ? 2 : 4));
     }
     throw malformed("no map", type);
   }
 
-  /** The head of a map in its shortest form, which is the only one that Algorand writes. */
+  /**
+   * Encodes the header of a map in its shortest form, which is the only one that Algorand writes.
+   */
   static byte[] mapHead(int keys) {
     return keys < 16
         ? new byte[] {(byte) (FIX_MAP + keys)}
         : new byte[] {(byte) MAP_16, (byte) (keys >>> 8), (byte) keys};
   }
 
-  /** Reads a text or bytes. */
+  /** Reads a string or binary value as bytes. */
   byte[] bytes() throws IOException {
     int type = (int) number(1);
     int length =
         switch (type) {
-          case 0xc4, 0xd9 -> size(number(1));
-          case 0xc5, 0xda -> size(number(2));
-          case 0xc6, 0xdb -> size(number(4));
+          case 0xc4, 0xd9 -> checkedLength(number(1));
+          case 0xc5, 0xda -> checkedLength(number(2));
+          case 0xc6, 0xdb -> checkedLength(number(4));
           default -> {
             if (type < 0xa0 || type > 0xbf) {
               throw malformed("neither text nor bytes", type);
@@ -64,7 +66,7 @@ final class MessagePack {
             yield type - 0xa0;
           }
         };
-    move(length);
+    advance(length);
     return Arrays.copyOfRange(bytes, at - length, at);
   }
 
@@ -72,8 +74,8 @@ final class MessagePack {
     return new String(bytes(), StandardCharsets.UTF_8);
   }
 
-  /** Reads a whole number that is not negative. */
-  long whole() throws IOException {
+  /** Reads a non-negative integer. */
+  long unsignedInteger() throws IOException {
     int type = (int) number(1);
     if (type < 0x80) {
       return type;
@@ -88,14 +90,14 @@ final class MessagePack {
     return value;
   }
 
-  /** Passes over a value with all that is in it. */
+  /** Skips a value, including all nested values. */
   void skip() throws IOException {
     for (long left = 1; left > 0; left--) {
       left += skipHead();
     }
   }
 
-  /** Passes over a value's own bytes, and returns how many values are in it. */
+  /** Skips a value's own bytes, and returns the number of values nested directly in it. */
   private long skipHead() throws IOException {
     int type = (int) number(1);
     if (type < 0x80 || type >= 0xe0) {
@@ -108,20 +110,20 @@ final class MessagePack {
       return type - 0x90;
     }
     if (type < 0xc0) {
-      move(type - 0xa0);
+      advance(type - 0xa0);
       return 0;
     }
     switch (type) {
       case 0xc0, 0xc2, 0xc3 -> {}
-      case 0xc4, 0xd9 -> move(size(number(1)));
-      case 0xc5, 0xda -> move(size(number(2)));
-      case 0xc6, 0xdb -> move(size(number(4)));
-      case 0xc7, 0xc8, 0xc9 -> move(1 + (long) size(number(1 << (type - 0xc7))));
-      case 0xca -> move(4);
-      case 0xcb -> move(8);
-      case 0xcc, 0xcd, 0xce, 0xcf -> move(1 << (type - 0xcc));
-      case 0xd0, 0xd1, 0xd2, 0xd3 -> move(1 << (type - 0xd0));
-      case 0xd4, 0xd5, 0xd6, 0xd7, 0xd8 -> move(1 + (1 << (type - 0xd4)));
+      case 0xc4, 0xd9 -> advance(checkedLength(number(1)));
+      case 0xc5, 0xda -> advance(checkedLength(number(2)));
+      case 0xc6, 0xdb -> advance(checkedLength(number(4)));
+      case 0xc7, 0xc8, 0xc9 -> advance(1 + (long) checkedLength(number(1 << (type - 0xc7))));
+      case 0xca -> advance(4);
+      case 0xcb -> advance(8);
+      case 0xcc, 0xcd, 0xce, 0xcf -> advance(1 << (type - 0xcc));
+      case 0xd0, 0xd1, 0xd2, 0xd3 -> advance(1 << (type - 0xd0));
+      case 0xd4, 0xd5, 0xd6, 0xd7, 0xd8 -> advance(1 + (1 << (type - 0xd4)));
       case 0xdc -> {
         return number(2);
       }
@@ -139,9 +141,9 @@ final class MessagePack {
     return 0;
   }
 
-  /** Reads a big-endian number without sign; one of 8 bytes may come out negative. */
+  /** Reads an unsigned big-endian number. One of 8 bytes may overflow to a negative value. */
   private long number(int length) throws IOException {
-    move(length);
+    advance(length);
     long value = 0;
     for (int i = at - length; i < at; i++) {
       value = value << Byte.SIZE | bytes[i] & 0xff;
@@ -149,16 +151,16 @@ final class MessagePack {
     return value;
   }
 
-  /** The lengths of what has to fit into the text. */
-  private int size(long length) throws IOException {
+  /** Returns a length after checking that the remaining input is at least that long. */
+  private int checkedLength(long length) throws IOException {
     if (length > bytes.length - at) {
       throw new EOFException("cut short at byte " + bytes.length);
     }
     return (int) length;
   }
 
-  private void move(long length) throws IOException {
-    at += size(length);
+  private void advance(long length) throws IOException {
+    at += checkedLength(length);
   }
 
   private IOException malformed(String what, int type) {

@@ -1,26 +1,29 @@
 package io.picsou.rsm.algorand;
 
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.algorand.AlgodClient.Answer;
+import io.picsou.rsm.algorand.AlgodClient.Response;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 
 /**
- * What a node's errors mean, and what to do about them.
+ * Classifies a node's errors, and creates exceptions that tell the user what to do.
  *
- * @param node its address
+ * @param node the node's address
  */
 record NodeErrors(String node) {
-  /** Whether a node lacks the block, as releases from 3.10 on say it, and as older ones do. */
-  boolean isMissing(Answer answer) {
+  /**
+   * Returns whether the node lacks the block. Releases from 3.10 on respond with 404, and older
+   * ones with 500.
+   */
+  boolean isMissing(Response answer) {
     return answer.status() == 404
         || (answer.status() == 500 && answer.text().contains("ledger does not have entry"));
   }
 
-  /** Refusals that asking again cannot mend. */
-  void throwIfLasting(Answer answer) {
+  /** Throws if the response is an error that retrying cannot fix. */
+  void throwIfFatal(Response answer) {
     if (answer.status() == 401) {
       throw RsmException.fatal(
           ("Algorand node %s refuses the token (%s). Set %s to the content of algod.token in the"
@@ -45,7 +48,7 @@ record NodeErrors(String node) {
     }
   }
 
-  void throwIfOutdated(Answer status, long newest) {
+  void throwIfOutdated(Response status, long newest) {
     if ("true".equals(status.field("stopped-at-unsupported-round"))) {
       throw RsmException.fatal(
           ("Algorand node %s has stopped at round %d, because the next one has a newer protocol."
@@ -54,7 +57,7 @@ record NodeErrors(String node) {
     }
   }
 
-  RsmException deleted(long wanted, long newest) {
+  RsmException pruned(long wanted, long newest) {
     return RsmException.fatal(
         ("Algorand node %s is at round %d and has deleted round %d, which comes next. Set %s"
                 + " to a node that still has it: one with Archival=true, or with a larger"
@@ -69,7 +72,7 @@ record NodeErrors(String node) {
             .formatted(node, round, why.getMessage(), AlgorandConfig.ENDPOINT));
   }
 
-  RsmException away(Duration since, String why) {
+  RsmException unreachable(Duration since, String why) {
     return new RsmException(
         ("Algorand node %s has not answered for %d ms, last error: %s. Check %s and that the"
                 + " node is running.")
@@ -78,7 +81,10 @@ record NodeErrors(String node) {
         null);
   }
 
-  /** A failure of the connection, with its causes: the first one often has no text. */
+  /**
+   * Describes a connection failure including its causes, because the outermost exception often has
+   * no message.
+   */
   String text(Throwable failure) {
     if (failure instanceof TimeoutException) {
       return "no answer in time";

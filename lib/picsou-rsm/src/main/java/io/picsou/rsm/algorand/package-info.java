@@ -1,5 +1,9 @@
 /**
- * Algorand as a replicated state machine: one round is one entry, read from one node
- * (docs/algorand.md).
+ * Reads an Algorand network from one of its nodes, with one entry per round (docs/algorand.md).
+ *
+ * <p>{@code AlgorandLog} opens an {@code AlgorandLogReader}, which turns blocks into entries. Its
+ * {@code BlockFetcher} requests them through {@code AlgodClient}, parses each into a {@code Block},
+ * and has {@code ChainVerifier} check it against its certificate and its predecessor. {@code
+ * NodeErrors} decides which errors are fatal.
  */
 package io.picsou.rsm.algorand;

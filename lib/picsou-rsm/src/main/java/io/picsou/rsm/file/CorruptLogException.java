@@ -3,7 +3,7 @@ package io.picsou.rsm.file;
 import io.picsou.rsm.RsmException;
 import java.nio.file.Path;
 
-/** A log file is damaged in its middle; trying again does not help. */
+/** Thrown if a log file is corrupt before its end. Retrying does not help. */
 public final class CorruptLogException extends RsmException {
   private static final long serialVersionUID = 1L;
 
@@ -25,7 +25,10 @@ public final class CorruptLogException extends RsmException {
     return offset;
   }
 
-  /** The sequence that the bad record should have; as a log starts at 1, its number in the file. */
+  /**
+   * The sequence number that the corrupt record should have. In a log without gaps, it is also the
+   * record's number in the file.
+   */
   public long sequence() {
     return sequence;
   }

@@ -5,7 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 
-/** Opens the files that a log's writer writes; tests put a disk with errors in its place. */
+/** Opens the files that a log's writer writes to. Tests replace it to inject disk errors. */
 interface Disk {
   Disk LOCAL = FileChannel::open;
 

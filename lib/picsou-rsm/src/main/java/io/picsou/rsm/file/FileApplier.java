@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Applies entries to a log file: the file is both the data and the memory of what was applied. The
- * same entries make byte-identical files, however often the applier was restarted between them.
+ * Applies entries to a log file. The file's last entry is the checkpoint. The same entries give
+ * byte-identical files, however often the applier was restarted in between.
  */
 public final class FileApplier implements EntryApplier {
   private final FileLogAppender log;
@@ -19,10 +19,10 @@ public final class FileApplier implements EntryApplier {
   }
 
   /**
-   * Opens a log, creating it if it is not there; cuts a torn tail off.
+   * Opens a log, creating it if necessary, and truncates any torn tail.
    *
-   * @throws CorruptLogException if it is damaged in its middle
-   * @throws io.picsou.rsm.RsmException if it has another writer, is no log file, or cannot be
+   * @throws CorruptLogException if it is corrupt before its end
+   * @throws io.picsou.rsm.RsmException if it has another writer, is not a log file, or cannot be
    *     written
    */
   public static FileApplier open(Path path) {

@@ -7,8 +7,8 @@ import java.nio.channels.FileChannel;
 /** Positioned reads and writes in pieces of bounded size. */
 final class FileBytes {
   /**
-   * The most that one call moves from or to a heap buffer: the JDK keeps a direct buffer of that
-   * size for every thread that does so.
+   * The maximum bytes that one call transfers to or from a heap buffer. The JDK caches a direct
+   * buffer of that size for each calling thread.
    */
   static final int PIECE_BYTES = 256 << 10;
 

@@ -16,12 +16,12 @@ public final class FileConfig {
 
   private final AbstractConfig config;
 
-  /** Reads the settings that a connector's own {@link ConfigDef} has parsed already. */
+  /** Reads the settings from a configuration whose definition was extended with {@link #define}. */
   public FileConfig(AbstractConfig config) {
     this.config = config;
   }
 
-  /** Adds the settings to a connector's own. */
+  /** Adds the settings to a connector's definition. */
   public static ConfigDef define(ConfigDef def) {
     return def.define(
         PATH,

@@ -16,21 +16,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends entries to a log file; the only writer that the log has meanwhile. Opening it finds the
- * last intact record, cuts a torn tail off, and makes sure that the disk has all entries before.
+ * Appends entries to a log file, and holds the lock that makes it the only writer. Opening it finds
+ * the last intact record, truncates any torn tail, and ensures that all remaining entries are on
+ * disk.
  *
- * <p>Not thread-safe. After a failed write or sync nothing more can be appended: what is on disk is
- * unknown until the log is opened again.
+ * <p>Not thread-safe. After a failed write or sync, nothing more can be appended, because the
+ * content of the disk is unknown until the log is opened again.
  */
 public final class FileLogAppender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FileLogAppender.class);
 
-  /** Small runs are gathered up to this size before they are written. */
+  /** Small frames are buffered up to this size before they are written. */
   static final int BUFFER_BYTES = 256 << 10;
 
   /**
-   * A new checkpoint is saved when so much was made durable since the last, and at close: the next
-   * writer reads and writes again what lies behind it.
+   * A checkpoint is saved after this many durable bytes, and on close. The next writer reads and
+   * rewrites everything after the checkpoint.
    */
   private static final long CHECKPOINT_EVERY_BYTES = 64 << 20;
 
@@ -60,10 +61,10 @@ public final class FileLogAppender implements AutoCloseable {
   }
 
   /**
-   * Opens a log for appending, creating it if it is not there. Its directory must exist.
+   * Opens a log for appending, creating it if necessary. Its directory must exist.
    *
-   * @throws CorruptLogException if it is damaged in its middle
-   * @throws RsmException if it has another writer, is no log file, or cannot be written
+   * @throws CorruptLogException if it is corrupt before its end
+   * @throws RsmException if it has another writer, is not a log file, or cannot be written
    */
   public static FileLogAppender open(Path path) {
     return open(path, Disk.LOCAL);
@@ -108,10 +109,10 @@ public final class FileLogAppender implements AutoCloseable {
   }
 
   /**
-   * Appends a run, which must continue the log, or start a snapshot behind a gap. It may stay in a
-   * buffer until {@link #flush} or {@link #force}.
+   * Appends a frame, which must either continue the log or start a snapshot after a gap. It may
+   * stay buffered until {@link #flush} or {@link #force}.
    *
-   * @throws RsmException if the run leaves a gap, or the file cannot be written
+   * @throws RsmException if the frame leaves any other gap, or the file cannot be written
    */
   public void append(Frame run) {
     requireHealthy();
@@ -135,7 +136,10 @@ public final class FileLogAppender implements AutoCloseable {
     last = run.last();
   }
 
-  /** Marks the file as one that older programs cannot read, before it gets its first gap. */
+  /**
+   * Raises the file's format version before its first gap is written, so that older releases refuse
+   * to read it.
+   */
   private void allowGaps() {
     if (!hasGaps) {
       attempt(
@@ -148,7 +152,7 @@ public final class FileLogAppender implements AutoCloseable {
     }
   }
 
-  /** Hands everything appended to the operating system: readers see it. */
+  /** Writes all appended entries to the operating system, which makes them visible to readers. */
   public void flush() {
     attempt("write to", this::drain);
   }
@@ -175,7 +179,9 @@ public final class FileLogAppender implements AutoCloseable {
     }
   }
 
-  /** Without it the next writer takes longer to start; nothing else is lost. */
+  /**
+   * Saves the checkpoint. A failure is only logged, because it merely slows down the next start.
+   */
   private void saveCheckpoint() {
     if (!durable.equals(saved)) {
       try {
@@ -212,7 +218,10 @@ public final class FileLogAppender implements AutoCloseable {
     }
   }
 
-  /** Flushes, releases the lock and closes the file; without {@link #force} before, no sync. */
+  /**
+   * Flushes, releases the lock and closes the file. It does not sync; call {@link #force} first for
+   * that.
+   */
   @Override
   public void close() {
     try (lock;

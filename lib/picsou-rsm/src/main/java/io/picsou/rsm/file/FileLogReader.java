@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a log file and follows it as it grows. Every record is verified before it is returned; an
- * unfinished one at the end is waited for.
+ * Reads a log file and follows it as it grows. Every record is verified before it is returned. If
+ * the last record is incomplete, the reader waits for the rest.
  *
- * <p>One thread reads; {@link #close}, {@link #tornTail} and {@link #offset} may be called from any
- * thread. A reader whose thread is interrupted in {@link #read} can read on.
+ * <p>Only one thread may read, but any thread may call {@link #close}, {@link #tornTail} and {@link
+ * #offset}. The reader remains usable after an interrupt in {@link #read}.
  */
 public final class FileLogReader implements CommittedLogReader {
   /** What to do when there is no such file. */
@@ -33,48 +33,56 @@ public final class FileLogReader implements CommittedLogReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(FileLogReader.class);
 
-  /** How long to wait between two looks at the file: short at first, then longer. */
+  /**
+   * The bounds of the time between two polls of the file, which doubles while there is nothing new.
+   */
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Path path;
   private final IfMissing ifMissing;
-  private final TornTailTracker tailWatch;
+  private final TornTailTracker tailTracker;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** Behind the last entry that was returned; its offset may be only a guess at first. */
-  private volatile LogCheckpoint place;
+  /**
+   * The position after the last returned entry. Until the first read, its byte offset is only a
+   * hint.
+   */
+  private volatile LogCheckpoint position;
 
   private volatile FollowedFile file;
   private boolean missing;
 
-  private FileLogReader(Path path, LogCheckpoint place, IfMissing ifMissing) {
+  private FileLogReader(Path path, LogCheckpoint position, IfMissing ifMissing) {
     this.path = path;
-    this.place = place;
+    this.position = position;
     this.ifMissing = ifMissing;
-    this.tailWatch = new TornTailTracker(path);
+    this.tailTracker = new TornTailTracker(path);
   }
 
-  /** Reads from behind a sequence, 0 for all; waits for a file that is missing. */
+  /**
+   * Creates a reader that starts after a sequence number, or at the beginning for 0. It waits if
+   * the file does not exist.
+   */
   public static FileLogReader open(Path path, long after) {
     return open(path, after, 0, IfMissing.WAIT);
   }
 
   /**
-   * Reads from behind a sequence. The file is opened by the first {@link #read}.
+   * Creates a reader that starts after a sequence number. The first {@link #read} opens the file.
    *
-   * @param after the last sequence that is not to be read again, 0 for none
-   * @param offset what {@link #offset} was when that entry had been returned, to find the place at
-   *     once; a wrong one, or 0, costs a scan of the file in the first {@link #read}
-   * @param ifMissing what to do when there is no such file
+   * @param after the last entry that was already read, or 0 for none
+   * @param offset the value of {@link #offset} after that entry was returned. If it is wrong or 0,
+   *     the first {@link #read} has to scan the file
+   * @param ifMissing what to do if the file does not exist
    */
   public static FileLogReader open(Path path, long after, long offset, IfMissing ifMissing) {
     if (after < 0 || offset < 0) {
       throw new IllegalArgumentException("negative position: entry " + after + ", byte " + offset);
     }
-    LogCheckpoint place = after == 0 ? LogCheckpoint.START : new LogCheckpoint(after, offset);
-    return new FileLogReader(path, place, ifMissing);
+    LogCheckpoint position = after == 0 ? LogCheckpoint.START : new LogCheckpoint(after, offset);
+    return new FileLogReader(path, position, ifMissing);
   }
 
   @Override
@@ -82,29 +90,32 @@ public final class FileLogReader implements CommittedLogReader {
     long start = System.nanoTime();
     long limit = TimeUnit.NANOSECONDS.convert(timeout);
     long pause = MIN_PAUSE_NANOS;
-    Frame frame = look(maxBytes);
+    Frame frame = poll(maxBytes);
     while (frame == null) {
       long left = limit - (System.nanoTime() - start);
       if (left <= 0 || closed.await(Math.min(pause, left), TimeUnit.NANOSECONDS)) {
         return null;
       }
       pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
-      frame = look(maxBytes);
+      frame = poll(maxBytes);
     }
     return frame;
   }
 
   /**
-   * Where the record behind the last returned entry begins, in bytes; for a source offset. The
-   * bytes of the last returned frame are those right before it.
+   * Returns the byte offset after the last returned entry, for use in a source offset. The last
+   * returned frame ends exactly there.
    */
   public long offset() {
-    return place.offset();
+    return position.offset();
   }
 
-  /** What the last look at the file found behind its last intact record, finished or not. */
+  /**
+   * Returns the bytes that the last poll found after the last intact record. They may be an append
+   * in progress.
+   */
   public Optional<TornTail> tornTail() {
-    return Optional.ofNullable(tailWatch.tail());
+    return Optional.ofNullable(tailTracker.tail());
   }
 
   @Override
@@ -112,18 +123,18 @@ public final class FileLogReader implements CommittedLogReader {
     return missing ? "log " + path + " does not exist yet" : null;
   }
 
-  /** Reads on without waiting. */
-  private Frame look(int maxBytes) throws InterruptedException {
+  /** Reads the next entries without waiting. */
+  private Frame poll(int maxBytes) throws InterruptedException {
     try {
       if (!openFile()) {
         return null;
       }
       Frame frame = file.next(maxBytes);
       if (frame == null) {
-        tailWatch.saw(file.tail(), System.nanoTime());
+        tailTracker.observe(file.tail(), System.nanoTime());
       } else {
-        tailWatch.saw(null, 0);
-        place = new LogCheckpoint(frame.last(), file.offset());
+        tailTracker.observe(null, 0);
+        position = new LogCheckpoint(frame.last(), file.offset());
       }
       return frame;
     } catch (ClosedByInterruptException e) {
@@ -143,10 +154,10 @@ public final class FileLogReader implements CommittedLogReader {
   private boolean openFile() throws IOException {
     if (file == null && !isClosed()) {
       try {
-        file = FollowedFile.open(path, place);
+        file = FollowedFile.open(path, position);
         missing = false;
       } catch (NoSuchFileException e) {
-        missing();
+        handleMissingFile();
       }
     }
     if (file != null && isClosed()) {
@@ -156,7 +167,7 @@ public final class FileLogReader implements CommittedLogReader {
     return file != null;
   }
 
-  private void missing() {
+  private void handleMissingFile() {
     if (ifMissing == IfMissing.FAIL) {
       throw RsmException.fatal("log " + path + " does not exist; check file.path");
     }
@@ -168,7 +179,7 @@ public final class FileLogReader implements CommittedLogReader {
 
   private RsmException unreadable(IOException e) {
     return new RsmException(
-        "cannot read %s after entry %d: %s".formatted(path, place.sequence(), e), true, e);
+        "cannot read %s after entry %d: %s".formatted(path, position.sequence(), e), true, e);
   }
 
   private boolean isClosed() {

@@ -18,12 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A place in a log that was intact when a sync confirmed it, kept in a small file beside it, so
- * that a big log opens without reading all of it. It counts if the record that it names is found,
- * intact, at its place; without it the log is read from the start.
+ * A position up to which a log was intact and synced. It is stored in a small file beside the log,
+ * so that a large log can be opened without reading all of it. A checkpoint is valid only if the
+ * record that it names is intact and ends at its offset. Without a valid one, the log is read from
+ * the start.
  *
- * @param sequence of an entry
- * @param offset where its record ends, in bytes
+ * @param sequence the sequence number of an entry
+ * @param offset the byte offset at which that entry's record ends
  */
 record LogCheckpoint(long sequence, long offset) {
   static final LogCheckpoint START = new LogCheckpoint(0, LogHeader.BYTES);
@@ -31,22 +32,22 @@ record LogCheckpoint(long sequence, long offset) {
   private static final Logger LOG = LoggerFactory.getLogger(LogCheckpoint.class);
   private static final Pattern FORM = Pattern.compile("entry (\\d{1,18}) ends at byte (\\d{1,18})");
 
-  /** The last checkpoint of a log that holds, or its start. */
+  /** Returns the saved checkpoint of a log if it is valid, or else {@link #START}. */
   static LogCheckpoint load(Path log, FileChannel channel) throws IOException {
     Path file = file(log);
     if (!Files.exists(file)) {
       return START;
     }
-    Optional<LogCheckpoint> kept = parse(Files.readString(file, ISO_8859_1).strip());
-    if (kept.isPresent() && kept.get().holds(channel)) {
-      return kept.get();
+    Optional<LogCheckpoint> saved = parse(Files.readString(file, ISO_8859_1).strip());
+    if (saved.isPresent() && saved.get().isValidFor(channel)) {
+      return saved.get();
     }
     LOG.warn("{} does not fit the log; reading the log from its start", file);
     return START;
   }
 
-  /** Whether the record is at its place. */
-  boolean holds(FileChannel channel) throws IOException {
+  /** Returns whether the log has this entry intact, ending at this offset. */
+  boolean isValidFor(FileChannel channel) throws IOException {
     return equals(START) || LogSearch.endsAt(channel, offset, sequence);
   }
 

@@ -15,23 +15,24 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** Looks into log files (docs/log-format.md) without changing them. Thread-safe. */
+/** Inspects log files (docs/log-format.md) without changing them. Thread-safe. */
 public final class LogFiles {
   private LogFiles() {}
 
   /**
-   * Reads a whole log, verifying every record; in memory of one block.
+   * Reads a whole log and verifies every record, holding only one block in memory. Corruption is
+   * described in the report.
    *
-   * @throws RsmException if it cannot be opened, or is no log file. Damage is in the report.
+   * @throws RsmException if the file cannot be opened, or is not a log file
    */
   public static LogReport verify(Path path) {
     return verify(path, bytes -> {});
   }
 
   /**
-   * As {@link #verify(Path)}.
+   * Like {@link #verify(Path)}, with progress reports.
    *
-   * @param progress told now and then how many bytes of the file are done
+   * @param progress receives the number of verified bytes from time to time
    */
   public static LogReport verify(Path path, LongConsumer progress) {
     try (FileChannel channel = FileChannel.open(path, READ)) {
@@ -60,7 +61,7 @@ public final class LogFiles {
     return new TornTail(0, channel.size(), 1, "unfinished file header");
   }
 
-  /** Sums records up. */
+  /** Accumulates the statistics of a report. */
   private static final class Tally {
     private final MessageDigest digest = sha256();
     private long entries;

@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * The fixed bytes at the start of every log file: magic, format version, four zero bytes. They say
- * nothing of the time or the writer, so that equal entries make equal files. Version 2 is for logs
- * with gaps, which older programs cannot read.
+ * The fixed header of every log file: a magic string, the format version and four zero bytes. It
+ * has no timestamp or writer ID, so that equal entries give equal files. Version 2 marks logs with
+ * gaps, which older releases cannot read.
  */
 final class LogHeader {
   static final int BYTES = 16;
@@ -62,7 +62,10 @@ final class LogHeader {
             .formatted(path));
   }
 
-  /** What a crash while the file was being created leaves: a part of the header, or zeros. */
+  /**
+   * Returns whether the file is what a crash during its creation leaves: a partial header, or
+   * zeros.
+   */
   private static boolean isUnfinished(ByteBuffer found, long fileSize) {
     boolean zeros = found.equals(ByteBuffer.allocate(found.limit()));
     boolean part = found.equals(encode().limit(found.limit()));

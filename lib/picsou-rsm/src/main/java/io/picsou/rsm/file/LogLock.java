@@ -13,11 +13,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps a second writer away from a log, in this process or another, by a lock on a file beside it.
- * The log itself cannot carry the lock: a POSIX lock is lost as soon as any reader of the same
- * process closes the file. For the same reason a second writer of this process must be turned away
- * before it opens the lock file. The lock file stays, as removing it would race with the next
- * writer; the lock goes with the process.
+ * Ensures that a log has one writer across all processes, by locking a file beside it.
+ *
+ * <p>The log itself cannot be locked, because a process loses a POSIX lock as soon as any of its
+ * readers closes the file. For the same reason, a second writer in this process must be rejected
+ * before it opens the lock file. The lock file is never deleted, because that would race with the
+ * next writer. The operating system releases the lock when the process ends.
  */
 final class LogLock implements AutoCloseable {
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
@@ -31,9 +32,9 @@ final class LogLock implements AutoCloseable {
   }
 
   /**
-   * Takes the lock, without waiting.
+   * Acquires the lock without waiting.
    *
-   * @throws RsmException if somebody else writes this log
+   * @throws RsmException if the log has another writer
    */
   static LogLock acquire(Path log) throws IOException {
     Path real = log.toAbsolutePath().getParent().toRealPath().resolve(log.getFileName());

@@ -10,22 +10,22 @@ final class LogRecovery {
   private LogRecovery() {}
 
   /**
-   * Where a log ends.
+   * The end of a recovered log.
    *
-   * @param last the sequence of its last intact entry, 0 if it has none
-   * @param offset where the next record goes, in bytes
-   * @param tail what was cut off behind it, or null
-   * @param hasGaps whether its header allows gaps
+   * @param last the sequence number of its last intact entry, or 0 if it has none
+   * @param offset the byte offset for the next record
+   * @param tail the torn tail that was truncated, or null
+   * @param hasGaps whether the header allows gaps
    */
   record End(long last, long offset, TornTail tail, boolean hasGaps) {}
 
   /**
-   * Writes the header of a new file; finds the end of an old one and cuts a torn tail off. The
-   * channel's position is at the end afterwards, and every entry up to there is on the disk.
+   * Writes the header of a new file, or finds the end of an existing one and truncates any torn
+   * tail. Afterwards the channel is positioned at the end, and all entries are on disk.
    *
-   * <p>After a failed sync the system may hold pages that the disk lacks, and call them clean: to
-   * read them proves nothing, and the next sync skips them. So all that lies behind the last
-   * checkpoint, which a sync had confirmed, is written again.
+   * <p>After a failed fsync, the page cache may hold pages that are marked clean but never reached
+   * the disk. Reading them proves nothing, and the next fsync skips them. Everything after the last
+   * checkpoint is therefore written again.
    */
   static End recover(Path path, FileChannel channel, Disk disk) throws IOException {
     LogCheckpoint synced = LogCheckpoint.START;
@@ -40,7 +40,7 @@ final class LogRecovery {
       FileBytes.write(channel, LogHeader.encode(version), 0);
     }
     LogScanner scanner = new LogScanner(path, channel, synced.offset(), synced.sequence() + 1);
-    writeAgain(scanner, channel);
+    rewrite(scanner, channel);
     channel.truncate(scanner.offset());
     channel.force(true);
     channel.position(scanner.offset());
@@ -49,7 +49,7 @@ final class LogRecovery {
     return new End(scanner.nextSequence() - 1, scanner.offset(), scanner.tail(), hasGaps);
   }
 
-  private static void writeAgain(LogScanner scanner, FileChannel channel) throws IOException {
+  private static void rewrite(LogScanner scanner, FileChannel channel) throws IOException {
     long at = scanner.offset();
     Frame frame = scanner.next(LogScanner.BLOCK_BYTES);
     while (frame != null) {

@@ -3,17 +3,17 @@ package io.picsou.rsm.file;
 import java.util.Optional;
 
 /**
- * What an inspection of a log file found.
+ * The result of verifying a log file.
  *
- * @param entries how many intact entries it starts with
- * @param first the sequence of the first one, 0 if there is none
- * @param last the sequence of the last one, 0 if there is none
- * @param recordBytes the size of their records
- * @param smallest the size of the smallest record, 0 if there is none
- * @param largest the size of the largest record, 0 if there is none
- * @param sha256 digest of their records in hexadecimal, without the file's header
- * @param tornTail what an unfinished append left behind them
- * @param damage why the records behind them cannot be read
+ * @param entries the number of intact entries from the start of the file
+ * @param first the sequence number of the first one, or 0 if there is none
+ * @param last the sequence number of the last one, or 0 if there is none
+ * @param recordBytes the total size of their records
+ * @param smallest the size of the smallest record, or 0 if there is none
+ * @param largest the size of the largest record, or 0 if there is none
+ * @param sha256 the digest of their records in hexadecimal, excluding the file header
+ * @param tornTail the remains of an incomplete append after the intact entries
+ * @param damage why the records after the intact entries cannot be read
  */
 public record LogReport(
     long entries,

@@ -9,19 +9,20 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * Walks through the records of an open log file in big blocks, verifying each in place. The bytes
- * of a block are never written again once a frame shares them. Not thread-safe.
+ * Reads the records of an open log file in large blocks, and verifies each without copying it.
+ * Frames share the bytes of their block, so a block is never reused. Not thread-safe.
  */
 final class LogScanner {
   static final int BLOCK_BYTES = 256 << 10;
 
   /**
-   * How often damage must be seen: a writer that cuts a torn tail off and goes on may change the
-   * bytes between finding a bad record and finding a good one behind it.
+   * How often corruption must be seen before it is reported. A writer that truncates a torn tail
+   * and continues can change the file between our finding a bad record and finding a good one after
+   * it.
    */
-  private static final int LOOKS = 3;
+  private static final int READ_ATTEMPTS = 3;
 
-  /** What {@link #bufferedSize} says of a record that is not wholly in the block. */
+  /** The result of {@link #bufferedSize} for a record that is not completely in the block. */
   private static final int PARTIAL = 0;
 
   private static final int IMPOSSIBLE = -1;
@@ -29,7 +30,10 @@ final class LogScanner {
   private final Path path;
   private final FileChannel channel;
 
-  /** Position: the next record. Limit: the end of what was read. */
+  /**
+   * The current block. Its position is at the next record, and its limit is the end of the bytes
+   * read.
+   */
   private ByteBuffer block = ByteBuffer.allocate(0);
 
   /** Where in the file the block's first byte is. */
@@ -38,7 +42,7 @@ final class LogScanner {
   private long nextSequence;
   private TornTail tail;
 
-  /** The size of the file when the block was read: what lies behind was not looked at. */
+  /** The size of the file when the block was read. Later bytes have not been examined. */
   private long fileEnd;
 
   /**
@@ -60,23 +64,27 @@ final class LogScanner {
     return nextSequence;
   }
 
-  /** What lies behind the last intact record; null if nothing does, or while there are more. */
+  /**
+   * Returns the torn tail after the last intact record, or null if there is none or it has not been
+   * reached.
+   */
   TornTail tail() {
     return tail;
   }
 
   /**
-   * The next run of intact records; one record at least, whatever its size.
+   * Returns the next intact records, at least one regardless of its size.
    *
-   * @return null at the end of the file or at a torn {@link #tail}; call again when it has changed
-   * @throws CorruptLogException if the log is damaged
-   * @throws RsmException if it has become shorter than what was read already
+   * @return null at the end of the file or at a torn {@link #tail}; call again after the file has
+   *     changed
+   * @throws CorruptLogException if the log is corrupt
+   * @throws RsmException if the file is now shorter than what was already read
    */
   Frame next(int maxBytes) throws IOException {
     tail = null;
     Frame frame = take(maxBytes);
     String damage = null;
-    for (int look = 0; frame == null && look < LOOKS; look++) {
+    for (int attempt = 0; frame == null && attempt < READ_ATTEMPTS; attempt++) {
       fill();
       frame = take(maxBytes);
       if (frame == null) {
@@ -97,7 +105,7 @@ final class LogScanner {
     int at = start;
     int count = 0;
     int size = bufferedSize(at);
-    if (size > 0 && isStartBehindGap(at, size)) {
+    if (size > 0 && isStartAfterGap(at, size)) {
       nextSequence = EntryCodec.sequenceAt(block, at);
     }
     while (size > 0 && (count == 0 || at + size - start <= maxBytes)) {
@@ -118,25 +126,29 @@ final class LogScanner {
     return frame;
   }
 
-  /** Whether entries are missing before an intact record, and may be. */
-  private boolean isStartBehindGap(int at, int size) {
+  /**
+   * Returns whether the record is an intact start of a snapshot after a gap, which is the only
+   * valid gap.
+   */
+  private boolean isStartAfterGap(int at, int size) {
     return EntryCodec.sequenceAt(block, at) > nextSequence
         && EntryCodec.intactAt(block, at, size)
         && EntryCodec.decodeAt(block, at).isStart();
   }
 
   private int bufferedSize(int at) {
-    int there = block.limit() - at;
-    if (there < EntryCodec.OVERHEAD_BYTES) {
+    int available = block.limit() - at;
+    if (available < EntryCodec.OVERHEAD_BYTES) {
       return PARTIAL;
     }
     int size = EntryCodec.claimedSizeAt(block, at);
-    return size > there ? PARTIAL : size;
+    return size > available ? PARTIAL : size;
   }
 
   /**
-   * Starts a new block at the next record, read afresh from the file: what a partial record looked
-   * like earlier counts for nothing. The block holds that record wholly, if the file does.
+   * Reads a new block that starts at the next record. Bytes of a partial record that were read
+   * earlier are discarded, because they may have changed. If the file holds the whole record, so
+   * does the block.
    */
   private void fill() throws IOException {
     blockOffset = offset();
@@ -164,10 +176,10 @@ final class LogScanner {
   }
 
   /**
-   * With no intact record at the start of a fresh block, tells the end of the log and a torn tail
-   * from damage: it is a torn tail if nothing intact comes behind it.
+   * Explains why a fresh block does not start with the expected record: the end of the log, a torn
+   * tail, or corruption. A bad record is a torn tail if no intact record follows it.
    *
-   * @return what is damaged, or null
+   * @return a description of the corruption, or null in the other two cases
    */
   private String diagnose() throws IOException {
     long rest = fileEnd - blockOffset;
@@ -180,9 +192,10 @@ final class LogScanner {
     }
     String what = problem(size);
     boolean hasGaps = LogHeader.version(channel) == LogHeader.VERSION_WITH_GAPS;
-    long behind = LogSearch.intactBehind(channel, blockOffset + 1, fileEnd, nextSequence, hasGaps);
-    if (behind >= 0) {
-      return what + ", with an intact record after it at byte " + behind;
+    long nextIntact =
+        LogSearch.findIntactAfter(channel, blockOffset + 1, fileEnd, nextSequence, hasGaps);
+    if (nextIntact >= 0) {
+      return what + ", with an intact record after it at byte " + nextIntact;
     }
     tail = new TornTail(blockOffset, rest, nextSequence, what);
     return null;

@@ -5,21 +5,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** Looks for intact records at unknown places of a log file. */
+/** Searches a log file for intact records whose offsets are unknown. */
 final class LogSearch {
   private static final int WINDOW_BYTES = 256 << 10;
 
   private LogSearch() {}
 
   /**
-   * The first intact record that starts within a part of the file and may belong behind a sequence:
-   * its own is higher, but not higher than records of the smallest size could have reached.
+   * Finds the first intact record in a range of the file that could follow the given sequence
+   * number. Its sequence number must be higher, but no higher than records of the minimum size
+   * could reach within the range.
    *
-   * @param hasGaps whether the sequence may be higher than that
-   * @return its offset, or -1
+   * @param hasGaps whether the log may have gaps, in which case there is no upper limit
+   * @return the record's offset, or -1 if there is none
    */
-  static long intactBehind(FileChannel channel, long from, long end, long sequence, boolean hasGaps)
-      throws IOException {
+  static long findIntactAfter(
+      FileChannel channel, long from, long end, long sequence, boolean hasGaps) throws IOException {
     long reached = sequence + (end - from) / EntryCodec.OVERHEAD_BYTES + 1;
     long highest = hasGaps ? Long.MAX_VALUE : reached;
     ByteBuffer window = ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, end - from));
@@ -69,7 +70,10 @@ final class LogSearch {
     window.flip();
   }
 
-  /** At how many places a record can start, and still have its fixed fields in the window. */
+  /**
+   * Returns the number of offsets at which a record can start and still have its fixed fields in
+   * the window.
+   */
   private static int startsIn(ByteBuffer window) {
     return window.limit() - EntryCodec.OVERHEAD_BYTES + 1;
   }

@@ -1,13 +1,13 @@
 package io.picsou.rsm.file;
 
 /**
- * Bytes at the end of a log that are no intact record: what a crash in the middle of an append
- * leaves, or an append that is under way.
+ * Bytes at the end of a log that are not an intact record. They are left by a crash during an
+ * append, or belong to an append in progress.
  *
- * @param offset where they start, in bytes from the start of the file
- * @param bytes how many there are
- * @param sequence of the entry that belongs there
- * @param what is wrong with them
+ * @param offset the byte offset at which they start
+ * @param bytes their number
+ * @param sequence the sequence number of the entry that belongs there
+ * @param what what is wrong with them
  */
 public record TornTail(long offset, long bytes, long sequence, String what) {
   @Override

@@ -6,12 +6,12 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Remembers a log's torn tail and says so, once, if it stays. */
+/** Tracks a log's torn tail, and logs one warning if it persists. */
 final class TornTailTracker {
   private static final Logger LOG = LoggerFactory.getLogger(TornTailTracker.class);
 
-  /** A tail that is left alone for so long is no append under way. */
-  static final long STAYS_NANOS = TimeUnit.SECONDS.toNanos(2);
+  /** A tail that is unchanged for this long is not an append in progress. */
+  static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Path path;
   private volatile TornTail tail;
@@ -23,18 +23,18 @@ final class TornTailTracker {
   }
 
   /**
-   * Takes note of what the last look at the file found, null for no torn tail.
+   * Records the torn tail that the last read found, or null if there was none.
    *
-   * @return whether it was logged now
+   * @return whether this call logged the warning
    */
-  boolean saw(TornTail found, long nowNanos) {
+  boolean observe(TornTail found, long nowNanos) {
     if (!Objects.equals(found, tail)) {
       tail = found;
       since = nowNanos;
       logged = false;
       return false;
     }
-    if (found == null || logged || nowNanos - since < STAYS_NANOS) {
+    if (found == null || logged || nowNanos - since < WARN_AFTER_NANOS) {
       return false;
     }
     LOG.warn("{} ends in a {}; waiting for its writer to truncate it and continue", path, found);
@@ -42,7 +42,7 @@ final class TornTailTracker {
     return true;
   }
 
-  /** The torn tail that was there at the last look, or null. */
+  /** Returns the torn tail that the last read found, or null. */
   TornTail tail() {
     return tail;
   }

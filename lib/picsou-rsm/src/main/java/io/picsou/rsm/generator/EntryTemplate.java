@@ -7,13 +7,19 @@ import java.util.Arrays;
 import java.util.Random;
 
 /**
- * Encoded entries that generated ones are copies of, but for sequence and checksum. Payload k is
- * what starts at place k of a pool of random bytes, so that neighbours differ, and compress well
- * together. The checksum of a copy need not be computed byte by byte: what the bits of a sequence
- * change in a CRC is the same whatever the other bytes are. Immutable and thread-safe.
+ * A block of encoded entries from which generated entries are copied. Only the sequence number and
+ * the checksum of a copy are rewritten.
+ *
+ * <p>Payload k starts at index k of a pool of random bytes, so that consecutive payloads differ but
+ * compress well together. The checksum is not recomputed over all bytes: a CRC is linear, so the
+ * effect of the sequence number on it does not depend on the other bytes. Immutable and
+ * thread-safe.
  */
 final class EntryTemplate {
-  /** What it has at most, unless two entries are larger; so it stays in a processor's cache. */
+  /**
+   * The maximum size of the template, so that it stays in the CPU cache. It has at least two
+   * entries, even if they are larger.
+   */
   static final int MAX_BYTES = 256 << 10;
 
   private static final long SEED = 0x5eed;
@@ -21,11 +27,14 @@ final class EntryTemplate {
   private final int entryBytes;
   private final int length;
 
-  /** All have the sequence 0. */
+  /** The encoded entries, all with sequence number 0. */
   private final byte[] entries;
 
-  /** By byte of the sequence, the lowest first, and its value: what that changes. */
-  private final int[][] changes = new int[Long.BYTES][1 << Byte.SIZE];
+  /**
+   * The XOR to apply to the checksum, indexed by the byte of the sequence number (lowest first) and
+   * by its value.
+   */
+  private final int[][] checksumDeltas = new int[Long.BYTES][1 << Byte.SIZE];
 
   /**
    * @param payloadBytes the size of every payload
@@ -40,19 +49,20 @@ final class EntryTemplate {
     for (int i = 0; i < length; i++) {
       EntryCodec.encode(0, pool, i, payloadBytes, out);
     }
-    findChanges(new byte[payloadBytes]);
+    computeDeltas(new byte[payloadBytes]);
   }
 
-  private void findChanges(byte[] payload) {
+  private void computeDeltas(byte[] payload) {
     ByteBuffer entry = ByteBuffer.allocate(entryBytes);
     int none = checksum(0, payload, entry);
-    for (int at = 0; at < changes.length; at++) {
+    for (int at = 0; at < checksumDeltas.length; at++) {
       for (int bit = 0; bit < Byte.SIZE; bit++) {
-        changes[at][1 << bit] = checksum(1L << (at * Byte.SIZE + bit), payload, entry) ^ none;
+        checksumDeltas[at][1 << bit] =
+            checksum(1L << (at * Byte.SIZE + bit), payload, entry) ^ none;
       }
-      for (int value = 1; value < changes[at].length; value++) {
+      for (int value = 1; value < checksumDeltas[at].length; value++) {
         int lowest = Integer.lowestOneBit(value);
-        changes[at][value] = changes[at][value - lowest] ^ changes[at][lowest];
+        checksumDeltas[at][value] = checksumDeltas[at][value - lowest] ^ checksumDeltas[at][lowest];
       }
     }
   }
@@ -62,40 +72,45 @@ final class EntryTemplate {
     return EntryCodec.checksumAt(scratch, 0);
   }
 
-  /** How many entries a run from one on can have: at least one, and none past the template. */
+  /**
+   * Returns how many entries a frame that starts at {@code first} can have: at least one, and none
+   * past the end of the template.
+   */
   int fitting(long first, int maxBytes) {
-    return Math.max(1, Math.min(maxBytes / entryBytes, length - place(first)));
+    return Math.max(1, Math.min(maxBytes / entryBytes, length - indexOf(first)));
   }
 
   /**
-   * Makes a run. To copy needs no array of zeros first.
+   * Creates a frame. It copies a range of the template, which avoids zeroing a new array first.
    *
-   * @param count at most what is {@link #fitting}
+   * @param count at most the result of {@link #fitting}
    */
   Frame run(long first, int count) {
-    int from = place(first) * entryBytes;
+    int from = indexOf(first) * entryBytes;
     ByteBuffer run = ByteBuffer.wrap(Arrays.copyOfRange(entries, from, from + count * entryBytes));
-    int high = highChange(first);
+    int high = highBytesDelta(first);
     for (int i = 0, at = 0; i < count; i++, at += entryBytes) {
       long sequence = first + i;
       int low = (int) sequence & 0xff;
-      high = low == 0 ? highChange(sequence) : high;
-      int checksum = EntryCodec.checksumAt(run, at) ^ high ^ changes[0][low];
+      if (low == 0) {
+        high = highBytesDelta(sequence);
+      }
+      int checksum = EntryCodec.checksumAt(run, at) ^ high ^ checksumDeltas[0][low];
       EntryCodec.renumber(run, at, sequence, checksum);
     }
     return Frame.uniform(first, count, run);
   }
 
-  /** What all but the lowest byte of a sequence change. */
-  private int highChange(long sequence) {
-    int change = 0;
-    for (int at = 1; at < changes.length; at++) {
-      change ^= changes[at][(int) (sequence >>> (at * Byte.SIZE)) & 0xff];
+  /** Returns the checksum delta of all bytes of a sequence number except the lowest. */
+  private int highBytesDelta(long sequence) {
+    int delta = 0;
+    for (int at = 1; at < checksumDeltas.length; at++) {
+      delta ^= checksumDeltas[at][(int) (sequence >>> (at * Byte.SIZE)) & 0xff];
     }
-    return change;
+    return delta;
   }
 
-  private int place(long sequence) {
+  private int indexOf(long sequence) {
     return (int) (sequence % length);
   }
 }

@@ -9,9 +9,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The log of a replicated state machine that commits infinitely fast: entries with payloads of one
- * size, made up as they are read. What entry k contains depends on k and the size only, so all
- * replicas and all runs have the same log.
+ * A synthetic log that is always ready, with payloads of one size that are generated as they are
+ * read. The content of entry k depends only on k and the size, so all replicas and all runs see the
+ * same log.
  */
 public final class GeneratorReader implements CommittedLogReader {
   private final EntryTemplate template;
@@ -25,18 +25,18 @@ public final class GeneratorReader implements CommittedLogReader {
     this.next = after + 1;
   }
 
-  /** A log without end, read from behind a sequence. */
+  /** Opens an endless log, starting after a sequence number. */
   public static GeneratorReader open(int payloadBytes, long after) {
     return open(payloadBytes, after, Long.MAX_VALUE);
   }
 
   /**
-   * A log, read from behind a sequence.
+   * Opens a finite log, starting after a sequence number.
    *
-   * @param payloadBytes the size of every payload; an encoded entry has to stay within {@link
+   * @param payloadBytes the size of every payload; an encoded entry must not exceed {@link
    *     EntryCodec#MAX_ENTRY_BYTES}
-   * @param after the last sequence that is not to be read, 0 for none
-   * @param limit the last sequence of the log
+   * @param after the last entry to skip, or 0 for none
+   * @param limit the last sequence number of the log
    */
   public static GeneratorReader open(int payloadBytes, long after, long limit) {
     int largest = EntryCodec.MAX_ENTRY_BYTES - EntryCodec.OVERHEAD_BYTES;
@@ -50,7 +50,10 @@ public final class GeneratorReader implements CommittedLogReader {
     return new GeneratorReader(payloadBytes, after, limit);
   }
 
-  /** The entry of a sequence in the log with payloads of that size; slow, for comparison. */
+  /**
+   * Returns one entry of the log with the given payload size. This is slow, and meant for checking
+   * results.
+   */
   public static Entry entry(long sequence, int payloadBytes) {
     return new EntryTemplate(payloadBytes).run(sequence, 1).entries().get(0);
   }

@@ -4,9 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * How often and how long to try again: pauses that double up to a limit, with jitter, within a time
- * that starts at the first failure after a success. Times are those of {@link System#nanoTime}. Not
- * thread-safe.
+ * Exponential backoff with jitter, and a time limit that starts at the first failure after a
+ * success. Times are those of {@link System#nanoTime}. Not thread-safe.
  */
 public class Backoff {
   private static final int MAX_DOUBLINGS = 20;
@@ -18,7 +17,7 @@ public class Backoff {
   private long failingSinceNanos;
 
   /**
-   * @param limit how long to try
+   * @param limit how long attempts may keep failing before the backoff is {@link #exhausted}
    */
   public Backoff(Duration firstPause, Duration longestPause, Duration limit) {
     this.firstPauseNanos = firstPause.toNanos();

@@ -10,9 +10,9 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The settings of patience with a server, alike for every kind of server.
+ * The timeout and retry settings that the readers of all kinds of servers share.
  *
- * @param prefix what the settings' names begin with, such as {@code algorand.}
+ * @param prefix the prefix of the settings' names, such as {@code algorand.}
  */
 public record ServerSettings(String prefix) {
   private static final String REQUEST_TIMEOUT = "request.timeout.ms";
@@ -21,9 +21,9 @@ public record ServerSettings(String prefix) {
   private static final String BACKOFF_MAX = "retry.backoff.max.ms";
 
   /**
-   * Adds them.
+   * Adds the settings to a definition.
    *
-   * @param server the server's name for people
+   * @param server what the descriptions call the server
    */
   public ConfigDef define(ConfigDef def, String server) {
     return def.define(
@@ -59,9 +59,9 @@ public record ServerSettings(String prefix) {
   }
 
   /**
-   * Checks what the single settings do not say.
+   * Checks the constraints between the settings.
    *
-   * @throws ConfigException naming the setting that is wrong
+   * @throws ConfigException that names the invalid setting
    */
   public void check(AbstractConfig config) {
     long longest = config.getLong(prefix + BACKOFF_MAX);

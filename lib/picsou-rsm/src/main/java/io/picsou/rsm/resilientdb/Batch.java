@@ -8,13 +8,14 @@ import java.util.Arrays;
 /**
  * A committed batch of transactions.
  *
- * @param data as its proxy signed it; empty for a hole that a change of views has filled
- * @param hash as the replicas agreed on it
+ * @param data the batch as its proxy signed it; empty for a no-op with which a view change filled a
+ *     hole
+ * @param hash the hash on which the replicas agreed
  */
-// Arrays that nobody compares with equals.
+// Instances are never compared with equals.
 @SuppressWarnings("ArrayRecordComponent")
 record Batch(long sequence, byte[] data, byte[] hash) {
-  /** Whether the hash is the data's own. */
+  /** Returns whether the hash matches the data. */
   boolean isIntact() {
     byte[] filler = ("null" + sequence).getBytes(StandardCharsets.US_ASCII);
     return data.length == 0 && Arrays.equals(hash, filler) || Arrays.equals(hash, sha256(data));

@@ -3,24 +3,27 @@ package io.picsou.rsm.resilientdb;
 import java.io.IOException;
 import java.util.List;
 
-/** Where committed batches are read. Only {@link #close} may be called by other threads. */
+/** A source of committed batches. Other threads may call only {@link #close}. */
 interface BatchSource extends AutoCloseable {
   /**
-   * The batches from a sequence on, as many as are there up to some limit; none if that one is not
-   * there.
+   * Returns the available consecutive batches that start at a sequence number, up to some limit.
+   * The list is empty if the first one is not available.
    *
    * @throws IOException if the source cannot be read now
    */
   List<Batch> from(long sequence) throws IOException;
 
-  /** Whether a later batch is there, although {@link #from} has just had none for this one. */
+  /**
+   * Returns whether a later batch exists, although {@link #from} has just returned nothing for this
+   * one.
+   */
   boolean skips(long sequence) throws IOException;
 
-  /** Ends a request under way. */
+  /** Aborts any request in progress. */
   @Override
   void close();
 
-  /** What it reads, for people. */
+  /** Describes the source in messages. */
   @Override
   String toString();
 }

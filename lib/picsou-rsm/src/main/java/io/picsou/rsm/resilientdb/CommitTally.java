@@ -10,19 +10,20 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds out from the messages of PBFT which batches are committed: those that enough replicas have
- * sent a commit for, in one view. A primary may have proposed others for the same sequence, and a
- * later view may commit a filler for it, which replicas ignore. Not thread-safe.
+ * Determines from PBFT messages which batches are committed. A batch is committed when a quorum of
+ * replicas has sent a commit for it in the same view. A primary may have proposed other batches for
+ * the same sequence number, and a later view may commit a no-op for it, which replicas ignore. Not
+ * thread-safe.
  */
 final class CommitTally {
-  /** Roughly what a message takes beside its data. */
+  /** The approximate memory that a message needs, apart from its data. */
   private static final int MESSAGE_BYTES = 200;
 
-  private final int needed;
+  private final int quorum;
   private final TreeMap<Long, Votes> open = new TreeMap<>();
   private long bytes;
 
-  /** A vote counts for a batch in a view. */
+  /** What a commit message votes for: one batch in one view. */
   private record Choice(long view, String hash) {}
 
   private static final class Votes {
@@ -40,7 +41,7 @@ final class CommitTally {
    * @param replicas how many the cluster has
    */
   CommitTally(int replicas) {
-    this.needed = 2 * ((replicas - 1) / 3) + 1;
+    this.quorum = 2 * ((replicas - 1) / 3) + 1;
   }
 
   void add(Message message) {
@@ -58,7 +59,7 @@ final class CommitTally {
       if (senders.add(message.sender())) {
         count(message, 0);
       }
-      if (votes.committed == null && senders.size() >= needed) {
+      if (votes.committed == null && senders.size() >= quorum) {
         votes.committed = hash;
       }
     }
@@ -73,7 +74,7 @@ final class CommitTally {
     return open.computeIfAbsent(message.sequence(), sequence -> new Votes());
   }
 
-  /** Forgets what is below a sequence. */
+  /** Discards the votes for all lower sequence numbers. */
   void drop(long below) {
     Map<Long, Votes> old = open.headMap(below);
     for (Votes votes : old.values()) {
@@ -105,7 +106,7 @@ final class CommitTally {
     return open.tailMap(sequence, false).values().stream().anyMatch(each -> each.batch() != null);
   }
 
-  /** Roughly how much memory it takes. */
+  /** Returns the approximate memory that the tally uses. */
   long bytes() {
     return bytes;
   }

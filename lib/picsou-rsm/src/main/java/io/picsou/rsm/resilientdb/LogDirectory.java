@@ -11,26 +11,30 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Finds a replica's log files one after the other. There can be very many, because a replica begins
- * one at each checkpoint and deletes none. So they are listed only when there are new ones.
+ * Iterates over a replica's log files in order. There can be very many, because a replica starts
+ * one at each checkpoint and never deletes any. The directory is therefore listed only after it has
+ * changed.
  */
 final class LogDirectory {
-  /** A directory does not tell two changes from each other that are closer than this. */
+  /** Two changes within this time may have the same modification time. */
   private static final long SETTLED_MILLIS = 1000;
 
   private final Path path;
 
-  /** The files behind the present one, as far as they are known. Only the last can be renamed. */
+  /** The known files after the current one. Only the last of them can still be renamed. */
   private final Deque<LogFile> later = new ArrayDeque<>();
 
-  /** The change that the last listing has seen; null if there may have been others. */
+  /**
+   * The directory's modification time at the last listing, or null if later changes may have the
+   * same time.
+   */
   private FileTime seen;
 
   LogDirectory(Path path) {
     this.path = path;
   }
 
-  /** The oldest file that may have a sequence; null if there is none yet. */
+  /** Returns the oldest file that may contain a sequence number, or null if there is none yet. */
   LogFile first(long sequence) throws IOException {
     later.clear();
     later.addAll(LogFile.in(path));
@@ -43,7 +47,10 @@ final class LogDirectory {
     return null;
   }
 
-  /** Whether there is a file behind another one, which the replica has then finished. */
+  /**
+   * Returns whether a file follows the one with the given key, which means that the replica has
+   * finished that one.
+   */
   boolean hasAfter(Object key) throws IOException {
     if (later.isEmpty()) {
       FileTime changed = Files.getLastModifiedTime(path);
@@ -76,7 +83,8 @@ final class LogDirectory {
   }
 
   /**
-   * What the system knows a file by, also when it gets another name; null if it has just got one.
+   * Returns the file system's key of a file, which survives a rename. Returns null if the file has
+   * just been renamed.
    */
   static Object key(Path file) throws IOException {
     try {

@@ -11,10 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One of a replica's log files. Its name tells when it was begun or finished, and which sequences
- * are in it.
+ * One of a replica's log files. Its name contains the time at which it was started or finished, and
+ * its range of sequence numbers.
  *
- * @param last the last sequence in it; -1 while it is written to, and for a file without messages
+ * @param last the last sequence number in it; -1 while it is being written, or if it has no
+ *     messages
  */
 record LogFile(Path path, long time, long last) {
   /** NAME_TIME_MIN_MAX_CHECKPOINT.log. */
@@ -28,8 +29,8 @@ record LogFile(Path path, long time, long last) {
           .thenComparing(LogFile::path);
 
   /**
-   * The files of a directory in the order in which they were written. None if one of them gets
-   * another name meanwhile, because it could be missing.
+   * Returns the log files in a directory, in the order in which they were written. Returns none if
+   * a file is renamed during the listing, because that file could be missed.
    */
   static List<LogFile> in(Path directory) throws IOException {
     List<LogFile> files = list(directory);

@@ -16,7 +16,15 @@ import java.util.List;
  * @param data a batch, or a question
  * @param hash of the batch that it is about
  */
-// Arrays that nobody compares with equals.
+// Instances are never compared with equals.
+/**
+ * The relevant fields of ResilientDB's {@code Request}, the Protobuf message that replicas use for
+ * all communication.
+ *
+ * @param type the type of the request
+ * @param data a batch or a query
+ * @param hash the hash of the batch that the message refers to
+ */
 @SuppressWarnings("ArrayRecordComponent")
 record Message(int type, byte[] data, long view, long sequence, byte[] hash, int sender) {
   static final int PROPOSAL = 3;
@@ -49,7 +57,7 @@ record Message(int type, byte[] data, long view, long sequence, byte[] hash, int
     return new Message(type, data, view, sequence, hash, sender);
   }
 
-  /** Asks a replica for its batches from one sequence to another. */
+  /** Encodes a query for the batches in an inclusive range of sequence numbers. */
   static byte[] query(long from, long to) throws IOException {
     ByteArrayOutputStream range = new ByteArrayOutputStream();
     CodedOutputStream out = CodedOutputStream.newInstance(range);
@@ -64,7 +72,7 @@ record Message(int type, byte[] data, long view, long sequence, byte[] hash, int
     return wrap(request.toByteArray());
   }
 
-  /** The envelope of everything that goes over a connection. */
+  /** Wraps a request in the envelope that every message on a connection has. */
   private static byte[] wrap(byte[] content) throws IOException {
     ByteArrayOutputStream envelope = new ByteArrayOutputStream();
     CodedOutputStream out = CodedOutputStream.newInstance(envelope);
@@ -73,11 +81,11 @@ record Message(int type, byte[] data, long view, long sequence, byte[] hash, int
     return envelope.toByteArray();
   }
 
-  /** Takes the answer to a {@link #query} apart. */
+  /** Parses the response to a {@link #query}. */
   static List<Batch> answer(byte[] envelope) throws IOException {
     List<Batch> batches = new ArrayList<>();
-    for (byte[] content : parts(envelope)) {
-      for (byte[] each : parts(content)) {
+    for (byte[] content : firstFieldValues(envelope)) {
+      for (byte[] each : firstFieldValues(content)) {
         Message message = parse(each);
         batches.add(new Batch(message.sequence(), message.data(), message.hash()));
       }
@@ -85,17 +93,17 @@ record Message(int type, byte[] data, long view, long sequence, byte[] hash, int
     return batches;
   }
 
-  /** Every value of the first field. */
-  private static List<byte[]> parts(byte[] bytes) throws IOException {
-    List<byte[]> parts = new ArrayList<>();
+  /** Returns all values of field 1. */
+  private static List<byte[]> firstFieldValues(byte[] bytes) throws IOException {
+    List<byte[]> values = new ArrayList<>();
     CodedInputStream in = CodedInputStream.newInstance(bytes);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (tag == (1 << 3 | BYTES)) {
-        parts.add(in.readByteArray());
+        values.add(in.readByteArray());
       } else {
         in.skipField(tag);
       }
     }
-    return parts;
+    return values;
   }
 }

@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the log files in which a replica keeps all messages of the consensus, and follows them as
- * they grow.
+ * Reads the write-ahead log in which a replica stores all consensus messages, and follows its files
+ * as they grow.
  */
 final class ReplicaLog implements BatchSource {
-  /** What a run of batches may have, beside its last one. */
+  /** How many bytes of messages one call reads ahead once it has a batch to return. */
   private static final int RUN_BYTES = 4 << 20;
 
-  /** What may wait for a batch that does not commit. */
+  /** The maximum memory for later messages while a batch is not committed. */
   private static final long MAX_WAITING = 256L << 20;
 
   private static final long MAX_BLOCK = 2L * EntryCodec.MAX_ENTRY_BYTES;
@@ -27,10 +27,10 @@ final class ReplicaLog implements BatchSource {
   private final LogDirectory directory;
   private final CommitTally tally;
 
-  /** The file that is read; null before the first. */
+  /** The current file, or null before the first one is opened. */
   private LogFile file;
 
-  /** What the system knows it by. */
+  /** The file system's key of the current file, which survives a rename. */
   private Object key;
 
   private FileChannel channel;
@@ -50,7 +50,7 @@ final class ReplicaLog implements BatchSource {
     }
     long start = tally.bytes();
     while (!closed && (!tally.has(sequence) || tally.bytes() - start < RUN_BYTES)) {
-      if (!readBlock(sequence) && !turnToNextFile(sequence)) {
+      if (!readBlock(sequence) && !advanceToNextFile(sequence)) {
         break;
       }
       if (tally.bytes() > MAX_WAITING) {
@@ -79,7 +79,7 @@ final class ReplicaLog implements BatchSource {
     try {
       opened = FileChannel.open(next.path());
     } catch (NoSuchFileException e) {
-      // It has just got another name, under which it will be found.
+      // The file has just been renamed, and will be found under its new name.
       return false;
     }
     if (channel != null) {
@@ -92,7 +92,7 @@ final class ReplicaLog implements BatchSource {
     return true;
   }
 
-  /** Reads a block if all of it is there. */
+  /** Reads the next block if it is complete. Returns whether it did. */
   private boolean readBlock(long from) throws IOException {
     long size = channel.size();
     if (size < position) {
@@ -106,12 +106,13 @@ final class ReplicaLog implements BatchSource {
       throw damaged("has a block of " + length + " bytes");
     }
     long end = position + Long.BYTES + length;
-    // The first block alone may change: a replica that starts writes it anew.
+    // The first block may still change while it is the only one, because a restarting replica
+    // rewrites it.
     if (size < end || position == 0 && size == end) {
       return false;
     }
     List<byte[]> records = records(read(position + Long.BYTES, (int) length));
-    // The first block has the view, all others pairs of a message and its signature.
+    // The first block holds the view. All others hold pairs of a message and its signature.
     for (int i = 0; position > 0 && i < records.size(); i += 2) {
       Message message = parse(records.get(i));
       if (message.sequence() >= from) {
@@ -162,15 +163,15 @@ final class ReplicaLog implements BatchSource {
   }
 
   /**
-   * Goes on in the file that was begun after this one, if the replica is done with this one.
+   * Moves to the next file if the replica has finished the current one.
    *
    * @return whether there is more to read
    */
-  private boolean turnToNextFile(long from) throws IOException {
+  private boolean advanceToNextFile(long from) throws IOException {
     if (!directory.hasAfter(key)) {
       return false;
     }
-    // What came just before the replica was done with it is still to be read.
+    // The replica may have written more blocks just before it finished the file.
     if (readBlock(from)) {
       return true;
     }
@@ -182,14 +183,14 @@ final class ReplicaLog implements BatchSource {
 
   @Override
   public void close() {
-    // Ends a long search first.
+    // Set before taking the lock, so that a long read ends.
     closed = true;
     synchronized (this) {
       if (channel != null) {
         try {
           channel.close();
         } catch (IOException e) {
-          // It was only read.
+          // The file was only read, so nothing is lost.
         }
       }
     }

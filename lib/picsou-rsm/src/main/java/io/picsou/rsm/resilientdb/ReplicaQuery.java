@@ -18,12 +18,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks a replica of release 1.11 or older for its batches. Each request has a connection of its
- * own, and a deadline. Newer releases answer the same request with proposals that may never commit,
- * or end.
+ * Queries a replica of release 1.11 or older for its batches. Each request has its own connection
+ * and a deadline. Newer releases respond to the same query with proposals that may never commit, or
+ * crash.
  */
 final class ReplicaQuery implements BatchSource {
-  /** A replica stops sending to a reader that is slow, so answers are kept smaller than this. */
+  /**
+   * A replica stops sending to a slow reader, so the query size is reduced when a response exceeds
+   * this.
+   */
   private static final int LARGE_ANSWER = 4 << 20;
 
   /** The largest answer that is accepted: one entry of the largest size always fits. */
@@ -31,53 +34,59 @@ final class ReplicaQuery implements BatchSource {
 
   private final HostPort replica;
   private final Duration timeout;
-  private final int most;
-  private int wanted;
+  private final int maxBatches;
+  private int batchesPerQuery;
   private volatile Socket open;
   private volatile boolean closed;
 
-  ReplicaQuery(HostPort replica, Duration timeout, int most) {
+  ReplicaQuery(HostPort replica, Duration timeout, int maxBatches) {
     this.replica = replica;
     this.timeout = timeout;
-    this.most = most;
-    this.wanted = most;
+    this.maxBatches = maxBatches;
+    this.batchesPerQuery = maxBatches;
   }
 
   @Override
   public List<Batch> from(long sequence) throws IOException {
-    byte[] answer = ask(Message.query(sequence, sequence + wanted - 1));
+    byte[] answer = send(Message.query(sequence, sequence + batchesPerQuery - 1));
     while (answer == null) {
-      if (wanted == 1) {
+      if (batchesPerQuery == 1) {
         throw RsmException.fatal(
             "%s answers with more than %d bytes for batch %d. Check that %s names a replica."
                 .formatted(this, MAX_ANSWER, sequence, ResilientDbConfig.ENDPOINT));
       }
-      wanted /= 2;
-      answer = ask(Message.query(sequence, sequence + wanted - 1));
+      batchesPerQuery /= 2;
+      answer = send(Message.query(sequence, sequence + batchesPerQuery - 1));
     }
-    wanted = answer.length > LARGE_ANSWER ? Math.max(1, wanted / 2) : Math.min(most, 2 * wanted);
+    batchesPerQuery =
+        answer.length > LARGE_ANSWER
+            ? Math.max(1, batchesPerQuery / 2)
+            : Math.min(maxBatches, 2 * batchesPerQuery);
     return Message.answer(answer);
   }
 
-  /** The batch may have come since it was asked for, so it is asked for once more. */
+  /**
+   * Queries the batch again at the end, because it may have been committed since the last query.
+   */
   @Override
   public boolean skips(long sequence) throws IOException {
     return !from(sequence + 1).isEmpty() && from(sequence).isEmpty();
   }
 
   /** Returns null if the answer is too large. */
-  private byte[] ask(byte[] question) throws IOException {
+  private byte[] send(byte[] request) throws IOException {
     long deadline = System.nanoTime() + timeout.toNanos();
     try (Socket socket = new Socket()) {
       open = socket;
       if (closed) {
         throw new IOException("closed");
       }
-      socket.connect(new InetSocketAddress(replica.host(), replica.port()), left(deadline));
+      socket.connect(
+          new InetSocketAddress(replica.host(), replica.port()), remainingMillis(deadline));
       OutputStream out = socket.getOutputStream();
       ByteBuffer length = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-      out.write(length.putLong(question.length).array());
-      out.write(question);
+      out.write(length.putLong(request.length).array());
+      out.write(request);
       out.flush();
       long size = length.clear().put(read(socket, Long.BYTES, deadline)).flip().getLong();
       if (size < 0) {
@@ -87,7 +96,10 @@ final class ReplicaQuery implements BatchSource {
     }
   }
 
-  /** Memory grows with what has come, not with what the length promises. */
+  /**
+   * Reads a number of bytes. The buffer grows with the bytes received, because the announced length
+   * may be wrong.
+   */
   private static byte[] read(Socket socket, int size, long deadline) throws IOException {
     InputStream in = socket.getInputStream();
     byte[] bytes = new byte[Math.min(size, 1 << 16)];
@@ -95,7 +107,7 @@ final class ReplicaQuery implements BatchSource {
       if (at == bytes.length) {
         bytes = Arrays.copyOf(bytes, Math.min(size, 2 * bytes.length));
       }
-      socket.setSoTimeout(left(deadline));
+      socket.setSoTimeout(remainingMillis(deadline));
       int got = in.read(bytes, at, bytes.length - at);
       if (got < 0) {
         throw new EOFException("the answer was cut short after " + at + " of " + size + " bytes");
@@ -105,7 +117,7 @@ final class ReplicaQuery implements BatchSource {
     return bytes;
   }
 
-  private static int left(long deadline) throws SocketTimeoutException {
+  private static int remainingMillis(long deadline) throws SocketTimeoutException {
     long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
     if (millis <= 0) {
       throw new SocketTimeoutException("no answer in time");
@@ -121,7 +133,7 @@ final class ReplicaQuery implements BatchSource {
       try {
         socket.close();
       } catch (IOException e) {
-        // It is of no use any more.
+        // The socket is being discarded anyway.
       }
     }
   }

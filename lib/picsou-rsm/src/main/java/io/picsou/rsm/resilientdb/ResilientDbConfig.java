@@ -31,20 +31,20 @@ public final class ResilientDbConfig {
   private final AbstractConfig config;
 
   /**
-   * Reads the settings that a connector's own {@link ConfigDef} has parsed already.
+   * Reads the settings from a configuration whose definition was extended with {@link #define}.
    *
-   * @throws ConfigException naming the key that is wrong
+   * @throws ConfigException that names the invalid setting
    */
   public ResilientDbConfig(AbstractConfig config) {
     this.config = config;
     SERVER.check(config);
     if (isQuery()) {
       require(ENDPOINT);
-      refuse(LOG_PATH);
+      requireUnset(LOG_PATH);
       endpoint();
     } else {
       require(LOG_PATH);
-      refuse(ENDPOINT);
+      requireUnset(ENDPOINT);
       if (config.getInt(REPLICAS) == 0) {
         throw new ConfigException(
             REPLICAS,
@@ -57,12 +57,12 @@ public final class ResilientDbConfig {
     }
   }
 
-  /** Settings from text alone. Unknown keys are ignored. */
+  /** Parses the settings from a map. Unknown keys are ignored. */
   public static ResilientDbConfig of(Map<String, String> settings) {
     return new ResilientDbConfig(new AbstractConfig(define(new ConfigDef()), settings, false));
   }
 
-  /** Adds the settings. */
+  /** Adds the settings to a connector's definition. */
   public static ConfigDef define(ConfigDef def) {
     return ResilientDbDefinition.add(def);
   }
@@ -73,7 +73,7 @@ public final class ResilientDbConfig {
     }
   }
 
-  private void refuse(String key) {
+  private void requireUnset(String key) {
     if (!config.getString(key).isBlank()) {
       throw new ConfigException(
           key,
@@ -103,7 +103,7 @@ public final class ResilientDbConfig {
     return Path.of(config.getString(LOG_PATH).strip());
   }
 
-  /** What the settings want read. */
+  /** Opens the configured source of batches. */
   BatchSource open() {
     return isQuery()
         ? new ReplicaQuery(endpoint(), SERVER.requestTimeout(config), config.getInt(QUERY_ENTRIES))

@@ -8,7 +8,9 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 
-/** What each setting of {@link ResilientDbConfig} means, with its default and its bounds. */
+/**
+ * Defines the description, default and valid range of each setting of {@link ResilientDbConfig}.
+ */
 final class ResilientDbDefinition {
   private ResilientDbDefinition() {}
 
@@ -41,10 +43,10 @@ final class ResilientDbDefinition {
             atLeast(0),
             Importance.HIGH,
             "For log: the number of replicas in the cluster.");
-    return ResilientDbConfig.SERVER.define(addPace(def), "the replica");
+    return ResilientDbConfig.SERVER.define(addPolling(def), "the replica");
   }
 
-  private static ConfigDef addPace(ConfigDef def) {
+  private static ConfigDef addPolling(ConfigDef def) {
     return def.define(
             ResilientDbConfig.POLL_INTERVAL,
             Type.LONG,

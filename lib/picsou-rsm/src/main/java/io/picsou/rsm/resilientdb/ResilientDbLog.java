@@ -12,21 +12,24 @@ public final class ResilientDbLog implements LogReaderFactory {
   static final String HASH = "hash";
 
   /**
-   * Opens a reader; the replica need not be there yet.
+   * Opens a reader. The replica need not be running yet.
    *
-   * @param settings those of {@link ResilientDbConfig}; others are ignored
+   * @param settings the settings of {@link ResilientDbConfig}; others are ignored
    */
   @Override
   public CommittedLogReader open(Map<String, String> settings, LogPosition after) {
     return new ResilientDbLogReader(ResilientDbConfig.of(settings), after);
   }
 
-  /** The names of the marks that a reader keeps: the hash of the last batch, in Base64. */
+  /**
+   * Returns the keys of the offset metadata that a reader stores. The only value is the hash of the
+   * last batch, in Base64.
+   */
   public static Set<String> marks() {
     return Set.of(HASH);
   }
 
-  /** Whether a mark has the right form. */
+  /** Returns whether a value of the offset metadata is well-formed. */
   public static boolean isMark(Object value) {
     try {
       return value instanceof String text && Base64.getDecoder().decode(text).length > 0;

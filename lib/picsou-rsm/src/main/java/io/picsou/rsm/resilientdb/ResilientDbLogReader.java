@@ -34,19 +34,25 @@ final class ResilientDbLogReader implements CommittedLogReader {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Deque<Batch> ready = new ArrayDeque<>();
 
-  /** The run that was returned last. */
+  /** The batches of the frame that was returned last. */
   private List<Batch> returned = List.of();
 
   /** The next batch to fetch. */
   private long next;
 
-  /** The hash that the next batch must have, because it was read before; null if it was not. */
-  private byte[] known;
+  /**
+   * After a restart, the last batch is fetched again and must have this hash. It is null once that
+   * is verified, or if no hash was stored.
+   */
+  private byte[] expectedHash;
 
   private long resumeNanos = System.nanoTime();
   private long progressNanos = resumeNanos;
 
-  /** Whether the user knows that nothing comes; an idle cluster needs no more than that. */
+  /**
+   * Whether the current stall was logged. One warning is enough, because the cluster may just be
+   * idle.
+   */
   private boolean warned;
 
   private String outage;
@@ -57,9 +63,9 @@ final class ResilientDbLogReader implements CommittedLogReader {
     this.pollNanos = config.pollInterval().toNanos();
     this.stallNanos = config.stallTimeout().toNanos();
     String hash = after.marks().get(ResilientDbLog.HASH);
-    boolean again = hash != null && after.sequence() > 0;
-    this.known = again ? Base64.getDecoder().decode(hash) : null;
-    this.next = again ? after.sequence() : after.sequence() + 1;
+    boolean verifyLast = hash != null && after.sequence() > 0;
+    this.expectedHash = verifyLast ? Base64.getDecoder().decode(hash) : null;
+    this.next = verifyLast ? after.sequence() : after.sequence() + 1;
   }
 
   @Override
@@ -88,7 +94,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
       backoff.succeeded();
       acceptAll(batches);
       if (batches.isEmpty()) {
-        lookForGap();
+        checkForGap();
         resumeNanos = System.nanoTime() + pollNanos;
       } else {
         progressNanos = System.nanoTime();
@@ -99,7 +105,10 @@ final class ResilientDbLogReader implements CommittedLogReader {
     }
   }
 
-  /** A wrong batch is reported when those before it have been read. */
+  /**
+   * Queues valid batches. An invalid batch is reported only after those before it have been
+   * returned.
+   */
   private void acceptAll(List<Batch> batches) {
     try {
       batches.forEach(this::accept);
@@ -121,7 +130,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
                       ? "its content does not match its hash"
                       : "it has the number " + batch.sequence()));
     }
-    if (known != null && !Arrays.equals(known, batch.hash())) {
+    if (expectedHash != null && !Arrays.equals(expectedHash, batch.hash())) {
       throw RsmException.fatal(
           ("%s has a different batch %d than this log: the cluster was recreated, or it is"
                   + " another cluster. Read a replica of the old cluster, or start a new log with"
@@ -129,14 +138,17 @@ final class ResilientDbLogReader implements CommittedLogReader {
               .formatted(source, batch.sequence()));
     }
     next++;
-    if (known == null) {
+    if (expectedHash == null) {
       ready.add(batch);
     }
-    known = null;
+    expectedHash = null;
   }
 
-  /** A replica that was restarted has nothing for a while, until it has filled its memory again. */
-  private void lookForGap() throws IOException {
+  /**
+   * After a stall, fails if the replica has skipped the next batch, and otherwise warns. A stall
+   * alone is not an error, because a restarted replica has no batches until it has recovered them.
+   */
+  private void checkForGap() throws IOException {
     long now = System.nanoTime();
     if (now - progressNanos < stallNanos) {
       return;

@@ -20,6 +20,6 @@ class AlgodClientTest {
         "<html>\"round\": 7</html> |",
       })
   void readsTopLevelFieldsOnly(String json, String round) {
-    assertThat(new AlgodClient.Answer(200, json.getBytes(UTF_8)).field("round")).isEqualTo(round);
+    assertThat(new AlgodClient.Response(200, json.getBytes(UTF_8)).field("round")).isEqualTo(round);
   }
 }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class TornTailTrackerTest {
-  private static final long STAYS = TornTailTracker.STAYS_NANOS;
+  private static final long STAYS = TornTailTracker.WARN_AFTER_NANOS;
   private static final TornTail TAIL = new TornTail(100, 7, 4, "incomplete record");
   private static final TornTail GROWN = new TornTail(100, 8, 4, "incomplete record");
 
@@ -14,24 +14,24 @@ class TornTailTrackerTest {
 
   @Test
   void aTailThatStaysIsLoggedOnce() {
-    assertThat(watch.saw(TAIL, 0)).isFalse();
-    assertThat(watch.saw(TAIL, STAYS - 1)).isFalse();
-    assertThat(watch.saw(TAIL, STAYS)).isTrue();
-    assertThat(watch.saw(TAIL, 10 * STAYS)).isFalse();
+    assertThat(watch.observe(TAIL, 0)).isFalse();
+    assertThat(watch.observe(TAIL, STAYS - 1)).isFalse();
+    assertThat(watch.observe(TAIL, STAYS)).isTrue();
+    assertThat(watch.observe(TAIL, 10 * STAYS)).isFalse();
     assertThat(watch.tail()).isEqualTo(TAIL);
   }
 
   @Test
   void aTailThatGrowsIsAnAppendUnderWay() {
-    assertThat(watch.saw(TAIL, 0)).isFalse();
-    assertThat(watch.saw(GROWN, STAYS)).isFalse();
-    assertThat(watch.saw(GROWN, 2 * STAYS)).isTrue();
+    assertThat(watch.observe(TAIL, 0)).isFalse();
+    assertThat(watch.observe(GROWN, STAYS)).isFalse();
+    assertThat(watch.observe(GROWN, 2 * STAYS)).isTrue();
   }
 
   @Test
   void noTailIsNeverLogged() {
-    assertThat(watch.saw(null, 0)).isFalse();
-    assertThat(watch.saw(null, 2 * STAYS)).isFalse();
+    assertThat(watch.observe(null, 0)).isFalse();
+    assertThat(watch.observe(null, 2 * STAYS)).isFalse();
     assertThat(watch.tail()).isNull();
   }
 }

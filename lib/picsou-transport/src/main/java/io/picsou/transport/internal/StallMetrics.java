@@ -13,13 +13,13 @@ public final class StallMetrics implements AutoCloseable {
 
   private final Supplier<Shown> publisher;
   private volatile Stall stall;
-  private Shown shown;
+  private Shown registration;
   private boolean closed;
 
   /**
    * Prepares the metrics of one partition of a task.
    *
-   * @param type the interface by which Connect's API describes the context
+   * @param type the Connect interface that the task's context implements
    */
   public <T> StallMetrics(Map<String, String> settings, int partition, Class<T> type, T context) {
     this.publisher =
@@ -34,10 +34,10 @@ public final class StallMetrics implements AutoCloseable {
   public synchronized void update(String reason, Duration duration) {
     if (reason != null && !closed) {
       stall = new Stall(duration.toMillis() / 1e3, reason);
-      shown = shown == null ? publisher.get() : shown;
-    } else if (shown != null) {
-      shown.close();
-      shown = null;
+      registration = registration == null ? publisher.get() : registration;
+    } else if (registration != null) {
+      registration.close();
+      registration = null;
     }
   }
 

@@ -5,42 +5,47 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The addresses at which a peer is looked for, one after the other. A round starts where the peer
- * was last. Driver thread only.
+ * Iterates over the addresses at which a peer may be. Each round tries every address once, starting
+ * with the one at which the peer was last found. Only the driver thread may use it.
  */
 public final class AddressRotation {
-  private final List<HostPort> left = new ArrayList<>();
+  private final List<HostPort> remaining = new ArrayList<>();
   private HostPort current;
-  private HostPort last;
+  private HostPort lastFound;
 
   /** Starts a round. */
   public void begin(List<HostPort> addresses) {
-    left.clear();
-    left.addAll(addresses);
-    if (left.remove(last)) {
-      left.add(0, last);
+    remaining.clear();
+    remaining.addAll(addresses);
+    if (remaining.remove(lastFound)) {
+      remaining.add(0, lastFound);
     }
   }
 
-  /** The next address to try; null if the round is over. */
+  /** Returns the next address to try, or null if the round is over. */
   public HostPort next() {
-    current = left.isEmpty() ? null : left.remove(0);
+    current = remaining.isEmpty() ? null : remaining.remove(0);
     return current;
   }
 
-  /** The peer is at the address that {@link #next} gave. Returns it; null if there was none. */
+  /**
+   * Ends the round, because the peer is at the address that {@link #next} returned last. Returns
+   * that address, or null if there was none.
+   */
   public HostPort found() {
-    last = current;
-    left.clear();
-    return last;
+    lastFound = current;
+    remaining.clear();
+    return lastFound;
   }
 
-  /** The host of the last address does not answer at all: its other ports would not, either. */
-  public void hostIsSilent() {
-    left.removeIf(each -> each.host().equals(current.host()));
+  /**
+   * Skips the remaining ports of the current host. Call this if the host does not respond at all.
+   */
+  public void skipCurrentHost() {
+    remaining.removeIf(each -> each.host().equals(current.host()));
   }
 
   public boolean isOver() {
-    return left.isEmpty();
+    return remaining.isEmpty();
   }
 }

@@ -12,22 +12,22 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Looks up the hosts of places. One name may stand for several machines, as that of a headless
- * service does, and a peer may be at any of them. Thread-safe.
+ * Resolves the hosts in {@code picsou.receiving.places}. One name may resolve to several machines,
+ * as that of a headless Kubernetes service does, and a receiver may be on any of them. Thread-safe.
  */
 public final class DnsAddressResolver implements PeerAddressResolver {
   private final List<HostPorts> places;
   private final Driver driver;
 
   /**
-   * @param driver whose thread is told the addresses
+   * @param driver runs the callback with the result
    */
   public DnsAddressResolver(List<HostPorts> places, Driver driver) {
     this.places = List.copyOf(places);
     this.driver = driver;
   }
 
-  /** Looks up all hosts by another thread; those without an address are left out. */
+  /** Resolves all hosts on another thread, because lookups block. Unknown hosts are skipped. */
   @Override
   public void find(Result result) {
     CompletableFuture.supplyAsync(this::addresses)

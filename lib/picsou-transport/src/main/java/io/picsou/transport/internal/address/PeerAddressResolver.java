@@ -12,13 +12,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Finds the addresses at which a receiver may be. A receiver with an address of its own may have
- * moved to the host of another one, as Connect moves tasks between workers. It keeps its port, so
- * that must not be another one's: older receivers let callers in that look for somebody else.
+ * Finds the addresses at which a receiver may be listening.
+ *
+ * <p>Even a receiver with a configured address may be on another receiver's host, because Connect
+ * moves tasks between workers. It keeps its port when it moves. Other hosts are tried only if no
+ * other receiver has the same port, because receivers of older releases accept callers that are
+ * searching for a different receiver.
  */
 @FunctionalInterface
 public interface PeerAddressResolver {
-  /** Told by the driver thread what was found, best first. */
+  /** Receives the addresses on the driver thread, the most likely one first. */
   @FunctionalInterface
   interface Result {
     void found(List<HostPort> addresses, long nowNanos);
@@ -27,17 +30,23 @@ public interface PeerAddressResolver {
   void find(Result result);
 
   /**
-   * Those of a receiver with an address; null if there is only one.
+   * Returns the resolver for a receiver that has a configured address, or null if that is its only
+   * possible address.
    *
-   * @param driver whose thread is told the addresses
+   * @param driver runs the callback with the result
    */
-  static PeerAddressResolver ofAddressed(Cluster receiving, int replica, Driver driver) {
-    List<HostPort> homes = homes(receiving, replica);
-    return homes.size() < 2 ? null : result -> driver.post(now -> result.found(homes, now));
+  static PeerAddressResolver forConfiguredAddress(Cluster receiving, int replica, Driver driver) {
+    List<HostPort> candidates = candidates(receiving, replica);
+    return candidates.size() < 2
+        ? null
+        : result -> driver.post(now -> result.found(candidates, now));
   }
 
-  /** Its own address, then its port at the hosts of the others; nothing if it is malformed. */
-  private static List<HostPort> homes(Cluster receiving, int replica) {
+  /**
+   * Returns the receiver's configured address, followed by its port on the other receivers' hosts.
+   * The list is empty if its address is malformed.
+   */
+  private static List<HostPort> candidates(Cluster receiving, int replica) {
     List<HostPort> own = wellFormed(receiving.replicas().get(replica)).toList();
     if (own.isEmpty()) {
       return own;
@@ -56,27 +65,30 @@ public interface PeerAddressResolver {
   }
 
   /**
-   * Where a receiver tries to listen, one after the other. Receiver i first tries port i of a
-   * range, so that senders with fixed addresses find it if nobody else is there.
+   * Returns the addresses that a receiver tries to bind, in order. Receiver i tries port i of a
+   * range first, so that senders with fixed addresses find it whenever that port is free.
    *
-   * @throws IllegalArgumentException if its address is malformed
+   * @throws IllegalArgumentException if the receiver's address is malformed
    */
-  static List<HostPort> toListen(EndpointIdentity identity) {
+  static List<HostPort> listenAddresses(EndpointIdentity identity) {
     String listen = identity.options().listen();
     int replica = identity.self().replica();
     Cluster receiving = identity.link().receiving();
     if (listen.isEmpty()) {
-      List<HostPort> homes = homes(receiving, replica);
-      return homes.isEmpty()
+      List<HostPort> candidates = candidates(receiving, replica);
+      return candidates.isEmpty()
           ? List.of(HostPort.parse(receiving.replicas().get(replica).address()))
-          : homes;
+          : candidates;
     }
     List<HostPort> addresses = new ArrayList<>(HostPorts.parse(listen).addresses());
     Collections.rotate(addresses, -replica);
     return addresses;
   }
 
-  /** The address; nothing if it is malformed, which an attempt to dial or bind it explains. */
+  /**
+   * Returns the replica's address, or nothing if it is missing or malformed. The attempt to dial or
+   * bind it reports the error.
+   */
   private static Stream<HostPort> wellFormed(Replica replica) {
     try {
       return replica.address().isEmpty()

@@ -4,19 +4,20 @@ import io.picsou.core.protocol.Ack;
 import io.picsou.transport.Wire;
 
 /**
- * The wire form of acknowledgments. Keeps the newest one: a receiver sends the same along with what
- * it forwards to all of its peers. One for all outboxes of an endpoint; driver thread only.
+ * Encodes acknowledgments, and caches the latest result, because a receiver attaches the same
+ * acknowledgment to the frames that it forwards to each of its peers. All outboxes of an endpoint
+ * share one encoder. Only the driver thread may use it.
  */
 public final class AckEncoder {
-  private Ack newest;
+  private Ack latest;
   private Wire.Ack encoded;
 
   Wire.Ack encode(Ack ack) {
-    if (ack != newest) {
+    if (ack != latest) {
       Wire.Ack.Builder out = Wire.Ack.newBuilder().setDurable(ack.durable()).setHeld(ack.held());
       PhiCodec.encode(ack.phi(), out);
       encoded = out.build();
-      newest = ack;
+      latest = ack;
     }
     return encoded;
   }

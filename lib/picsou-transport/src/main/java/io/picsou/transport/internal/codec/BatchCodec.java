@@ -21,29 +21,30 @@ import java.util.stream.LongStream;
 
 /** Translates the core's messages to and from their wire form. Stateless and thread-safe. */
 public final class BatchCodec {
-  /** What a message costs on the wire beyond its frame and φ-list, rounded up. */
+  /** An upper bound of a message's size on the wire, excluding its frame and φ-list. */
   public static final int MESSAGE_OVERHEAD_BYTES = 64;
 
-  /** After so many corrupt messages the rest of a batch is dropped unread. */
+  /** After this many corrupt messages, the rest of a batch is dropped without being decoded. */
   private static final int MAX_CORRUPT = 100;
 
   /**
-   * A few bytes of run lengths decode to a φ-list of up to 128 kB. A sender counts the decoded size
-   * against its batch size, which is 256 kB by default. Messages beyond this limit are dropped, and
-   * are sent again like any that were lost.
+   * The maximum decoded size of all φ-lists in a batch. A few bytes of run lengths can decode to a
+   * φ-list of 128 kB. A sender counts the decoded size against its batch size, which is 256 kB by
+   * default. Messages beyond this limit are dropped, and are resent like any lost message.
    */
   static final int MAX_PHI_BYTES = 8 << 20;
 
   private static final int MAX_VARINT_BYTES = CodedOutputStream.computeUInt64SizeNoTag(-1);
 
   /**
-   * A batch as it came in.
+   * The result of decoding a batch.
    *
-   * @param messages those that are sound
-   * @param corrupt how many were dropped because they are not
-   * @param problem what was wrong with the first of those, or null
-   * @param breaches entries that were refused for their commit proofs
-   * @param unjudged entries that were refused because their epoch's keys are not known
+   * @param messages the valid messages
+   * @param corrupt the number of messages that were dropped as corrupt
+   * @param problem what was wrong with the first corrupt message, or null
+   * @param breaches the entries that were rejected because of an invalid commit proof
+   * @param unjudged the number of entries that were rejected because the keys of their epoch are
+   *     unknown
    */
   public record Decoded(
       Epochs epochs,
@@ -53,24 +54,24 @@ public final class BatchCodec {
       List<ProofVerifier.Breach> breaches,
       int unjudged) {
 
-    /** What is left when entries without a valid proof are taken out. */
+    /** Returns a copy without the entries that lack a valid commit proof. */
     public Decoded filtered(ProofVerifier verifier) {
-      List<Message> sound = new ArrayList<>(messages.size());
-      List<ProofVerifier.Breach> refused = new ArrayList<>();
+      List<Message> valid = new ArrayList<>(messages.size());
+      List<ProofVerifier.Breach> rejected = new ArrayList<>();
       int unknown = 0;
       for (Message message : messages) {
         ProofVerifier.Result<Message> result = verifier.verify(message);
-        sound.addAll(result.sound());
-        refused.addAll(result.breaches());
+        valid.addAll(result.sound());
+        rejected.addAll(result.breaches());
         unknown += result.unjudged();
       }
-      return new Decoded(epochs, sound, corrupt, problem, refused, unknown);
+      return new Decoded(epochs, valid, corrupt, problem, rejected, unknown);
     }
   }
 
   private BatchCodec() {}
 
-  /** An upper bound of a message's size on the wire. */
+  /** Returns an upper bound of a message's size on the wire. */
   public static int wireBytes(Message message) {
     if (message instanceof Message.Data data) {
       return MESSAGE_OVERHEAD_BYTES + data.frame().sizeBytes();
@@ -89,7 +90,10 @@ public final class BatchCodec {
     return MESSAGE_OVERHEAD_BYTES;
   }
 
-  /** Frames are wrapped, not copied: gRPC copies them once, into its network buffers. */
+  /**
+   * Encodes messages as one batch. Frames are wrapped and not copied, so that the only copy is the
+   * one into gRPC's network buffers.
+   */
   public static Wire.Batch encode(Epochs epochs, List<Message> messages, AckEncoder acks) {
     Wire.Batch.Builder batch =
         Wire.Batch.newBuilder()
@@ -101,7 +105,10 @@ public final class BatchCodec {
     return batch.build();
   }
 
-  /** Decodes and verifies; what is corrupt is left out and counted. Never throws. */
+  /**
+   * Decodes a batch and verifies its checksums. Corrupt messages are dropped and counted, and never
+   * cause an exception.
+   */
   public static Decoded decode(Wire.Batch batch) {
     List<Message> messages = new ArrayList<>(batch.getMessagesCount());
     int corrupt = 0;
@@ -187,18 +194,19 @@ public final class BatchCodec {
     };
   }
 
-  private static Wire.Acknowledge.Builder acknowledge(Message.Acknowledge told, AckEncoder acks) {
+  private static Wire.Acknowledge.Builder acknowledge(
+      Message.Acknowledge message, AckEncoder acks) {
     Wire.Acknowledge.Builder out = Wire.Acknowledge.newBuilder();
-    for (long word : told.heard()) {
+    for (long word : message.heard()) {
       out.addHeard(word);
     }
-    return out.setAck(acks.encode(told.ack())).setNeedless(told.needless());
+    return out.setAck(acks.encode(message.ack())).setNeedless(message.needless());
   }
 
-  private static Message acknowledge(Wire.Acknowledge told) {
-    long[] heard = new long[told.getHeardCount()];
-    Arrays.setAll(heard, told::getHeard);
-    return new Message.Acknowledge(ack(told.getAck()), told.getNeedless(), heard);
+  private static Message acknowledge(Wire.Acknowledge message) {
+    long[] heard = new long[message.getHeardCount()];
+    Arrays.setAll(heard, message::getHeard);
+    return new Message.Acknowledge(ack(message.getAck()), message.getNeedless(), heard);
   }
 
   private static Message probe(Wire.Probe probe) {
@@ -218,7 +226,7 @@ public final class BatchCodec {
     return new Message.Fetch(fetch.getFirst(), last, ack(fetch.getAck()));
   }
 
-  /** The end of a range of entries that has a beginning. */
+  /** Returns {@code last} after checking that the two sequence numbers form a valid range. */
   private static long last(long first, long last) {
     if (first < 1 || last < first) {
       throw new IllegalArgumentException("a range of " + first + "-" + last);
@@ -230,7 +238,10 @@ public final class BatchCodec {
     return new Ack(ack.getDurable(), ack.getHeld(), PhiCodec.decode(ack));
   }
 
-  /** Sequences are unsigned on the wire; what does not fit a long was not sent by a sane peer. */
+  /**
+   * Checks a sequence number. It is unsigned on the wire, but a correct peer never sends one that
+   * overflows a long.
+   */
   private static long sequence(long value) {
     if (value < 0) {
       throw new IllegalArgumentException("sequence " + Long.toUnsignedString(value));
@@ -238,7 +249,10 @@ public final class BatchCodec {
     return value;
   }
 
-  /** An array goes out in one piece, where a buffer would be copied in pieces of 4 kB first. */
+  /**
+   * Wraps a frame without copying. An array is preferred, because Protobuf writes it in one piece
+   * but copies a buffer in pieces of 4 kB.
+   */
   private static ByteString bytes(Frame frame) {
     ByteBuffer bytes = frame.sharedBytes();
     return bytes.hasArray()
@@ -252,8 +266,8 @@ public final class BatchCodec {
   }
 
   /**
-   * The array behind parsed bytes. A read-only view would do, but checksums over read-only heap
-   * buffers copy them.
+   * Returns the array that backs parsed bytes, or a copy if there is no single array. A read-only
+   * view is not used, because computing a checksum over a read-only heap buffer copies it.
    */
   private static ByteBuffer arrayOf(ByteString bytes) {
     ArrayOutput output = new ArrayOutput();
@@ -262,8 +276,8 @@ public final class BatchCodec {
     } catch (IOException e) {
       throw new UncheckedIOException("in memory", e);
     }
-    boolean whole = output.pieces == 1 && output.array.hasArray();
-    return whole ? output.array : ByteBuffer.wrap(bytes.toByteArray());
+    boolean single = output.pieces == 1 && output.array.hasArray();
+    return single ? output.array : ByteBuffer.wrap(bytes.toByteArray());
   }
 
   private static int phiBytes(Message message) {
@@ -279,7 +293,10 @@ public final class BatchCodec {
     return ack.phi().length * Long.BYTES;
   }
 
-  /** Takes hold of the one array that is written to it. */
+  /**
+   * Captures the array that is written to it. The capture is valid only if there was exactly one
+   * piece.
+   */
   private static final class ArrayOutput extends ByteOutput {
     private ByteBuffer array;
     private int pieces;

@@ -12,7 +12,7 @@ import java.io.UncheckedIOException;
 
 /** Reads batches with {@link BatchParser}, and writes them as gRPC does. */
 public final class BatchMarshaller implements MethodDescriptor.Marshaller<Wire.Batch> {
-  /** The service's one method, with this marshaller at both ends. */
+  /** The only method of the service, with this marshaller for both requests and responses. */
   public static final MethodDescriptor<Wire.Batch, Wire.Batch> EXCHANGE =
       PicsouLinkGrpc.getExchangeMethod().toBuilder(new BatchMarshaller(), new BatchMarshaller())
           .build();

@@ -15,24 +15,26 @@ import java.io.InputStream;
 import java.util.function.Consumer;
 
 /**
- * Parses a batch, and copies each frame straight from the network into an array of its own. A Kafka
- * record can take that array as its value, and a retained frame keeps no other in memory.
+ * Parses a batch, and copies each frame straight from the network into its own array. A Kafka
+ * record can then use that array as its value, and retaining one frame does not keep other frames
+ * in memory.
  *
- * <p>Protobuf's parser either copies twice, or leaves all frames in one array. So this one walks
- * the fields that lead to frames, and hands all others to Protobuf. The result is the same.
+ * <p>Protobuf's parser either copies twice, or leaves all frames in one array. This parser
+ * therefore walks the fields that lead to frames itself, and passes all other fields to Protobuf.
+ * The result equals that of Protobuf's parser.
  */
 final class BatchParser {
-  /** Reads ahead so little that most of a frame passes by the buffer. */
+  /** The read buffer is small, so that most bytes of a frame bypass it. */
   private static final int BUFFER_BYTES = 512;
 
   private static final int END = 0;
-  private static final int SENDING_EPOCH = number(Wire.Batch.SENDING_EPOCH_FIELD_NUMBER);
-  private static final int RECEIVING_EPOCH = number(Wire.Batch.RECEIVING_EPOCH_FIELD_NUMBER);
-  private static final int MESSAGE = delimited(Wire.Batch.MESSAGES_FIELD_NUMBER);
-  private static final int DATA = delimited(Wire.Message.DATA_FIELD_NUMBER);
-  private static final int DATA_FRAME = delimited(Wire.Data.FRAME_FIELD_NUMBER);
-  private static final int FORWARD = delimited(Wire.Message.FORWARD_FIELD_NUMBER);
-  private static final int FORWARD_FRAME = delimited(Wire.Forward.FRAME_FIELD_NUMBER);
+  private static final int SENDING_EPOCH = varintTag(Wire.Batch.SENDING_EPOCH_FIELD_NUMBER);
+  private static final int RECEIVING_EPOCH = varintTag(Wire.Batch.RECEIVING_EPOCH_FIELD_NUMBER);
+  private static final int MESSAGE = delimitedTag(Wire.Batch.MESSAGES_FIELD_NUMBER);
+  private static final int DATA = delimitedTag(Wire.Message.DATA_FIELD_NUMBER);
+  private static final int DATA_FRAME = delimitedTag(Wire.Data.FRAME_FIELD_NUMBER);
+  private static final int FORWARD = delimitedTag(Wire.Message.FORWARD_FIELD_NUMBER);
+  private static final int FORWARD_FRAME = delimitedTag(Wire.Forward.FRAME_FIELD_NUMBER);
 
   private final CodedInputStream in;
   private final ObjectBudget budget;
@@ -51,14 +53,15 @@ final class BatchParser {
   static Wire.Batch parse(InputStream stream) throws IOException {
     int bytes = stream.available();
     if (bytes <= BUFFER_BYTES) {
-      return whole(Wire.Batch.parseFrom(stream.readNBytes(bytes)), stream);
+      return requireEndOfStream(Wire.Batch.parseFrom(stream.readNBytes(bytes)), stream);
     }
     CodedInputStream in = CodedInputStream.newInstance(stream, BUFFER_BYTES);
     in.pushLimit(bytes);
-    return whole(new BatchParser(in, bytes).batch(), stream);
+    return requireEndOfStream(new BatchParser(in, bytes).batch(), stream);
   }
 
-  private static Wire.Batch whole(Wire.Batch batch, InputStream stream) throws IOException {
+  private static Wire.Batch requireEndOfStream(Wire.Batch batch, InputStream stream)
+      throws IOException {
     if (stream.read() >= 0) {
       throw new IOException("a batch of unknown length");
     }
@@ -100,7 +103,7 @@ final class BatchParser {
     return message.build();
   }
 
-  /** Reads a nested message whose first field is a frame, as a rule. */
+  /** Reads a nested message whose first field is usually a frame. */
   private void mergeWithFrame(int frameTag, Consumer<ByteString> frame, Message.Builder others)
       throws IOException {
     budget.spend(1);
@@ -114,7 +117,9 @@ final class BatchParser {
     in.popLimit(outer);
   }
 
-  /** Hands Protobuf the field whose tag was just read, and the rest of its message. */
+  /**
+   * Lets Protobuf parse the field whose tag was just read, and the rest of the enclosing message.
+   */
   private void mergeRest(int tag, Message.Builder builder) throws IOException {
     if (tag == END) {
       return;
@@ -128,7 +133,10 @@ final class BatchParser {
     builder.mergeFrom(fields);
   }
 
-  /** A length is checked first, so that a peer cannot claim more memory than it has sent. */
+  /**
+   * Reads and checks a field's length, so that a peer cannot make us allocate more memory than it
+   * has sent.
+   */
   private int length() throws IOException {
     int length = in.readRawVarint32();
     if (length < 0 || length > in.getBytesUntilLimit()) {
@@ -138,11 +146,11 @@ final class BatchParser {
     return length;
   }
 
-  private static int number(int field) {
+  private static int varintTag(int field) {
     return field << 3 | WIRETYPE_VARINT;
   }
 
-  private static int delimited(int field) {
+  private static int delimitedTag(int field) {
     return field << 3 | WIRETYPE_LENGTH_DELIMITED;
   }
 }

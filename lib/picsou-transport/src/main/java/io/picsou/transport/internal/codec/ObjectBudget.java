@@ -8,36 +8,44 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /**
- * Limits how many objects one batch may be parsed into. Two bytes on the wire make an empty message
- * of some fifty bytes on the heap, and Protobuf has no limit for that.
+ * Limits how many objects one batch may be parsed into. Two bytes on the wire can become an empty
+ * message of about 50 bytes on the heap, and Protobuf sets no limit on their number.
  */
 final class ObjectBudget {
-  /** Covers a batch of the default size that holds only control messages, four times over. */
+  /**
+   * The allowance of every batch. It is four times what a batch of the default size needs if it
+   * holds only control messages.
+   */
   private static final int BASE = 1 << 16;
 
-  /** A forwarded frame of one empty entry is three objects in more than 30 bytes. */
+  /**
+   * The allowance grows with the batch. The densest valid message, a forwarded frame with one empty
+   * entry, is three objects in more than 30 bytes.
+   */
   private static final int BYTES_PER_OBJECT = 10;
 
-  /** Protobuf keeps an unknown field in a map entry with five lists. */
+  /** The cost of an unknown field, which Protobuf stores in a map entry with five lists. */
   private static final int UNKNOWN_FIELD = 16;
 
-  private long left;
+  private long remaining;
 
   /**
    * @param bytes the size of the batch
    */
   ObjectBudget(int bytes) {
-    left = BASE + bytes / BYTES_PER_OBJECT;
+    remaining = BASE + bytes / BYTES_PER_OBJECT;
   }
 
   void spend(long objects) throws InvalidProtocolBufferException {
-    left -= objects;
-    if (left < 0) {
+    remaining -= objects;
+    if (remaining < 0) {
       throw new InvalidProtocolBufferException("a batch has too many fields for its size");
     }
   }
 
-  /** Counts the fields of a message, before Protobuf parses them. */
+  /**
+   * Charges the fields of an encoded message to the budget. Call this before Protobuf parses them.
+   */
   void spendOn(byte[] fields, Descriptor type) throws IOException {
     scan(CodedInputStream.newInstance(fields), type);
   }
@@ -58,7 +66,7 @@ final class ObjectBudget {
       }
       int start = in.getTotalBytesRead();
       if (!in.skipField(tag)) {
-        throw new InvalidProtocolBufferException("the end of a group that has not begun");
+        throw new InvalidProtocolBufferException("an end-group tag without a start-group tag");
       }
       spend(cost(field, wireType, in.getTotalBytesRead() - start));
     }

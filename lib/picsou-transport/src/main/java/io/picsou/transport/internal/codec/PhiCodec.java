@@ -5,16 +5,17 @@ import io.picsou.transport.Wire;
 import java.util.Arrays;
 
 /**
- * The wire form of a φ-list: its words, or the lengths of its runs where that is shorter. Gaps are
- * mostly whole turns of a sender, so a list of a quarter of a million entries takes a kilobyte.
- * Stateless and thread-safe.
+ * Encodes a φ-list, the bitmap of entries that a receiver holds after its first gap. The wire form
+ * is either the bitmap's words or the lengths of its runs, whichever is shorter. Gaps are mostly
+ * whole stripes of one sender, so a list of 250,000 entries takes about a kilobyte. Stateless and
+ * thread-safe.
  */
 final class PhiCodec {
   private PhiCodec() {}
 
   static void encode(long[] words, Wire.Ack.Builder out) {
     int[] runs = new int[2 * words.length];
-    int count = runs(words, runs);
+    int count = computeRuns(words, runs);
     if (count < 0) {
       for (long word : words) {
         out.addPhi(word);
@@ -27,9 +28,9 @@ final class PhiCodec {
   }
 
   /**
-   * The words of a φ-list.
+   * Decodes a φ-list into the words of its bitmap.
    *
-   * @throws IllegalArgumentException if it is longer than any setting allows
+   * @throws IllegalArgumentException if the list is longer than any setting allows
    */
   static long[] decode(Wire.Ack ack) {
     long bits = ack.getPhiCount() * (long) Long.SIZE;
@@ -47,7 +48,7 @@ final class PhiCodec {
     for (int i = 0; i < ack.getPhiRunsCount(); i++) {
       int end = at + ack.getPhiRuns(i);
       if (i % 2 == 1) {
-        set(words, at, end);
+        setBits(words, at, end);
       }
       at = end;
     }
@@ -55,18 +56,19 @@ final class PhiCodec {
   }
 
   /**
-   * Fills in the lengths of missing, held, missing, held … runs.
+   * Computes the lengths of the alternating runs of missing and held entries, starting with a
+   * missing run.
    *
-   * @return how many, or -1 if the words are shorter
+   * @return the number of runs, or -1 if the plain words are shorter on the wire
    */
-  private static int runs(long[] words, int[] runs) {
+  private static int computeRuns(long[] words, int[] runs) {
     int count = 0;
     int bytes = 0;
     int limit = words.length * Long.SIZE;
     boolean held = false;
     for (int at = 0; at < limit; held = !held) {
-      int end = next(words, at, !held);
-      bytes += end - at < 1 << 7 ? 1 : end - at < 1 << 14 ? 2 : 3;
+      int end = nextBit(words, at, !held);
+      bytes += varintBytes(end - at);
       if (bytes >= words.length * Long.BYTES || count == runs.length) {
         return -1;
       }
@@ -76,8 +78,11 @@ final class PhiCodec {
     return count;
   }
 
-  /** The first bit from here on that is held, or is not, or else the end. */
-  private static int next(long[] words, int from, boolean held) {
+  /**
+   * Returns the index of the first bit at or after {@code from} that equals {@code held}, or the
+   * length of the bitmap if there is none.
+   */
+  private static int nextBit(long[] words, int from, boolean held) {
     long flip = held ? 0 : -1;
     int word = from >> 6;
     long candidates = (words[word] ^ flip) & -1L << from;
@@ -89,7 +94,14 @@ final class PhiCodec {
         : word * Long.SIZE + Long.numberOfTrailingZeros(candidates);
   }
 
-  private static void set(long[] words, int from, int to) {
+  private static int varintBytes(int runLength) {
+    if (runLength < 1 << 7) {
+      return 1;
+    }
+    return runLength < 1 << 14 ? 2 : 3;
+  }
+
+  private static void setBits(long[] words, int from, int to) {
     if (from == to) {
       return;
     }

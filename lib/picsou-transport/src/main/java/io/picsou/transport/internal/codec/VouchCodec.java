@@ -6,11 +6,11 @@ import io.picsou.transport.Wire;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The wire form of a {@link Message.Vouch}. Stateless and thread-safe. */
+/** Encodes and decodes a {@link Message.Vouch}. Stateless and thread-safe. */
 final class VouchCodec {
   private static final int DIGEST_BYTES = 32;
 
-  /** What a run costs on the wire, at most. */
+  /** An upper bound of the size of one run on the wire. */
   static final int RUN_BYTES = DIGEST_BYTES + 28;
 
   private VouchCodec() {}
@@ -28,21 +28,22 @@ final class VouchCodec {
   }
 
   /**
-   * Reads what a peer sent.
+   * Decodes and validates a vouch.
    *
-   * @throws IllegalArgumentException if no sane peer would send it
+   * @throws IllegalArgumentException if it has no runs, its runs are out of order, or a digest has
+   *     the wrong size
    */
   static Message.Vouch decode(Wire.Vouch vouch) {
     List<Message.Run> runs = new ArrayList<>(vouch.getRunsCount());
-    long before = 0;
+    long previousLast = 0;
     for (Wire.Run run : vouch.getRunsList()) {
-      if (run.getFirst() <= before
+      if (run.getFirst() <= previousLast
           || run.getLast() < run.getFirst()
           || run.getDigest().size() != DIGEST_BYTES) {
         throw new IllegalArgumentException(
-            "a run of entries " + run.getFirst() + "-" + run.getLast() + " after " + before);
+            "a run of entries " + run.getFirst() + "-" + run.getLast() + " after " + previousLast);
       }
-      before = run.getLast();
+      previousLast = run.getLast();
       runs.add(new Message.Run(run.getFirst(), run.getLast(), run.getDigest().toByteArray()));
     }
     if (runs.isEmpty()) {

@@ -14,7 +14,7 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Type;
 
-/** What each of a link's settings means, with its default and its bounds. */
+/** Defines the description, default and valid range of each setting of a link. */
 public final class LinkDefinition {
   private static final String BOTH_ENDS = " It must be the same at both ends.";
 

@@ -3,7 +3,7 @@ package io.picsou.transport.internal.config;
 import io.picsou.core.protocol.Side;
 import java.util.Locale;
 
-/** The names of a link's settings; {@link LinkDefinition} says what each means. */
+/** The names of a link's settings. {@link LinkDefinition} describes them. */
 public final class LinkKeys {
   public static final String LINK_ID = "picsou.link.id";
   public static final String REPLICA_ID = "picsou.replica.id";

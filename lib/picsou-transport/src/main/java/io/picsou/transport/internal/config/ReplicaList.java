@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The replicas of a cluster as written in settings: {@code 0@host:port*stake,1@host:port,…}. */
+/** Parses the replica list of a cluster, in the form {@code 0@host:port*stake,1@host:port,…}. */
 public final class ReplicaList {
   private static final Pattern FORM =
       Pattern.compile("(\\d{1,9})\\s*(?:@([^*]+))?(?:\\*\\s*(\\d{1,18}))?");
@@ -16,16 +16,16 @@ public final class ReplicaList {
   private ReplicaList() {}
 
   /**
-   * Reads replicas in any order; sorts them by id.
+   * Parses replicas that are listed in any order, and returns them sorted by ID.
    *
-   * @param key the setting's name, for errors
-   * @param addressed whether each replica must have an address
-   * @throws ConfigException saying what is wrong with which replica
+   * @param key the name of the setting, for error messages
+   * @param addressRequired whether each replica must have an address
+   * @throws ConfigException if a replica is invalid
    */
-  public static List<Replica> parse(String key, List<String> texts, boolean addressed) {
+  public static List<Replica> parse(String key, List<String> texts, boolean addressRequired) {
     Replica[] replicas = new Replica[texts.size()];
     for (String text : texts) {
-      Replica replica = parse(key, text.trim(), addressed);
+      Replica replica = parse(key, text.trim(), addressRequired);
       if (replica.id() >= replicas.length) {
         throw new ConfigException(
             key,
@@ -43,7 +43,7 @@ public final class ReplicaList {
     return new ArrayList<>(List.of(replicas));
   }
 
-  private static Replica parse(String key, String text, boolean addressed) {
+  private static Replica parse(String key, String text, boolean addressRequired) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {
       throw new ConfigException(
@@ -52,7 +52,7 @@ public final class ReplicaList {
     int id = Integer.parseInt(matcher.group(1));
     String address = matcher.group(2) == null ? "" : address(key, text, matcher.group(2));
     long stake = matcher.group(3) == null ? 1 : Long.parseLong(matcher.group(3));
-    if (address.isEmpty() && addressed) {
+    if (address.isEmpty() && addressRequired) {
       throw new ConfigException(
           key,
           text,

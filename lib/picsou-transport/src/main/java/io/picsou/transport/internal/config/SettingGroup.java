@@ -42,12 +42,12 @@ final class SettingGroup {
         displayName);
   }
 
-  void add(String key, Type type, Object preset, Validator validator, String doc) {
-    boolean required = preset == ConfigDef.NO_DEFAULT_VALUE;
+  void add(String key, Type type, Object defaultValue, Validator validator, String doc) {
+    boolean required = defaultValue == ConfigDef.NO_DEFAULT_VALUE;
     definition.define(
         key,
         type,
-        preset,
+        defaultValue,
         validator,
         required ? Importance.HIGH : Importance.MEDIUM,
         doc,
@@ -57,33 +57,33 @@ final class SettingGroup {
         displayName(key));
   }
 
-  void bytes(String key, long preset, long least, String doc) {
-    add(key, Type.LONG, preset, atLeast(least), doc);
+  void bytes(String key, long defaultValue, long min, String doc) {
+    add(key, Type.LONG, defaultValue, atLeast(min), doc);
   }
 
-  void millis(String key, long preset, long least, String doc) {
-    add(key, Type.LONG, preset, between(least, MAX_WAIT_MS), doc);
+  void millis(String key, long defaultValue, long min, String doc) {
+    add(key, Type.LONG, defaultValue, between(min, MAX_WAIT_MS), doc);
   }
 
-  /** An amount of stake whose default follows from other settings. */
+  /** Defines an optional stake, whose default is derived from other settings. */
   void stake(String key, String doc) {
     add(key, Type.LONG, null, optional(atLeast(0)), doc);
   }
 
-  <E extends Enum<E>> void choice(String key, E preset, String doc) {
+  <E extends Enum<E>> void choice(String key, E defaultValue, String doc) {
     String[] names =
-        Arrays.stream(preset.getDeclaringClass().getEnumConstants())
+        Arrays.stream(defaultValue.getDeclaringClass().getEnumConstants())
             .map(SettingGroup::lower)
             .toArray(String[]::new);
     Validator validator = ConfigDef.CaseInsensitiveValidString.in(names);
-    add(key, Type.STRING, lower(preset), validator, doc);
+    add(key, Type.STRING, lower(defaultValue), validator, doc);
   }
 
   private static String lower(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
   }
 
-  /** picsou.send.window.bytes is shown as Send window bytes. */
+  /** Derives a display name, such as "Send window bytes" from {@code picsou.send.window.bytes}. */
   private static String displayName(String key) {
     String words = key.substring("picsou.".length()).replace('.', ' ');
     return Character.toUpperCase(words.charAt(0)) + words.substring(1);

@@ -12,18 +12,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The sending replicas' public keys as written in settings. */
+/** Parses the settings that hold the sending replicas' public keys. */
 public final class SigningKeys {
   private static final Pattern EARLIER = Pattern.compile("(\\d{1,18}):(\\d{1,18}):(\\S+)");
 
   private SigningKeys() {}
 
   /**
-   * Reads the keys of the present configuration and of earlier ones.
+   * Parses the keys of the current epoch and of earlier ones.
    *
-   * @param keys the present replicas' keys in their order; empty where entries have no proofs
-   * @param earlier {@code EPOCH:STAKE:KEY*STAKE:KEY…}, one for each earlier epoch
-   * @throws ConfigException saying what is wrong with which key
+   * @param keys the current keys in the order of the replica IDs; empty if entries have no commit
+   *     proofs
+   * @param earlier one item of the form {@code EPOCH:STAKE:KEY*STAKE:KEY…} for each earlier epoch
+   * @throws ConfigException if a key is invalid
    */
   public static List<SigningCluster> parse(
       Cluster sending, List<String> keys, List<String> earlier) {
@@ -36,14 +37,14 @@ public final class SigningKeys {
     }
     List<SigningCluster> epochs = new ArrayList<>();
     try {
-      List<PublicKey> present =
-          keys.stream().map(text -> key(LinkKeys.SENDING_KEYS, text)).toList();
-      epochs.add(SigningCluster.of(sending, present));
+      List<PublicKey> current =
+          keys.stream().map(text -> parseKey(LinkKeys.SENDING_KEYS, text)).toList();
+      epochs.add(SigningCluster.of(sending, current));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(LinkKeys.SENDING_KEYS, keys, e.getMessage());
     }
     for (String text : earlier) {
-      epochs.add(earlier(text.trim()));
+      epochs.add(parseEarlierEpoch(text.trim()));
     }
     try {
       new ProofVerifier(sending.id(), epochs);
@@ -53,7 +54,7 @@ public final class SigningKeys {
     return epochs;
   }
 
-  private static SigningCluster earlier(String text) {
+  private static SigningCluster parseEarlierEpoch(String text) {
     Matcher matcher = EARLIER.matcher(text);
     if (!matcher.matches()) {
       throw new ConfigException(
@@ -64,7 +65,7 @@ public final class SigningKeys {
     try {
       for (String item : matcher.group(3).split(":")) {
         int star = item.indexOf('*');
-        keys.add(key(LinkKeys.EARLIER_KEYS, star < 0 ? item : item.substring(0, star)));
+        keys.add(parseKey(LinkKeys.EARLIER_KEYS, star < 0 ? item : item.substring(0, star)));
         stakes.add(star < 0 ? 1 : Long.parseLong(item.substring(star + 1)));
       }
       long epoch = Long.parseLong(matcher.group(1));
@@ -74,7 +75,7 @@ public final class SigningKeys {
     }
   }
 
-  private static PublicKey key(String setting, String text) {
+  private static PublicKey parseKey(String setting, String text) {
     try {
       return Ed25519.publicKey(Base64.getDecoder().decode(text.trim()));
     } catch (IllegalArgumentException e) {

@@ -30,24 +30,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What senders and receivers have in common: a protocol core between the application and the
- * network. One cycle of the driver: messages go into the core, time passes, what the application
- * has goes in, what comes out goes to the peers.
+ * The part that senders and receivers share. It runs a protocol core between the application and
+ * the network. In each cycle of the driver, it advances the core's timers, exchanges entries with
+ * the application, and writes the core's output to the peers. Incoming messages reach the core
+ * through {@link #handle}.
  */
 public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
-  /** The application's side of the core. Called by the driver thread only. */
+  /** Connects the core to the application's queues. Only the driver thread calls it. */
   public interface Application {
     /**
-     * Moves entries between the application and the core, as far as there is room.
+     * Moves entries between the application and the core while there is room.
      *
-     * @return whether it stopped early, because of congestion or for the others' turn
+     * @return true if entries remain, because the network is congested or the limit for one cycle
+     *     was reached
      */
     boolean exchange(long nowNanos);
 
-    /** Publishes figures of the core for other threads. */
+    /** Publishes the core's progress and counters to other threads. */
     void publish();
 
-    /** Lets everybody go who waits: the endpoint is closed or failed. */
+    /** Releases all waiting threads, because the endpoint was closed or has failed. */
     void stop();
   }
 
@@ -79,22 +81,23 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
                 LingerTime.nanos(
                     identity.options().batching().linger(),
                     identity.peers(),
-                    Driver.runningPerProcessor()));
+                    Driver.runningPerCpu()));
     this.network = new PeerNetwork(identity, driver, this, System.nanoTime());
   }
 
   /**
-   * Binds the first address that is of this machine and free, and returns the port.
+   * Starts the server on the first candidate address that can be bound, and returns its port.
    *
-   * @throws UncheckedIOException if there is none; says what is wrong with the best one
+   * @throws UncheckedIOException if no address can be bound; it describes the failure of the
+   *     preferred address
    */
   public int listen() {
-    ConnectionAcceptor reception = network.receive();
-    List<HostPort> addresses = PeerAddressResolver.toListen(network.identity());
+    ConnectionAcceptor acceptor = network.createAcceptor();
+    List<HostPort> addresses = PeerAddressResolver.listenAddresses(network.identity());
     UncheckedIOException failure = null;
     for (HostPort address : addresses) {
       try {
-        server = serve(reception, address.toString());
+        server = serve(acceptor, address.toString());
         if (failure != null) {
           LOG.info(
               "{} listens on {}, because it cannot on {}",
@@ -114,17 +117,18 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     throw failure;
   }
 
-  private Server serve(ConnectionAcceptor reception, String address) {
+  private Server serve(ConnectionAcceptor acceptor, String address) {
     EndpointIdentity identity = network.identity();
     String owner = identity.self() + " of link " + identity.link().id();
     TlsFiles tls = identity.options().tls();
     SslContext context = tls == null ? null : new TlsContexts(tls).server();
     return GrpcFactory.serve(
-        reception, address, owner, identity.options().connection(), context, reception.limits());
+        acceptor, address, owner, identity.options().connection(), context, acceptor.limits());
   }
 
-  public void start(Application toServe) {
-    application = toServe;
+  /** Starts dialing the peers, and starts the driver thread. */
+  public void start(Application served) {
+    application = served;
     ConnectionOptions options = network.identity().options().connection();
     TlsFiles tls = network.identity().options().tls();
     SslContext context = tls == null ? null : new TlsContexts(tls).client();
@@ -155,7 +159,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
         network.idleNanos(nowNanos), PeerNetwork.until(core.nextDeadlineNanos(), nowNanos));
   }
 
-  /** Passes on what the core has to send. */
+  /** Moves the core's outgoing messages to the peers' outboxes. */
   public void transmit() {
     for (Envelope next = core.poll(); next != null; next = core.poll()) {
       network.send(next);
@@ -174,7 +178,8 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   }
 
   /**
-   * Counts every breach, and logs the first of each kind and peer: a liar may produce any number.
+   * Counts every protocol violation, but logs only the first one per rule and peer, because a
+   * Byzantine peer can cause any number of them.
    */
   @Override
   public void report(Evidence found, String detail) {
@@ -224,7 +229,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     return counters;
   }
 
-  /** What the endpoint shows: its own figures, and those of its connections. */
+  /** Returns the given metrics of the endpoint together with those of its connections. */
   public List<Figures> figures(List<Supplier<? extends Record>> own) {
     return new EndpointMetrics(network.identity(), network.remotes()).with(own);
   }
@@ -233,7 +238,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     return network.status();
   }
 
-  /** Ends the thread, then waits a moment for sockets to be released. */
+  /** Stops the driver, and then waits briefly for the sockets to be released. */
   public void close() {
     driver.close();
     try {
@@ -247,9 +252,10 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   }
 
   /**
-   * Refuses to go on after a failure or after close.
+   * Checks that the endpoint is still usable.
    *
-   * @throws IllegalStateException with the cause, if the endpoint cannot be used any more
+   * @throws IllegalStateException if it is closed or has failed, in which case the failure is the
+   *     cause
    */
   public void requireOpen() {
     Throwable cause = driver.failure();

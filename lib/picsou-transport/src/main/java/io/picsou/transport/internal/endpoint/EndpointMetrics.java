@@ -13,33 +13,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Names the figures of an endpoint and of its peers. */
+/**
+ * Defines the types and tags under which the metrics of an endpoint and its peers are published.
+ */
 record EndpointMetrics(EndpointIdentity identity, Collection<RemotePeer> remotes) {
   /**
-   * How an endpoint gets on with its peers.
+   * A summary of an endpoint's connections. The component names are metric names.
    *
-   * @param peersConnected peers with a connection
-   * @param peersAway peers without one
-   * @param reconnects connections that replaced an earlier one
+   * @param peersConnected the number of connected peers
+   * @param peersAway the number of peers without a connection
+   * @param reconnects the number of connections that replaced an earlier one
    */
   private record Peers(long peersConnected, long peersAway, long reconnects) {}
 
   /**
-   * All of them.
+   * Returns the metrics of the endpoint, followed by those of each peer.
    *
-   * @param own what the endpoint itself has to tell
+   * @param own the metrics that are specific to a sender or a receiver
    */
   List<Figures> with(List<Supplier<? extends Record>> own) {
-    String end = name(identity.self().side());
+    String type = name(identity.self().side());
     List<Supplier<? extends Record>> all = new ArrayList<>(own);
     all.add(this::peers);
     List<Figures> figures = new ArrayList<>();
-    figures.add(new Figures(end, tags(), all));
+    figures.add(new Figures(type, tags(), all));
     for (RemotePeer remote : remotes) {
       Peer peer = remote.peer();
       Map<String, String> tags = tags();
       tags.put("peer", name(peer.side()) + "-" + peer.replica());
-      figures.add(new Figures(end + "-peer", tags, List.of(remote::figures)));
+      figures.add(new Figures(type + "-peer", tags, List.of(remote::metrics)));
     }
     return figures;
   }
@@ -59,7 +61,7 @@ record EndpointMetrics(EndpointIdentity identity, Collection<RemotePeer> remotes
     long connected = 0;
     long reconnects = 0;
     for (RemotePeer remote : remotes) {
-      PeerMetrics peer = remote.figures();
+      PeerMetrics peer = remote.metrics();
       connected += peer.connected();
       reconnects += Math.max(0, peer.connections() - 1);
     }

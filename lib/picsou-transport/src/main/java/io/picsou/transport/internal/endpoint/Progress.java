@@ -1,10 +1,10 @@
 package io.picsou.transport.internal.endpoint;
 
 /**
- * How far an end of a link has got.
+ * The progress metrics of an endpoint. The component names are metric names.
  *
- * @param lastEntry everything up to this entry is safe: for a sender at enough receivers, for a
- *     receiver in its own log
- * @param entriesInFlight later entries that were passed on and are not confirmed yet
+ * @param lastEntry the sequence number up to which all entries are QUACKed (for a sender) or
+ *     durable (for a receiver)
+ * @param entriesInFlight the number of later entries that were passed on but are not confirmed yet
  */
 public record Progress(long lastEntry, long entriesInFlight) {}

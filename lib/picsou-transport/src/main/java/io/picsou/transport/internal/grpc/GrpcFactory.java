@@ -40,37 +40,40 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
 /**
- * Channels and servers as links have them, set up from the options. Callbacks run on event loops
- * that all endpoints of the process share: they decode and post, and never block. Thread-safe.
+ * Creates the gRPC channels and servers of links. Their callbacks run directly on event loops that
+ * all endpoints in the process share, so callbacks must never block. Thread-safe.
  */
 public final class GrpcFactory {
-  /** How often a client may ping at most. gRPC clients do at most once in 10 s. */
+  /** The minimum interval between a client's pings. gRPC clients ping at most once in 10 s. */
   private static final long PERMIT_KEEP_ALIVE_SECONDS = 5;
 
   /**
-   * How much a stream may hold back before it is not ready for more. A driver sleeps between two
-   * cycles, so this is what a connection can carry meanwhile.
+   * How many bytes a stream may buffer before it is not ready for more. The driver sleeps between
+   * cycles, so this limits what a connection can carry per cycle.
    */
   public static final int READY_BYTES = 1 << 20;
 
-  /** How long a connection may have no call. A peer opens a new connection for each call. */
+  /**
+   * How long a connection may stay open without a call. A peer opens a new connection for each
+   * call.
+   */
   private static final int IDLE_SECONDS = 30;
 
-  /** How many calls a connection may cancel in that time. */
+  /** How many calls a connection may cancel within {@link #IDLE_SECONDS}. */
   private static final int MAX_RESETS = 20;
 
-  /** The caller of a service method. */
+  /** The remote address of the current call. */
   public static final Context.Key<SocketAddress> CALLER = Context.key("caller");
 
-  /** Of the stream that a service method is called for; null without TLS. */
+  /** The TLS session of the current call, or null for plaintext. */
   public static final Context.Key<SSLSession> TLS_SESSION = Context.key("tls-session");
 
-  /** Chunks of the pool are so many times, as a power of two, as large as its pages: 16 MB. */
+  /** The size of a pool chunk as a power of two of the page size. It gives chunks of 16 MB. */
   private static final int CHUNK_ORDER = 11;
 
   /**
-   * Where batches lie on their way to the network. In gRPC's own pool a chunk is 2 MB, which one
-   * batch of more than 1 MB fills, so chunks come and go with batches.
+   * The allocator of network buffers. gRPC's own pool has chunks of 2 MB. A batch above 1 MB fills
+   * such a chunk, so chunks would be allocated and freed with every batch.
    */
   private static final ByteBufAllocator POOL =
       new PooledByteBufAllocator(
@@ -83,22 +86,22 @@ public final class GrpcFactory {
   private static final boolean EPOLL = Epoll.isAvailable();
 
   /**
-   * A connection stays with the loop that it was given to. With one loop for each processor, which
-   * is what gRPC takes, some get more of the busy connections than others, and processors wait for
-   * them; with some more the system spreads the work.
+   * A connection stays on the event loop to which it was assigned. With gRPC's default of one loop
+   * per CPU, some loops get more of the busy connections than others, and CPUs sit idle. With more
+   * loops, the operating system balances the load.
    */
-  private static final int LOOPS_PER_PROCESSOR = 4;
+  private static final int LOOPS_PER_CPU = 4;
 
-  /** Their daemon threads start when they are first needed, and sleep when there is nothing. */
+  /** The shared event loops. Their daemon threads start on first use. */
   private static final EventLoopGroup LOOPS =
       new MultiThreadIoEventLoopGroup(
-          LOOPS_PER_PROCESSOR * Runtime.getRuntime().availableProcessors(),
+          LOOPS_PER_CPU * Runtime.getRuntime().availableProcessors(),
           new DefaultThreadFactory("picsou-network", true),
           EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
 
   private GrpcFactory() {}
 
-  private static <Q, R> ServerCall.Listener<Q> prepare(
+  private static <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     call.setOnReadyThreshold(READY_BYTES);
     Context context =
@@ -108,13 +111,14 @@ public final class GrpcFactory {
     return Contexts.interceptCall(context, call, headers, next);
   }
 
-  /** The TLS session among the attributes of a call; null without TLS. */
+  /** Returns the TLS session from the attributes of a call, or null for plaintext. */
   public static SSLSession tlsSession(Attributes attributes) {
     return attributes.get(io.grpc.Grpc.TRANSPORT_ATTR_SSL_SESSION);
   }
 
   /**
-   * A channel to host:port; it connects when it is first used. The caller shuts it down.
+   * Creates a channel to host:port, which connects when it is first used. The caller must shut it
+   * down.
    *
    * @param tls null for plaintext
    * @throws IllegalArgumentException if the address is malformed
@@ -139,9 +143,14 @@ public final class GrpcFactory {
   }
 
   /**
-   * The same for a service with a handshake.
+   * Starts a server that accepts one call at a time on each connection. The caller must shut it
+   * down.
    *
-   * @param limits apply to each connection until the service lifts them; null for none
+   * @param owner names the user of the address in log and error messages
+   * @param tls null for plaintext
+   * @param limits apply to each connection until the service lifts them; null for no limits
+   * @throws IllegalArgumentException if the address is malformed
+   * @throws UncheckedIOException if the address cannot be bound
    */
   public static Server serve(
       BindableService service,
@@ -166,7 +175,7 @@ public final class GrpcFactory {
         (tls == null ? builder : builder.sslContext(tls))
             .directExecutor()
             .withChildOption(ChannelOption.ALLOCATOR, POOL)
-            .addService(ServerInterceptors.intercept(service, GrpcFactory::prepare))
+            .addService(ServerInterceptors.intercept(service, GrpcFactory::interceptCall))
             .keepAliveTime(options.keepAlive().toNanos(), TimeUnit.NANOSECONDS)
             .keepAliveTimeout(options.keepAliveTimeout().toNanos(), TimeUnit.NANOSECONDS)
             .permitKeepAliveTime(PERMIT_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

@@ -17,14 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the connections to a receiver until their hello is accepted: in bytes, in time and in
- * number. It works on raw bytes, below TLS and gRPC. Thread-safe.
+ * Protects a receiver from connections whose hello has not been accepted yet, by limiting their
+ * number, their duration and the bytes that they may send. It works on raw bytes, below TLS and
+ * gRPC. Thread-safe.
  */
 public final class HandshakeLimits {
-  /** Beyond this number the oldest is closed, so that idle connections cannot lock out a peer. */
+  /**
+   * Above this number of pending connections the oldest is closed, so that idle connections cannot
+   * lock out a peer.
+   */
   public static final int MAX_CONNECTIONS = 256;
 
-  /** HTTP/2's preface and headers, and a hello with the stakes of two large clusters. */
+  /** Enough for HTTP/2's preface and headers, and a hello with the stakes of two large clusters. */
   static final int MAX_BYTES = 16 << 10;
 
   /** The JDK's limit for a TLS handshake message, such as a certificate chain. */
@@ -37,11 +41,11 @@ public final class HandshakeLimits {
   private final int maxBytes;
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-  /** Oldest first. */
+  /** The connections that await their handshake, oldest first. */
   private final Map<SocketAddress, Guard> pending = new LinkedHashMap<>();
 
   /**
-   * @param owner of the port, for the log
+   * @param owner names the endpoint in log messages
    */
   public HandshakeLimits(String owner, Duration timeout, boolean tls) {
     this.owner = owner;
@@ -49,7 +53,9 @@ public final class HandshakeLimits {
     this.maxBytes = MAX_BYTES + (tls ? TLS_BYTES : 0);
   }
 
-  /** The handler for the pipeline of a server channel. */
+  /**
+   * Returns the handler that applies the limits to each connection that a server channel accepts.
+   */
   ChannelHandler acceptor() {
     return new ChannelInboundHandlerAdapter() {
       @Override
@@ -61,7 +67,10 @@ public final class HandshakeLimits {
     };
   }
 
-  /** The caller's hello was accepted. Call this before the answer is sent. */
+  /**
+   * Lifts the limits of a connection whose hello was accepted. Call this before the response is
+   * sent.
+   */
   public synchronized void lift(SocketAddress caller) {
     Guard guard = pending.remove(caller);
     if (guard != null) {
@@ -128,8 +137,8 @@ public final class HandshakeLimits {
       context.fireChannelRead(message);
     }
 
-    /** Closes the socket itself: gRPC's handler would first wait for open calls. */
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing follows the closing
+    /** Closes the socket directly, because gRPC's handler would first wait for open calls. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing depends on the result of closing
     void refuse(String reason) {
       ChannelHandlerContext head = connection.pipeline().firstContext();
       if (lifted || head == null) {

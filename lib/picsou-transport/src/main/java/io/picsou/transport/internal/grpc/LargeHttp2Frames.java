@@ -9,38 +9,46 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Settings;
 
 /**
- * Carries large messages in few pieces, and takes them in without an extra copy, which gRPC has no
- * settings for. An HTTP/2 frame hardly ever ends where a read does, and Netty by default copies the
- * next read behind the rest of the last one. Goes first into a connection's pipeline, sets up its
- * HTTP/2 handler once there is one, and leaves.
+ * Tunes an HTTP/2 connection for large messages, in two ways that gRPC has no settings for. It
+ * raises the maximum frame size. It also avoids a copy: an HTTP/2 frame rarely ends where a socket
+ * read does, and by default Netty copies each read to the end of the previous one.
+ *
+ * <p>The handler goes first in the pipeline, configures the HTTP/2 handler once that exists, and
+ * then removes itself.
  */
 final class LargeHttp2Frames extends ChannelInboundHandlerAdapter {
   /**
-   * What the other end may put into one frame; HTTP/2 has 16 kB unless told otherwise. Only whole
-   * frames are a sign of life, and a connection that shows none for long is taken for dead.
+   * The largest frame that the peer may send; HTTP/2's default is 16 kB. Only complete frames count
+   * as activity for keep-alive, so a much larger frame could make a slow connection time out.
    */
   private static final int FRAME_BYTES = 1 << 19;
 
   /**
-   * How much may wait for the socket. HTTP/2 hands over no more at a time, so with Netty's 64 kB
-   * frames would not get larger than that.
+   * How many bytes may be queued for the socket. The HTTP/2 encoder writes no more than this at a
+   * time, so Netty's default of 64 kB would also limit the frame size.
    */
-  private static final WriteBufferWaterMark MARKS =
+  private static final WriteBufferWaterMark WATER_MARKS =
       new WriteBufferWaterMark(2 * FRAME_BYTES, 4 * FRAME_BYTES);
 
-  /** Smaller pieces than this are copied together, or else they would take more than they hold. */
-  private static final int LEAST_PIECE_BYTES = 1 << 10;
+  /**
+   * Reads smaller than this are copied together, because keeping them apart would cost more memory
+   * than they hold.
+   */
+  private static final int MIN_PIECE_BYTES = 1 << 10;
 
   private LargeHttp2Frames() {}
 
-  /** Returns the connection, set up. */
+  /** Installs the handler on a connection, and returns the connection. */
   static <C extends Channel> C on(C connection) {
-    connection.config().setWriteBufferWaterMark(MARKS);
+    connection.config().setWriteBufferWaterMark(WATER_MARKS);
     connection.pipeline().addFirst(new LargeHttp2Frames());
     return connection;
   }
 
-  /** Returns the channel of a server, which sets up every connection that it accepts. */
+  /**
+   * Installs the handler on every connection that a server channel accepts, and returns the
+   * channel.
+   */
   static <C extends Channel> C onAccepted(C server) {
     server.pipeline().addFirst(new Accepted());
     return server;
@@ -54,10 +62,11 @@ final class LargeHttp2Frames extends ChannelInboundHandlerAdapter {
       return;
     }
     context.pipeline().remove(this);
-    http.setCumulator(new AdaptiveCumulator(LEAST_PIECE_BYTES));
-    ChannelHandlerContext its = context.pipeline().context(http);
+    http.setCumulator(new AdaptiveCumulator(MIN_PIECE_BYTES));
+    ChannelHandlerContext httpContext = context.pipeline().context(http);
     http.encoder()
-        .writeSettings(its, new Http2Settings().maxFrameSize(FRAME_BYTES), its.newPromise());
+        .writeSettings(
+            httpContext, new Http2Settings().maxFrameSize(FRAME_BYTES), httpContext.newPromise());
   }
 
   private static final class Accepted extends ChannelInboundHandlerAdapter {

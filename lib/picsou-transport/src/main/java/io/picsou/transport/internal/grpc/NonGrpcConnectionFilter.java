@@ -12,14 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes the connections of callers of a plaintext port that do not speak HTTP/2, such as health
- * checks. gRPC would do so with a stack trace for each. Goes into the pipeline of a server.
+ * Closes connections to a plaintext port that do not speak HTTP/2, such as HTTP health checks. gRPC
+ * would close them too, but would log a stack trace for each. It belongs in the pipeline of a
+ * server channel.
  */
 final class NonGrpcConnectionFilter extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(NonGrpcConnectionFilter.class);
 
-  /** How HTTP/2 begins: with this text, and a frame of settings of any length. */
-  private static final byte[] BEGINNING =
+  /**
+   * The start of every HTTP/2 connection: the preface, and the header of a SETTINGS frame. The dots
+   * stand for the frame's length, which may have any value.
+   */
+  private static final byte[] EXPECTED_START =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n...\u0004\u0000".getBytes(StandardCharsets.US_ASCII);
 
   private static final int PREFACE_BYTES = 24;
@@ -29,7 +33,7 @@ final class NonGrpcConnectionFilter extends ChannelInboundHandlerAdapter {
   private final AtomicBoolean reported = new AtomicBoolean();
 
   /**
-   * @param owner of the port, for the log
+   * @param owner names the endpoint in log messages
    */
   NonGrpcConnectionFilter(String owner) {
     this.owner = owner;
@@ -42,7 +46,7 @@ final class NonGrpcConnectionFilter extends ChannelInboundHandlerAdapter {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // there is nothing to do once it is closed
-  private void hangUp(Channel caller) {
+  private void reject(Channel caller) {
     if (reported.compareAndSet(false, true)) {
       LOG.warn(
           "{} was called by {}, which does not speak gRPC. Use a TCP health check on this"
@@ -56,19 +60,19 @@ final class NonGrpcConnectionFilter extends ChannelInboundHandlerAdapter {
   private final class Check extends ByteToMessageDecoder {
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-      int bytes = Math.min(BEGINNING.length, in.readableBytes());
-      if (!beginsRightly(in, bytes)) {
+      int bytes = Math.min(EXPECTED_START.length, in.readableBytes());
+      if (!startsLikeHttp2(in, bytes)) {
         in.skipBytes(in.readableBytes());
-        hangUp(context.channel());
-      } else if (bytes == BEGINNING.length) {
+        reject(context.channel());
+      } else if (bytes == EXPECTED_START.length) {
         context.pipeline().remove(this);
       }
     }
 
-    private static boolean beginsRightly(ByteBuf in, int bytes) {
+    private static boolean startsLikeHttp2(ByteBuf in, int bytes) {
       for (int i = 0; i < bytes; i++) {
         boolean fixed = i < PREFACE_BYTES || i >= PREFACE_BYTES + LENGTH_BYTES;
-        if (fixed && in.getByte(in.readerIndex() + i) != BEGINNING[i]) {
+        if (fixed && in.getByte(in.readerIndex() + i) != EXPECTED_START[i]) {
           return false;
         }
       }

@@ -10,9 +10,11 @@ import io.picsou.transport.Wire;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Who an endpoint is.
+ * Identifies an endpoint by its link, replica and options, and builds the hello with which it
+ * introduces itself.
  *
- * @param incarnation differs between any two endpoints that were ever opened
+ * @param incarnation a random number that distinguishes this endpoint from earlier or concurrent
+ *     endpoints of the same replica
  */
 public record EndpointIdentity(Link link, Peer self, EndpointOptions options, long incarnation) {
   /** Version of the wire protocol. */
@@ -32,30 +34,36 @@ public record EndpointIdentity(Link link, Peer self, EndpointOptions options, lo
     return new EndpointIdentity(link, self, options, ThreadLocalRandom.current().nextLong());
   }
 
-  /** The cluster that a peer belongs to. */
+  /** Returns the cluster on the given side of the link. */
   Cluster cluster(Side side) {
     return side == Side.SENDING ? link.sending() : link.receiving();
   }
 
-  /** Whether it takes part in vouching: a receiver that demands commit proofs need not. */
+  /**
+   * Returns whether the endpoint takes part in vouching. A receiver that verifies commit proofs
+   * does not need to.
+   */
   public boolean vouches() {
     return self.side() == Side.SENDING || options.signers().isEmpty();
   }
 
-  /** With how many others the endpoint has streams. */
+  /** Returns the number of peers with which the endpoint has streams. */
   public int peers() {
     return self.side() == Side.SENDING
         ? link.receiving().size()
         : link.sending().size() + link.receiving().size() - 1;
   }
 
-  /** The first batch of a stream. */
-  public Wire.Batch greeting() {
+  /** Returns the first batch of a stream, which carries the hello. */
+  public Wire.Batch helloBatch() {
     return Wire.Batch.newBuilder().setHello(hello()).build();
   }
 
-  /** The first batch of a stream to a receiver that may be elsewhere. */
-  public Wire.Batch greeting(int wanted) {
+  /**
+   * Returns the first batch of a stream to an address at which a receiver other than the wanted one
+   * may be listening.
+   */
+  public Wire.Batch helloBatch(int wanted) {
     return Wire.Batch.newBuilder().setHello(hello().toBuilder().setWanted(wanted)).build();
   }
 

@@ -8,8 +8,9 @@ import java.util.Objects;
 import javax.net.ssl.SSLSession;
 
 /**
- * Compares a peer's {@link Wire.Hello} with one's own. What differs is reported by the name of the
- * setting, with both values, because the one who reads it has to fix a configuration file.
+ * Validates a peer's {@link Wire.Hello}. The shared settings must match ours, the peer must be a
+ * replica that we may talk to, and with TLS its certificate must name that replica. A mismatch is
+ * reported with the setting's name and both values, so that the user can fix the configuration.
  */
 public final class HandshakeValidator {
   private final EndpointIdentity identity;
@@ -20,34 +21,42 @@ public final class HandshakeValidator {
     this.mine = identity.hello();
   }
 
-  /** Who the peer says it is; meaningful only if there is no {@link #refusal}. */
+  /**
+   * Returns the replica that the peer claims to be. It is meaningful only if there is no {@link
+   * #refusal}.
+   */
   public static Peer peer(Wire.Hello theirs) {
     Side side = theirs.getSide() == Wire.Side.SENDING ? Side.SENDING : Side.RECEIVING;
     return new Peer(side, theirs.getReplica());
   }
 
   /**
-   * Why the peer cannot be talked to, or null if it can.
+   * Returns the status with which to refuse the peer, or null if its hello is valid.
    *
-   * @param tls of its connection; null without TLS
+   * @param tls the TLS session of the peer's connection, or null for plaintext
    */
   public Status refusal(Wire.Hello theirs, SSLSession tls) {
-    String difference = difference(theirs);
-    if (difference != null) {
-      return Status.FAILED_PRECONDITION.withDescription(difference);
+    String mismatch = findMismatch(theirs);
+    if (mismatch != null) {
+      return Status.FAILED_PRECONDITION.withDescription(mismatch);
     }
-    String fault = fault(theirs);
-    return fault == null ? impostor(theirs, tls) : Status.INVALID_ARGUMENT.withDescription(fault);
+    String problem = checkReplica(theirs);
+    return problem == null
+        ? checkCertificate(theirs, tls)
+        : Status.INVALID_ARGUMENT.withDescription(problem);
   }
 
-  /** Whether the peer looks for another receiver, or for one of another link. */
+  /**
+   * Returns whether the peer is searching for a different receiver, or for a receiver of another
+   * link.
+   */
   public boolean isMisdirected(Wire.Hello theirs) {
     return theirs.hasWanted()
         && (theirs.getWanted() != identity.self().replica()
             || !theirs.getLink().equals(mine.getLink()));
   }
 
-  private Status impostor(Wire.Hello theirs, SSLSession tls) {
+  private Status checkCertificate(Wire.Hello theirs, SSLSession tls) {
     if (identity.options().tls() == null) {
       return null;
     }
@@ -56,37 +65,40 @@ public final class HandshakeValidator {
     return PeerCertificate.refusal(PeerCertificate.name(cluster, peer.replica()), tls);
   }
 
-  private String difference(Wire.Hello theirs) {
+  private String findMismatch(Wire.Hello theirs) {
     if (mine.getVersion() != theirs.getVersion()) {
-      return differs("the wire protocol's version", theirs, mine.getVersion(), theirs.getVersion())
+      return mismatchMessage(
+              "the wire protocol's version", theirs, mine.getVersion(), theirs.getVersion())
           + "; run the same release at both ends";
     }
     return firstOf(
-        setting("picsou.link.id", theirs, mine.getLink(), theirs.getLink()),
-        cluster("picsou.sending", theirs, mine.getSending(), theirs.getSending()),
-        cluster("picsou.receiving", theirs, mine.getReceiving(), theirs.getReceiving()),
-        setting("picsou.strategy", theirs, mine.getStrategy(), theirs.getStrategy()),
-        setting("picsou.stripe", theirs, mine.getStripe(), theirs.getStripe()),
-        setting("picsou.stripe.bytes", theirs, mine.getStripeBytes(), theirs.getStripeBytes()),
-        setting("picsou.phi", theirs, mine.getPhi(), theirs.getPhi()),
-        setting("picsou.acks", theirs, mine.getAcks(), theirs.getAcks()));
+        compareSetting("picsou.link.id", theirs, mine.getLink(), theirs.getLink()),
+        compareCluster("picsou.sending", theirs, mine.getSending(), theirs.getSending()),
+        compareCluster("picsou.receiving", theirs, mine.getReceiving(), theirs.getReceiving()),
+        compareSetting("picsou.strategy", theirs, mine.getStrategy(), theirs.getStrategy()),
+        compareSetting("picsou.stripe", theirs, mine.getStripe(), theirs.getStripe()),
+        compareSetting(
+            "picsou.stripe.bytes", theirs, mine.getStripeBytes(), theirs.getStripeBytes()),
+        compareSetting("picsou.phi", theirs, mine.getPhi(), theirs.getPhi()),
+        compareSetting("picsou.acks", theirs, mine.getAcks(), theirs.getAcks()));
   }
 
-  private String cluster(String key, Wire.Hello theirs, Wire.Cluster mine, Wire.Cluster other) {
+  private String compareCluster(
+      String key, Wire.Hello theirs, Wire.Cluster mine, Wire.Cluster other) {
     return firstOf(
-        setting(key + ".cluster", theirs, mine.getId(), other.getId()),
-        setting(key + ".epoch", theirs, mine.getEpoch(), other.getEpoch()),
-        setting(
+        compareSetting(key + ".cluster", theirs, mine.getId(), other.getId()),
+        compareSetting(key + ".epoch", theirs, mine.getEpoch(), other.getEpoch()),
+        compareSetting(
             key + ".replicas",
             theirs,
             "stakes " + mine.getStakesList(),
             "stakes " + other.getStakesList()),
-        setting(key + ".u", theirs, mine.getU(), other.getU()),
-        setting(key + ".r", theirs, mine.getR(), other.getR()));
+        compareSetting(key + ".u", theirs, mine.getU(), other.getU()),
+        compareSetting(key + ".r", theirs, mine.getR(), other.getR()));
   }
 
-  /** What is wrong with a peer whose settings are right. */
-  private String fault(Wire.Hello theirs) {
+  /** Returns why the peer's side or replica ID is invalid, or null if both are valid. */
+  private String checkReplica(Wire.Hello theirs) {
     Peer self = identity.self();
     Peer peer = peer(theirs);
     int size = identity.cluster(peer.side()).size();
@@ -109,13 +121,13 @@ public final class HandshakeValidator {
     return null;
   }
 
-  private String setting(String key, Wire.Hello theirs, Object mine, Object other) {
+  private String compareSetting(String key, Wire.Hello theirs, Object mine, Object other) {
     return Objects.equals(mine, other)
         ? null
-        : differs(key, theirs, mine, other) + "; give both ends the same value";
+        : mismatchMessage(key, theirs, mine, other) + "; give both ends the same value";
   }
 
-  private String differs(String what, Wire.Hello theirs, Object mine, Object other) {
+  private String mismatchMessage(String what, Wire.Hello theirs, Object mine, Object other) {
     return what
         + " differs: "
         + mine

@@ -13,41 +13,42 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Whom a peer's certificate stands for: replica i of cluster C is {@code picsou://C/i}, as a URI
- * among the subject's alternative names. One certificate may name several replicas. Host names are
- * not checked: senders have no address, and connectors move between workers.
+ * Maps certificates to replicas. A certificate identifies replica i of cluster C by the URI {@code
+ * picsou://C/i} among its subject alternative names, and may identify several replicas. Host names
+ * are not checked, because senders have no address and connectors move between workers.
  */
 public final class PeerCertificate {
-  private static final int URI = 6;
+  private static final int URI_NAME_TYPE = 6;
 
   private PeerCertificate() {}
 
-  /** What a certificate calls a replica. */
+  /** Returns the URI by which a certificate identifies a replica. */
   public static String name(String cluster, int replica) {
     String encoded = URLEncoder.encode(cluster, StandardCharsets.UTF_8).replace("+", "%20");
     return "picsou://" + encoded + "/" + replica;
   }
 
-  /** All replicas that a certificate stands for. */
+  /** Returns the URIs of all replicas that a certificate identifies. */
   static Set<String> names(X509Certificate certificate) {
     Set<String> names = new TreeSet<>();
     try {
       Collection<List<?>> all = certificate.getSubjectAlternativeNames();
       for (List<?> name : all == null ? List.<List<?>>of() : all) {
-        if (name.get(0).equals(URI) && ((String) name.get(1)).startsWith("picsou://")) {
+        if (name.get(0).equals(URI_NAME_TYPE) && ((String) name.get(1)).startsWith("picsou://")) {
           names.add((String) name.get(1));
         }
       }
     } catch (CertificateParsingException e) {
-      return Set.of(); // names that cannot be read stand for nobody
+      return Set.of(); // unreadable names identify no replica
     }
     return names;
   }
 
   /**
-   * Why a peer is not who it says it is, or null if it is.
+   * Returns the status with which to refuse a peer whose certificate lacks the given URI, or null
+   * if it has it.
    *
-   * @param session of the peer's connection, null if that has no TLS
+   * @param session the TLS session of the peer's connection, or null for plaintext
    */
   static Status refusal(String name, SSLSession session) {
     if (session == null) {

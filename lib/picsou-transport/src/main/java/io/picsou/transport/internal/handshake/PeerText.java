@@ -1,6 +1,9 @@
 package io.picsou.transport.internal.handshake;
 
-/** Makes text from a peer safe for a log: short, and in one line. */
+/**
+ * Sanitizes text from a peer for the log, by truncating it and escaping line breaks and control
+ * characters.
+ */
 public final class PeerText {
   /** Enough for the value of a setting. */
   static final int VALUE_CHARACTERS = 200;

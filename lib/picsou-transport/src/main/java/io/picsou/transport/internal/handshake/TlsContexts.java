@@ -20,7 +20,11 @@ import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigException;
 
-/** TLS contexts. */
+/**
+ * Creates the contexts for mutual TLS 1.3 from {@link TlsFiles}. The contexts reload the files when
+ * they change. They verify the certificate chain but not the host name, and {@link PeerCertificate}
+ * checks which replica a peer is.
+ */
 public final class TlsContexts {
   private static final String PROTOCOL = "TLSv1.3";
 
@@ -30,21 +34,21 @@ public final class TlsContexts {
     this.files = files;
   }
 
-  /** For the end that dials. */
+  /** Returns the context for outgoing connections. */
   public SslContext client() {
-    return renewed(own -> SslContextBuilder.forClient().keyManager(own.key(), own.chain()));
+    return reloading(own -> SslContextBuilder.forClient().keyManager(own.key(), own.chain()));
   }
 
-  /** For the end that is dialled; it takes nobody without a certificate. */
+  /** Returns the context for incoming connections, which requires a client certificate. */
   public SslContext server() {
-    return renewed(
+    return reloading(
         own -> SslContextBuilder.forServer(own.key(), own.chain()).clientAuth(ClientAuth.REQUIRE));
   }
 
-  private SslContext renewed(Function<OwnCertificate, SslContextBuilder> end) {
+  private SslContext reloading(Function<OwnCertificate, SslContextBuilder> builder) {
     List<PemFile> watched = List.of(certificateFile(), keyFile(), authoritiesFile());
     return new RenewedTls<>(
-        new Renewed<>(watched, () -> build(end.apply(own()))), Function.identity());
+        new Renewed<>(watched, () -> build(builder.apply(own()))), Function.identity());
   }
 
   private PemFile certificateFile() {
@@ -81,10 +85,10 @@ public final class TlsContexts {
   }
 
   /**
-   * Checks everything that can be known before a peer looks at it.
+   * Validates the files as far as that is possible without a peer.
    *
-   * @param name what {@link PeerCertificate} calls this replica
-   * @throws ConfigException that names the setting
+   * @param name the URI of this replica, from {@link PeerCertificate#name}
+   * @throws ConfigException that names the invalid setting
    */
   public void check(String name) {
     X509Certificate first = own().chain()[0];

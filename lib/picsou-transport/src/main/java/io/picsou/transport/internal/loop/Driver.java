@@ -1,6 +1,5 @@
 package io.picsou.transport.internal.loop;
 
-import io.picsou.transport.internal.peer.InboundBudget;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -12,43 +11,46 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * The one thread of an endpoint. Each cycle reads the clock once, runs the events that other
- * threads posted, lets the endpoint work, and sleeps until the next deadline or event. But for a
- * moment after each cycle it sleeps in any case: what comes meanwhile wakes nobody and is done
- * together, in one cycle and in fewer, larger batches. Whatever comes after a quiet moment is done
- * at once.
- *
- * <p>The event queue needs no bound of its own: a connection has few batches on the way until the
- * driver asks for more ({@link InboundBudget}), and callers of the application wait for their
+ * The event loop thread of an endpoint. Each cycle reads the clock once, runs the events that other
+ * threads have posted, runs the endpoint's {@link Work}, and then sleeps until the next deadline or
  * event.
+ *
+ * <p>After a cycle the thread lingers: it sleeps for a short time during which nothing wakes it.
+ * Events that arrive meanwhile are handled together in the next cycle, which gives fewer and larger
+ * batches. An event that arrives after the linger time is handled at once.
+ *
+ * <p>The event queue needs no bound of its own. A connection can post only a few batches until the
+ * driver requests more, and application threads wait for the events that they post.
  */
 public final class Driver {
-  /** What the thread does besides events. Called by the driver thread only. */
+  /** The work of each cycle, apart from events. Only the driver thread calls it. */
   public interface Work {
-    /** Does what is due; returns how long nothing else will be, in nanoseconds. */
+    /** Does the work that is due. Returns the nanoseconds until more work is due. */
     long run(long nowNanos);
 
-    /** The last call: the endpoint was closed, or failed if the cause is not null. */
+    /** Called once when the thread ends. The cause is null if the endpoint was closed normally. */
     void stop(Throwable cause);
   }
 
-  /** Something for the driver thread to do once. */
+  /** A task that the driver thread runs once. */
   @FunctionalInterface
   public interface Event {
     void run(long nowNanos);
   }
 
-  /** The most events of one cycle, so that their flood does not keep the rest from its turn. */
+  /**
+   * The maximum number of events in one cycle, so that a flood of events cannot starve other work.
+   */
   static final int MAX_EVENTS = 256;
 
   /** How long {@link #close} waits for the thread. */
   static final long CLOSE_MILLIS = 2_000;
 
-  private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+  private static final int CPUS = Runtime.getRuntime().availableProcessors();
 
   /**
-   * Drivers whose threads run, idle ones included. Connect loads each plugin by itself, so the
-   * source and the sink plugin have a count each.
+   * The number of running drivers, including idle ones. Connect loads each plugin with its own
+   * class loader, so the source and sink plugins count separately.
    */
   private static final AtomicInteger RUNNING = new AtomicInteger();
 
@@ -58,59 +60,59 @@ public final class Driver {
   private final ConcurrentLinkedQueue<Event> events = new ConcurrentLinkedQueue<>();
   private final Thread thread;
   private final Map<String, String> context;
-  private final LongSupplier pause;
+  private final LongSupplier linger;
   private Work work;
 
-  /** Whether there may be something to do since the last cycle began. */
-  private volatile boolean wanted;
+  /** Whether {@link #wake} was called since the last cycle began. */
+  private volatile boolean wakeRequested;
 
-  /** Whether the thread sleeps until somebody wakes it. */
+  /** Whether the thread is parked and may be woken. It is false while the thread lingers. */
   private volatile boolean parked;
 
   private volatile boolean closing;
   private volatile Throwable failure;
 
   /**
-   * Its thread inherits the logging context of the thread that creates it.
+   * Creates a driver whose thread inherits the connector's logging context from the calling thread.
    *
-   * @param pause the shortest time from one cycle to the next, unless work says that there is more;
-   *     in nanoseconds, asked for after each cycle
+   * @param linger supplies the minimum time between two cycles in nanoseconds; it is read after
+   *     each cycle, and does not apply if more work is due at once
    */
-  public Driver(String name, LongSupplier pause) {
-    this.pause = pause;
+  public Driver(String name, LongSupplier linger) {
+    this.linger = linger;
     String value = MDC.get(CONTEXT);
     context = value == null ? Map.of() : Map.of(CONTEXT, value);
     thread = new Thread(this::run, name);
     thread.setDaemon(true);
   }
 
-  /** How many drivers run in this process for each of its processors. */
-  public static double runningPerProcessor() {
-    return (double) RUNNING.get() / PROCESSORS;
+  /** Returns the number of running drivers per CPU in this process. */
+  public static double runningPerCpu() {
+    return (double) RUNNING.get() / CPUS;
   }
 
-  public void start(Work toDo) {
-    work = toDo;
+  public void start(Work cycleWork) {
+    work = cycleWork;
     thread.start();
   }
 
-  /** Has something done by the driver thread; it may never be if the endpoint closes. */
+  /** Queues an event for the driver thread. The event may never run if the endpoint closes. */
   public void post(Event event) {
     events.add(event);
     wake();
   }
 
-  /** Has the driver look at what there is to do. */
+  /** Requests another cycle. Any thread may call this. */
   public void wake() {
-    if (!wanted) {
-      wanted = true;
+    if (!wakeRequested) {
+      wakeRequested = true;
       if (parked) {
         LockSupport.unpark(thread);
       }
     }
   }
 
-  /** Why the driver died, or null. */
+  /** Returns the exception that ended the thread, or null. */
   public Throwable failure() {
     return failure;
   }
@@ -119,7 +121,7 @@ public final class Driver {
     return closing;
   }
 
-  /** Ends the thread and waits for it. */
+  /** Stops the thread, and waits up to {@link #CLOSE_MILLIS} for it to end. */
   public void close() {
     closing = true;
     wake();
@@ -129,7 +131,7 @@ public final class Driver {
       Thread.currentThread().interrupt();
     }
     if (thread.isAlive()) {
-      LOG.warn("{} does not end", thread.getName());
+      LOG.warn("{} did not stop in time", thread.getName());
     }
   }
 
@@ -152,10 +154,13 @@ public final class Driver {
   }
 
   private long cycle() {
-    wanted = false;
+    wakeRequested = false;
     long now = System.nanoTime();
-    Event event = null;
-    for (int i = 0; i < MAX_EVENTS && (event = events.poll()) != null; i++) {
+    for (int i = 0; i < MAX_EVENTS; i++) {
+      Event event = events.poll();
+      if (event == null) {
+        break;
+      }
       event.run(now);
     }
     long idle = work.run(now);
@@ -166,17 +171,17 @@ public final class Driver {
     if (nanos <= 0) {
       return;
     }
-    long pauseNanos = pause.getAsLong();
-    pause(pauseNanos);
+    long lingerNanos = linger.getAsLong();
+    linger(lingerNanos);
     parked = true;
-    if (!wanted && nanos > pauseNanos) {
-      LockSupport.parkNanos(this, Math.min(nanos - pauseNanos, TimeUnit.MINUTES.toNanos(1)));
+    if (!wakeRequested && nanos > lingerNanos) {
+      LockSupport.parkNanos(this, Math.min(nanos - lingerNanos, TimeUnit.MINUTES.toNanos(1)));
     }
     parked = false;
   }
 
-  /** Goes on sleeping if it is woken by what was left of an earlier sleep. */
-  private void pause(long nanos) {
+  /** Sleeps for the whole time, even if an unpark permit is left over from an earlier wake-up. */
+  private void linger(long nanos) {
     long end = System.nanoTime() + nanos;
     for (long left = nanos; left > 0; left = end - System.nanoTime()) {
       LockSupport.parkNanos(this, left);

@@ -7,8 +7,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Hands frames from one thread to another. Bounded by bytes; an empty queue takes a frame of any
- * size. Thread-safe; one lock per frame, not per entry.
+ * A blocking queue that passes frames between the application and the driver. It is bounded in
+ * bytes, but an empty queue accepts a frame of any size. Thread-safe; it locks once per frame, not
+ * per entry.
  */
 public final class FrameQueue {
   private final long capacityBytes;
@@ -22,7 +23,7 @@ public final class FrameQueue {
     this.capacityBytes = capacityBytes;
   }
 
-  /** Waits for room; false if there was none in time or the queue is closed. */
+  /** Adds a frame, waiting for room. Returns false on timeout or if the queue is closed. */
   public boolean offer(Frame frame, long timeoutNanos) throws InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -45,7 +46,7 @@ public final class FrameQueue {
     }
   }
 
-  /** Waits for a frame; null if there was none in time or the queue is closed. */
+  /** Removes the next frame, waiting for one. Returns null on timeout or if the queue is closed. */
   public Frame poll(long timeoutNanos) throws InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -62,7 +63,7 @@ public final class FrameQueue {
     }
   }
 
-  /** The next frame, left where it is, or null. */
+  /** Returns the next frame without removing it, or null if the queue is empty. */
   public Frame peek() {
     lock.lock();
     try {
@@ -72,7 +73,7 @@ public final class FrameQueue {
     }
   }
 
-  /** Removes the frame that {@link #peek} showed. */
+  /** Removes the frame that {@link #peek} returned. */
   public void remove() {
     lock.lock();
     try {
@@ -83,8 +84,8 @@ public final class FrameQueue {
   }
 
   /**
-   * Adds frames whatever the bound, for a caller that asked for {@link #roomBytes} before. Whoever
-   * waits is woken once for all of them, not once for each.
+   * Adds frames without checking the bound, so the caller must check {@link #roomBytes} first.
+   * Waiting threads are signaled once for all frames.
    */
   public void addAll(Collection<Frame> more) {
     if (more.isEmpty()) {
@@ -102,7 +103,7 @@ public final class FrameQueue {
     }
   }
 
-  /** How much less than the capacity is queued; not positive if there is no room. */
+  /** Returns the free capacity, which is zero or negative if the queue is full. */
   public long roomBytes() {
     lock.lock();
     try {
@@ -112,7 +113,7 @@ public final class FrameQueue {
     }
   }
 
-  /** Drops what is queued and lets everybody go who waits, now and later. */
+  /** Drops all frames and releases waiting threads. Later calls do not wait. */
   public void close() {
     lock.lock();
     try {

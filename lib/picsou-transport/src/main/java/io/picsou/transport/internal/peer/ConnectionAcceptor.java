@@ -23,17 +23,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits those who dial a receiver, after checking their hello. {@link #exchange} is called by
- * gRPC's threads, everything else by the driver.
+ * The gRPC service of a receiver. It validates the hello of each peer that dials in, and accepts or
+ * refuses the stream. gRPC's threads call {@link #exchange}, and the driver thread calls everything
+ * else.
  *
- * <p>Of two callers with the same replica id at most one is a correct replica, so the second is
- * told ALREADY_EXISTS. But the first may be the ghost of a process that was killed and is back. If
- * it reconnects with the same incarnation it replaces itself at once. Otherwise the first is
- * pinged: if it stays silent for the connect timeout, the next attempt of the second is let in;
- * gRPC's keep-alive notices the same, later.
+ * <p>Of two callers with the same replica ID, at most one is a correct replica, so the second is
+ * refused with ALREADY_EXISTS. However, the first connection may be stale, for example if its
+ * process was killed and has restarted. A caller with the same incarnation therefore replaces its
+ * old connection at once. For any other caller, the old connection is pinged. If it stays silent
+ * for the connect timeout, the caller's next attempt is accepted. gRPC's keep-alive would detect
+ * this too, but later.
  */
 public final class ConnectionAcceptor implements BindableService, PeerSession.Owner {
-  /** The most streams that have not introduced themselves yet. */
+  /** The maximum number of streams that have not sent their hello yet. */
   static final int MAX_PENDING = HandshakeLimits.MAX_CONNECTIONS;
 
   private static final int MAX_REPORTED = 64;
@@ -45,10 +47,13 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
   private final long timeoutNanos;
   private final HandshakeLimits limits;
 
-  /** Streams without a hello, oldest first, with their deadlines. */
+  /** The streams that have not sent their hello yet, oldest first, with their deadlines. */
   private final Map<PeerSession, Long> pending = new LinkedHashMap<>();
 
-  /** For what reason callers were refused last; only so many have their reason in the log. */
+  /**
+   * The last logged reason for refusing each caller, so that it is not logged again. It holds at
+   * most {@link #MAX_REPORTED} callers.
+   */
   private final Map<Peer, String> reported = new HashMap<>();
 
   private long refusals;
@@ -57,7 +62,8 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     this.network = network;
     this.driver = driver;
     this.timeoutNanos = network.identity().options().connection().connectTimeout().toNanos();
-    // Twice the timeout, so that a caller whose call has no hello gets a status first.
+    // Twice the timeout, so that a call without a hello gets an error status before its socket
+    // is closed.
     this.limits =
         new HandshakeLimits(
             network.identity().self() + " of link " + network.identity().link().id(),
@@ -65,7 +71,7 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
             network.identity().options().tls() != null);
   }
 
-  /** What a connection may do until its caller is admitted. */
+  /** Returns the limits that apply to a connection until its hello is accepted. */
   public HandshakeLimits limits() {
     return limits;
   }
@@ -90,18 +96,18 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     if (pending.remove(session) == null) {
       return;
     }
-    if (network.greeting().isMisdirected(hello)) {
+    if (network.validator().isMisdirected(hello)) {
       String here =
           network.identity().self() + " of link " + network.identity().link().id() + " is here";
       session.close(Status.NOT_FOUND.withDescription(here));
       return;
     }
-    Status refusal = network.greeting().refusal(hello, session.tlsSession());
+    Status refusal = network.validator().refusal(hello, session.tlsSession());
     if (refusal == null) {
       refusal = conflict(HandshakeValidator.peer(hello), hello.getIncarnation(), nowNanos);
     }
     if (refusal == null) {
-      admit(session, hello);
+      accept(session, hello);
     } else {
       refuse(session, HandshakeValidator.peer(hello), refusal);
     }
@@ -122,7 +128,7 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     session.close(Status.CANCELLED);
   }
 
-  /** Sends those away who do not introduce themselves. */
+  /** Closes the streams whose hello is overdue. */
   void run(long nowNanos) {
     while (!pending.isEmpty()) {
       Map.Entry<PeerSession, Long> oldest = pending.entrySet().iterator().next();
@@ -130,7 +136,9 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
         return;
       }
       pending.remove(oldest.getKey());
-      oldest.getKey().close(Status.DEADLINE_EXCEEDED.withDescription("no hello came"));
+      oldest
+          .getKey()
+          .close(Status.DEADLINE_EXCEEDED.withDescription("timed out waiting for the hello"));
     }
   }
 
@@ -151,12 +159,12 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     pending.put(session, nowNanos + timeoutNanos);
   }
 
-  private void admit(PeerSession session, Wire.Hello hello) {
+  private void accept(PeerSession session, Wire.Hello hello) {
     RemotePeer remote = network.remote(HandshakeValidator.peer(hello));
     reported.remove(remote.peer());
     remote.close(Status.ABORTED.withDescription("replaced by a newer connection"));
     limits.lift(session.caller());
-    session.send(network.identity().greeting());
+    session.send(network.identity().helloBatch());
     remote.connected(session, hello);
     network.connected(hello);
   }
@@ -164,13 +172,18 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
   private void refuse(PeerSession session, Peer peer, Status refusal) {
     refusals++;
     String reason = refusal.getDescription();
-    if ((reported.containsKey(peer) || reported.size() < MAX_REPORTED)
-        && !reason.equals(reported.put(peer, reason))) {
+    boolean tracked = reported.containsKey(peer) || reported.size() < MAX_REPORTED;
+    if (tracked && !reason.equals(reported.get(peer))) {
+      reported.put(peer, reason);
       LOG.warn("refused a connection from {}: {}; more of the same is only counted", peer, reason);
     }
     session.close(refusal);
   }
 
+  /**
+   * Returns the status with which to refuse a valid peer that must not connect now, or null to
+   * accept it.
+   */
   private Status conflict(Peer peer, long incarnation, long nowNanos) {
     int self = network.identity().self().replica();
     if (peer.side() == Side.RECEIVING && peer.replica() < self) {

@@ -22,10 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a connection to one peer: dials, watches the deadline, checks who answered, and dials again
- * after a growing pause. A peer that may be at several places is looked for at all of them before
- * each pause. Every attempt has a channel of its own, so that addresses are looked up anew and
- * gRPC's own back-off does not add to this one. Driver thread only.
+ * Maintains the outgoing connection to one peer. It dials, checks who answered the handshake, and
+ * reconnects with exponential backoff.
+ *
+ * <p>If the peer may be at several addresses, one round tries all of them, and the backoff applies
+ * between rounds. Every attempt uses a new channel, so that host names are resolved again and
+ * gRPC's own backoff does not add to ours. Only the driver thread may use this class.
  */
 final class Dialer implements PeerSession.Owner {
   /** Opens channels to an address. */
@@ -34,8 +36,8 @@ final class Dialer implements PeerSession.Owner {
     ManagedChannel open(String address);
   }
 
-  /** So many addresses fit into a message. */
-  private static final int NAMED_ADDRESSES = 12;
+  /** The maximum number of addresses that an error message lists. */
+  private static final int MAX_LISTED_ADDRESSES = 12;
 
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
 
@@ -44,54 +46,56 @@ final class Dialer implements PeerSession.Owner {
   private final Channels channels;
   private final ConnectionOptions options;
 
-  /** Null for a peer that can only be at its address. */
-  private final PeerAddressResolver whereabouts;
+  /** Null if the peer has only one possible address. */
+  private final PeerAddressResolver resolver;
 
-  private final AddressRotation places = new AddressRotation();
-  private boolean lookingUp;
+  private final AddressRotation rotation = new AddressRotation();
+  private boolean resolving;
 
-  /** The message about this round if it finds nobody. */
-  private String report;
+  /** The reason to report if the current round does not find the peer. */
+  private String roundFailure;
 
   private ManagedChannel channel;
   private PeerSession session;
   private int failures;
   private long dialledNanos;
 
-  /** When to dial, or when to give up dialling. */
+  /** The time of the next attempt or, during an attempt or a lookup, its deadline. */
   private long dueNanos;
 
   /**
-   * @param whereabouts null for a peer that can only be at its address
+   * @param resolver null if the peer has only one possible address
    */
   Dialer(
       RemotePeer remote,
       PeerNetwork network,
       Channels channels,
-      PeerAddressResolver whereabouts,
+      PeerAddressResolver resolver,
       long nowNanos) {
     this.remote = remote;
-    this.whereabouts = whereabouts;
+    this.resolver = resolver;
     this.network = network;
     this.channels = channels;
     this.options = network.identity().options().connection();
     this.dueNanos = nowNanos;
   }
 
+  /** Takes the next step if one is due: it times out an attempt, resolves addresses, or dials. */
   void run(long nowNanos) {
     if (connected() || nowNanos - dueNanos < 0) {
       return;
     }
     if (session != null) {
-      String why = "no answer within " + options.connectTimeout().toMillis() + " ms";
-      miss(unreachable(why), false, nowNanos);
-    } else if (whereabouts != null && places.isOver()) {
-      look(nowNanos);
+      String reason = "no answer within " + options.connectTimeout().toMillis() + " ms";
+      attemptFailed(unreachable(reason), false, nowNanos);
+    } else if (resolver != null && rotation.isOver()) {
+      resolveAddresses(nowNanos);
     } else {
       try {
         dial(nowNanos);
       } catch (IllegalArgumentException e) {
-        // One peer's address must not end the endpoint, which serves the others.
+        // A malformed address of one peer must not stop the endpoint, which also serves the
+        // others.
         fail(unreachable(e.getMessage()), true, nowNanos);
       }
     }
@@ -106,19 +110,19 @@ final class Dialer implements PeerSession.Owner {
     if (answered != session) {
       return;
     }
-    Status refusal = network.greeting().refusal(hello, answered.tlsSession());
+    Status refusal = network.validator().refusal(hello, answered.tlsSession());
     if (refusal != null) {
-      miss("refused: " + refusal.getDescription(), true, nowNanos);
+      attemptFailed("refused: " + refusal.getDescription(), true, nowNanos);
     } else if (!HandshakeValidator.peer(hello).equals(remote.peer())) {
-      miss(
+      attemptFailed(
           "refused: "
               + HandshakeValidator.peer(hello)
               + " answers there; correct the addresses in picsou.receiving.replicas",
-          whereabouts == null,
+          resolver == null,
           nowNanos);
     } else {
       failures = 0;
-      HostPort found = places.found();
+      HostPort found = rotation.found();
       if (found != null && !found.toString().equals(remote.address())) {
         LOG.info("{}: found at {}", remote, found);
       }
@@ -138,7 +142,7 @@ final class Dialer implements PeerSession.Owner {
     if (ended == session && connected()) {
       fail(reason(status), isRefusal(status), nowNanos);
     } else if (ended == session) {
-      miss(reason(status), isRefusal(status), nowNanos);
+      attemptFailed(reason(status), isRefusal(status), nowNanos);
     }
   }
 
@@ -163,21 +167,23 @@ final class Dialer implements PeerSession.Owner {
     return session != null && remote.session() == session;
   }
 
-  /** Has the places looked up; what is found by the deadline is tried. */
-  private void look(long nowNanos) {
-    if (lookingUp) {
+  /**
+   * Starts resolving the peer's addresses, or fails the round if the previous lookup has timed out.
+   */
+  private void resolveAddresses(long nowNanos) {
+    if (resolving) {
       fail(unreachable("the look-up of picsou.receiving.places has timed out"), false, nowNanos);
       return;
     }
-    lookingUp = true;
+    resolving = true;
     dueNanos = nowNanos + options.connectTimeout().toNanos();
-    whereabouts.find(this::looked);
+    resolver.find(this::onAddressesResolved);
   }
 
-  private void looked(List<HostPort> addresses, long nowNanos) {
-    lookingUp = false;
-    places.begin(addresses);
-    report = remote.address().isEmpty() ? nowhere(addresses) : null;
+  private void onAddressesResolved(List<HostPort> addresses, long nowNanos) {
+    resolving = false;
+    rotation.begin(addresses);
+    roundFailure = remote.address().isEmpty() ? notFoundMessage(addresses) : null;
     if (addresses.isEmpty()) {
       fail(unreachable("no host in picsou.receiving.places has an address"), false, nowNanos);
     } else {
@@ -187,7 +193,7 @@ final class Dialer implements PeerSession.Owner {
 
   private void dial(long nowNanos) {
     dialledNanos = nowNanos;
-    channel = channels.open(whereabouts == null ? remote.address() : places.next().toString());
+    channel = channels.open(resolver == null ? remote.address() : rotation.next().toString());
     session = network.newSession(this);
     ClientCall<Wire.Batch, Wire.Batch> call =
         channel.newCall(
@@ -196,37 +202,42 @@ final class Dialer implements PeerSession.Owner {
     session.dialled(call);
     ClientCalls.asyncBidiStreamingCall(call, session);
     session.send(
-        whereabouts == null
-            ? network.identity().greeting()
-            : network.identity().greeting(remote.peer().replica()));
+        resolver == null
+            ? network.identity().helloBatch()
+            : network.identity().helloBatch(remote.peer().replica()));
     dueNanos = nowNanos + options.connectTimeout().toNanos();
   }
 
-  /** The peer was not found at an address. It may be at the next one. */
-  private void miss(String why, boolean refused, long nowNanos) {
-    if (whereabouts == null) {
-      fail(why, refused, nowNanos);
+  /**
+   * Handles a failed attempt. It moves on to the next address, or fails the round if there is none.
+   */
+  private void attemptFailed(String reason, boolean refused, long nowNanos) {
+    if (resolver == null) {
+      fail(reason, refused, nowNanos);
       return;
     }
     if (nowNanos - dialledNanos > options.connectTimeout().toNanos() / 2) {
-      places.hostIsSilent();
+      rotation.skipCurrentHost();
     }
-    report = refused || report == null ? why : report;
-    if (places.isOver()) {
-      fail(report, false, nowNanos);
+    if (refused || roundFailure == null) {
+      roundFailure = reason;
+    }
+    if (rotation.isOver()) {
+      fail(roundFailure, false, nowNanos);
     } else {
       close();
       dueNanos = nowNanos;
     }
   }
 
-  private void fail(String why, boolean refused, long nowNanos) {
-    remote.disconnected(why, refused, nowNanos);
+  /** Reports the peer as disconnected, and schedules the next round after a backoff. */
+  private void fail(String reason, boolean refused, long nowNanos) {
+    remote.disconnected(reason, refused, nowNanos);
     close();
-    long longest = options.reconnectMax().toNanos();
-    long pause = options.reconnectMin().toNanos() << Math.min(failures++, 16);
-    pause = refused || pause <= 0 ? longest : Math.min(pause, longest);
-    dueNanos = nowNanos + pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
+    long maxBackoff = options.reconnectMax().toNanos();
+    long backoff = options.reconnectMin().toNanos() << Math.min(failures++, 16);
+    backoff = refused || backoff <= 0 ? maxBackoff : Math.min(backoff, maxBackoff);
+    dueNanos = nowNanos + backoff / 2 + ThreadLocalRandom.current().nextLong(backoff / 2 + 1);
   }
 
   private static boolean isRefusal(Status status) {
@@ -249,33 +260,37 @@ final class Dialer implements PeerSession.Owner {
     return isRefusal(status) ? "refused: " + describe(status) : unreachable(describe(status));
   }
 
-  /** The same text for the same addresses, whatever their order. */
-  private static String nowhere(List<HostPort> addresses) {
-    int others = Math.max(0, addresses.size() - NAMED_ADDRESSES);
+  /**
+   * Lists the addresses in sorted order, so that the same addresses always give the same text and
+   * are logged only once.
+   */
+  private static String notFoundMessage(List<HostPort> addresses) {
+    int others = Math.max(0, addresses.size() - MAX_LISTED_ADDRESSES);
     return "not found at any address in picsou.receiving.places, which are "
         + addresses.stream()
             .map(HostPort::toString)
             .sorted()
-            .limit(NAMED_ADDRESSES)
+            .limit(MAX_LISTED_ADDRESSES)
             .collect(Collectors.joining(", "))
         + (others == 0 ? "" : " and " + others + " more")
         + "; start it, or add its address. Retrying";
   }
 
-  private static String unreachable(String why) {
+  private static String unreachable(String reason) {
     return "not reachable: "
-        + why
+        + reason
         + "; start it, correct its address in picsou.receiving.replicas, or use"
         + " picsou.tls.* at both ends alike. Retrying";
   }
 
   private static String describe(Status status) {
-    // Of gRPC's description the first line is for people.
+    // Only the first line of gRPC's description is readable for users.
     String text =
         status.getDescription() == null
             ? status.getCode().name()
             : status.getDescription().lines().findFirst().orElse("");
-    String whole = status.getCause() == null ? text : text + ": " + status.getCause().getMessage();
-    return PeerText.safe(whole, PeerText.MESSAGE_CHARACTERS);
+    String fullText =
+        status.getCause() == null ? text : text + ": " + status.getCause().getMessage();
+    return PeerText.safe(fullText, PeerText.MESSAGE_CHARACTERS);
   }
 }

@@ -3,9 +3,9 @@ package io.picsou.transport.internal.peer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the bytes that arrived but are not handled yet, over all connections of an endpoint. While
- * there is budget a connection may read ahead; beyond it each has one batch on the way at most.
- * Thread-safe.
+ * Bounds the bytes that have arrived on all connections of an endpoint but have not been handled
+ * yet. Within the budget, connections may read ahead. Beyond it, each connection reads its next
+ * batch only after the previous one was handled. Thread-safe.
  */
 public final class InboundBudget {
   private final long limitBytes;
@@ -15,12 +15,12 @@ public final class InboundBudget {
     this.limitBytes = limitBytes;
   }
 
-  /** Takes bytes in; returns whether the connection may read ahead. */
-  boolean take(int bytes) {
+  /** Charges a received batch to the budget. Returns whether the connection may read ahead. */
+  boolean charge(int bytes) {
     return used.addAndGet(bytes) < limitBytes;
   }
 
-  void giveBack(int bytes) {
+  void release(int bytes) {
     used.addAndGet(-bytes);
   }
 }

@@ -12,17 +12,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What waits to be written to one peer. Entries are bounded by bytes: when neither the peer's own
- * room nor the shared pool is left, new ones are dropped and counted, and the protocol repairs them
- * like any other loss. Acknowledgments and probes cost one slot each, the newest replaces the one
- * before; they and the few requests go ahead of entries, so that they are never lost behind them.
- * Driver thread only.
+ * The send queue of one peer. Only the driver thread may use it.
+ *
+ * <p>Messages with entries are bounded in bytes. If one fits neither the peer's guaranteed capacity
+ * nor the shared {@link OutboxPool}, it is dropped and counted, and the protocol repairs it like
+ * any other loss. Of acknowledgments and probes, only the latest is kept. All control messages are
+ * sent before entries, so that a backlog of entries cannot delay them.
  */
 final class Outbox {
-  /** The most fetches and the like that wait; the protocol repeats what it still needs. */
+  /**
+   * The maximum number of queued fetch and view messages. The protocol repeats those that it still
+   * needs.
+   */
   static final int MAX_REQUESTS = 64;
 
-  /** Of messages about vouching, more: they come as often as entries. */
+  /**
+   * The maximum number of queued vouches and doubts. It is higher, because they are as frequent as
+   * entries.
+   */
   static final int MAX_VOUCHES = 1 << 10;
 
   private final BatchOptions options;
@@ -43,16 +50,20 @@ final class Outbox {
     this.acks = acks;
   }
 
+  /**
+   * Queues a message. A batch carries one pair of epochs, so a change of epochs discards all queued
+   * messages.
+   */
   void add(Envelope envelope) {
     if (!envelope.epochs().equals(epochs)) {
       clear();
       epochs = envelope.epochs();
     }
     Message message = envelope.message();
-    if (message instanceof Message.Acknowledge newest) {
-      acknowledge = newest;
-    } else if (message instanceof Message.Probe newest) {
-      probe = newest;
+    if (message instanceof Message.Acknowledge latest) {
+      acknowledge = latest;
+    } else if (message instanceof Message.Probe latest) {
+      probe = latest;
     } else if (message instanceof Message.Fetch || message instanceof Message.View) {
       add(message, requests, MAX_REQUESTS);
     } else if (message instanceof Message.Vouch || message instanceof Message.Doubt) {
@@ -62,7 +73,10 @@ final class Outbox {
     }
   }
 
-  /** Takes the next batch: control messages, then entries up to the batch size, at least one. */
+  /**
+   * Removes and encodes the next batch: all control messages, then entries up to the batch size.
+   * One message with entries always fits.
+   */
   Wire.Batch next() {
     List<Message> messages = new ArrayList<>();
     if (acknowledge != null) {
@@ -81,7 +95,7 @@ final class Outbox {
     return BatchCodec.encode(epochs, messages, acks);
   }
 
-  /** Whether more than half of its own room is in use. */
+  /** Returns whether more than half of the guaranteed capacity is in use. */
   boolean congested() {
     return entryBytes > options.queueBytes() / 2;
   }
@@ -95,22 +109,22 @@ final class Outbox {
     return message instanceof Message.Data || message instanceof Message.Forward;
   }
 
-  /** How many messages with entries were dropped so far. */
+  /** Returns how many messages with entries were dropped so far. */
   long dropped() {
     return dropped;
   }
 
-  /** Its own room. */
+  /** Returns the guaranteed capacity. */
   long capacityBytes() {
     return options.queueBytes();
   }
 
-  /** Bytes of entries that wait. */
+  /** Returns the size of the queued entries. */
   long entryBytes() {
     return entryBytes;
   }
 
-  /** Forgets everything, without counting it. */
+  /** Discards all messages, without counting them as dropped. */
   void clear() {
     entries.clear();
     requests.clear();
@@ -121,13 +135,13 @@ final class Outbox {
     entryBytes = 0;
   }
 
-  /** The peer is of a release that does not know of vouching. */
-  void withoutVouches() {
+  /** Discards the queued vouches and doubts, for a peer that does not take part in vouching. */
+  void discardVouches() {
     vouches.clear();
   }
 
-  private static void add(Message message, ArrayDeque<Message> queue, int most) {
-    if (queue.size() < most) {
+  private static void add(Message message, ArrayDeque<Message> queue, int limit) {
+    if (queue.size() < limit) {
       queue.add(message);
     }
   }

@@ -1,10 +1,10 @@
 package io.picsou.transport.internal.peer;
 
 /**
- * Room that all outboxes of an endpoint share, beyond what each has of its own. The schedule may
- * give one peer a long stretch of large entries while nothing waits for the others; but peers that
- * are stuck, which may be all of the faulty ones, must not keep a whole window each. Driver thread
- * only.
+ * A memory budget that all outboxes of an endpoint share, so that one may exceed its guaranteed
+ * capacity. The schedule can give one peer a long run of large entries while the other queues are
+ * empty. The budget is shared so that stuck peers, which may be all the faulty ones, cannot each
+ * hold a whole send window. Only the driver thread may use it.
  */
 final class OutboxPool {
   private final long limitBytes;
@@ -18,7 +18,7 @@ final class OutboxPool {
     return usedBytes + bytes <= limitBytes;
   }
 
-  /** Notes that an outbox has grown, or shrunk if negative. */
+  /** Records that an outbox has grown by the given bytes, or shrunk if they are negative. */
   void use(long bytes) {
     usedBytes += bytes;
   }

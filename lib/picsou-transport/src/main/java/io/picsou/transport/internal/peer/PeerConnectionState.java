@@ -6,28 +6,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether a peer is connected, and what of that is worth a warning: a restart is normal, a peer
- * that stays away is not. The driver thread tells it; any thread may ask.
+ * Tracks whether a peer is connected, and decides which changes to log as warnings. A restart is
+ * normal, but a refused handshake or a long outage is not. The driver thread updates the state, and
+ * any thread may read it.
  */
 final class PeerConnectionState {
-  /** How long a peer may be away that was there before. */
+  /** How long a previously connected peer may be unreachable before a warning is logged. */
   static final long RESTART_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /** How long one may be away that has never come: its address may be wrong. */
+  /**
+   * The same for a peer that has never connected. It is shorter, because the address may be wrong.
+   */
   static final long START_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnectionState.class);
 
   private final Object peer;
   private final AtomicLong connections = new AtomicLong();
-  private boolean away;
-  private long awaySinceNanos;
+  private boolean down;
+  private long downSinceNanos;
   private boolean warned;
   private volatile boolean connected;
   private volatile String state = "not connected yet";
 
   /**
-   * @param peer its text names the peer in the log
+   * @param peer an object whose {@code toString} names the peer in the log
    */
   PeerConnectionState(Object peer) {
     this.peer = peer;
@@ -37,30 +40,33 @@ final class PeerConnectionState {
     connections.incrementAndGet();
     connected = true;
     state = "connected";
-    away = false;
+    down = false;
     warned = false;
     LOG.info("{}: connected", peer);
   }
 
   /**
-   * The peer is not connected, or still not.
+   * Records that the peer has disconnected, or that another attempt to connect has failed.
    *
-   * @param wrong whether it will not come by itself
+   * @param misconfigured whether the problem needs a change of configuration, and so deserves a
+   *     warning at once
    */
-  void away(String why, boolean wrong, long nowNanos) {
-    boolean news = !why.equals(state);
+  void disconnected(String reason, boolean misconfigured, long nowNanos) {
+    boolean changed = !reason.equals(state);
     connected = false;
-    state = why;
-    if (!away) {
-      away = true;
-      awaySinceNanos = nowNanos;
+    state = reason;
+    if (!down) {
+      down = true;
+      downSinceNanos = nowNanos;
     }
-    long patience = connections.get() > 0 ? RESTART_NANOS : START_NANOS;
-    if (wrong ? news : !warned && nowNanos - awaySinceNanos >= patience) {
+    long warnAfterNanos = connections.get() > 0 ? RESTART_NANOS : START_NANOS;
+    boolean overdue = !warned && nowNanos - downSinceNanos >= warnAfterNanos;
+    boolean warn = misconfigured ? changed : overdue;
+    if (warn) {
       warned = true;
-      LOG.warn("{}: {}", peer, why);
-    } else if (news) {
-      LOG.info("{}: {}", peer, why);
+      LOG.warn("{}: {}", peer, reason);
+    } else if (changed) {
+      LOG.info("{}: {}", peer, reason);
     }
   }
 
@@ -68,12 +74,12 @@ final class PeerConnectionState {
     return connected;
   }
 
-  /** How often it was connected. */
+  /** Returns how many times the peer has connected. */
   long connections() {
     return connections.get();
   }
 
-  /** In words, with the reason. */
+  /** Returns the state as text, with the reason if the connection is down. */
   String state() {
     return state;
   }

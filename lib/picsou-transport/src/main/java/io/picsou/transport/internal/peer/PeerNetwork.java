@@ -35,20 +35,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The peers of one endpoint: who is connected, what waits for whom. Every endpoint knows all
- * replicas of the link that it may exchange messages with; a sender dials every receiver, and of
- * two receivers the higher id dials the lower, so that each pair shares one stream. Driver thread
- * only, but for {@link #status} and {@link #newSession}.
+ * The connections and send queues of one endpoint. It routes the core's messages to peers, passes
+ * received messages to a {@link Listener}, and applies backpressure when receivers are slow.
+ *
+ * <p>Each pair of peers shares one stream: a sender dials every receiver, and of two receivers the
+ * one with the higher ID dials. Only the driver thread may use this class, unless a method says
+ * otherwise.
  */
 public final class PeerNetwork {
-  /** Bytes that may have arrived without being handled yet. */
+  /** The maximum bytes that connections may read ahead of the driver. */
   static final long INBOUND_BYTES = 8L << 20;
 
-  /** Takes what peers send. */
+  /** Receives the messages and events of all peers. */
   public interface Listener {
     void handle(Envelope envelope, long nowNanos);
 
-    /** A peer is connected; some releases cannot vouch for entries. */
+    /** Called when a peer has connected. Peers of older releases cannot vouch for entries. */
     void greeted(Peer peer, boolean vouches);
 
     void report(Evidence evidence, String detail);
@@ -57,25 +59,28 @@ public final class PeerNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
 
   private final EndpointIdentity identity;
-  private final HandshakeValidator greeting;
+  private final HandshakeValidator validator;
   private final Driver driver;
-  private final Listener inlet;
+  private final Listener listener;
   private final AckEncoder acks = new AckEncoder();
   private final InboundBudget budget = new InboundBudget(INBOUND_BYTES);
   private final Map<Peer, RemotePeer> remotes = new LinkedHashMap<>();
 
-  /** Those that something waits for: with many peers, no cycle looks at all of them. */
+  /** The peers that have queued messages or are still congested. A cycle visits only these. */
   private final List<RemotePeer> busy = new ArrayList<>();
 
   private final List<Dialer> dialers = new ArrayList<>();
-  private final ArrayDeque<DeferredBatch> withheld = new ArrayDeque<>();
+  private final ArrayDeque<DeferredBatch> deferred = new ArrayDeque<>();
   private final ProofVerifier proofs;
-  private ConnectionAcceptor reception;
+  private ConnectionAcceptor acceptor;
 
-  /** Until when messages are kept for peers that have not come yet. */
+  /**
+   * The end of the grace period after the start, during which messages are queued for peers that
+   * have not connected yet.
+   */
   private final long graceEndNanos;
 
-  private boolean grace = true;
+  private boolean inGracePeriod = true;
 
   private long batchesSent;
   private long batchesReceived;
@@ -86,16 +91,16 @@ public final class PeerNetwork {
   private long dropped;
   private long unjudged;
 
-  /** A batch of a sender that is not handled yet. */
+  /** A sender's batch whose handling is deferred because of congestion. */
   private record DeferredBatch(PeerSession session, PeerSession.Inbound batch) {}
 
-  public PeerNetwork(EndpointIdentity identity, Driver driver, Listener inlet, long nowNanos) {
+  public PeerNetwork(EndpointIdentity identity, Driver driver, Listener listener, long nowNanos) {
     this.graceEndNanos = nowNanos + identity.options().connection().connectTimeout().toNanos();
     this.identity = identity;
-    this.greeting = new HandshakeValidator(identity);
+    this.validator = new HandshakeValidator(identity);
     this.proofs = proofs(identity);
     this.driver = driver;
-    this.inlet = inlet;
+    this.listener = listener;
     OutboxPool pool = new OutboxPool(identity.options().link().sendWindowBytes());
     if (identity.self().side() == Side.RECEIVING) {
       addRemotes(identity.link().sending(), Side.SENDING, pool);
@@ -103,7 +108,7 @@ public final class PeerNetwork {
     addRemotes(identity.link().receiving(), Side.RECEIVING, pool);
   }
 
-  /** Only receivers take in entries. */
+  /** Returns the verifier of commit proofs, or null for a sender or if no keys are configured. */
   private static ProofVerifier proofs(EndpointIdentity identity) {
     Link link = identity.link();
     List<SigningCluster> signers = identity.options().signers();
@@ -135,39 +140,39 @@ public final class PeerNetwork {
     }
   }
 
-  /** Starts to dial those that this endpoint dials. */
+  /** Creates a dialer for each peer that this endpoint must dial. */
   public void dial(Dialer.Channels channels, long nowNanos) {
     Peer self = identity.self();
-    PeerAddressResolver places = new DnsAddressResolver(identity.options().places(), driver);
+    PeerAddressResolver dnsResolver = new DnsAddressResolver(identity.options().places(), driver);
     for (RemotePeer remote : remotes.values()) {
       Peer peer = remote.peer();
       if (peer.side() == Side.RECEIVING
           && (self.side() == Side.SENDING || peer.replica() < self.replica())) {
-        PeerAddressResolver whereabouts =
+        PeerAddressResolver resolver =
             remote.address().isEmpty()
-                ? places
-                : PeerAddressResolver.ofAddressed(
+                ? dnsResolver
+                : PeerAddressResolver.forConfiguredAddress(
                     identity.link().receiving(), peer.replica(), driver);
-        dialers.add(new Dialer(remote, this, channels, whereabouts, nowNanos));
+        dialers.add(new Dialer(remote, this, channels, resolver, nowNanos));
       }
     }
   }
 
-  /** Lets others dial this endpoint; the result is to be served. */
-  public ConnectionAcceptor receive() {
-    reception = new ConnectionAcceptor(this, driver);
-    return reception;
+  /** Creates the gRPC service through which peers dial this endpoint. The caller must serve it. */
+  public ConnectionAcceptor createAcceptor() {
+    acceptor = new ConnectionAcceptor(this, driver);
+    return acceptor;
   }
 
   public EndpointIdentity identity() {
     return identity;
   }
 
-  HandshakeValidator greeting() {
-    return greeting;
+  HandshakeValidator validator() {
+    return validator;
   }
 
-  /** Any thread. */
+  /** Creates a session. Any thread may call this. */
   PeerSession newSession(PeerSession.Owner owner) {
     return new PeerSession(owner, driver, budget, proofs);
   }
@@ -178,7 +183,7 @@ public final class PeerNetwork {
 
   void connected(Wire.Hello hello) {
     connections++;
-    inlet.greeted(HandshakeValidator.peer(hello), hello.getVouches());
+    listener.greeted(HandshakeValidator.peer(hello), hello.getVouches());
   }
 
   public void send(Envelope envelope) {
@@ -192,8 +197,9 @@ public final class PeerNetwork {
   }
 
   /**
-   * A batch has come in. What a sender sends waits while too much waits for peers already, and its
-   * sender with it: every entry that is taken in is to be forwarded to all of them.
+   * Handles a received batch. A receiver forwards every entry from a sender to all other receivers,
+   * so it defers senders' batches while those receivers are congested. A deferred batch counts
+   * against the inbound budget, which slows its sender down.
    */
   void received(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
     RemotePeer remote = from.peer() == null ? null : remotes.get(from.peer());
@@ -202,16 +208,16 @@ public final class PeerNetwork {
       if (batch.ping()) {
         from.send(Wire.Batch.getDefaultInstance());
       }
-      if (from.peer().side() == Side.SENDING && (!withheld.isEmpty() || congested(nowNanos))) {
-        withheld.add(new DeferredBatch(from, batch));
+      if (from.peer().side() == Side.SENDING && (!deferred.isEmpty() || congested(nowNanos))) {
+        deferred.add(new DeferredBatch(from, batch));
         return;
       }
     }
-    take(from, batch, nowNanos);
+    process(from, batch, nowNanos);
   }
 
-  /** Handles a batch, unless its sender is gone since. */
-  private void take(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
+  /** Handles a batch, or drops it if its session is no longer the peer's current one. */
+  private void process(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
     RemotePeer remote = from.peer() == null ? null : remotes.get(from.peer());
     if (remote != null && remote.session() == from) {
       batchesReceived++;
@@ -229,11 +235,11 @@ public final class PeerNetwork {
       corrupt += content.corrupt();
       Evidence evidence = new Evidence(peer, Evidence.Rule.WRONG_PAYLOAD, 0);
       for (int i = 0; i < content.corrupt(); i++) {
-        inlet.report(evidence, content.problem());
+        listener.report(evidence, content.problem());
       }
     }
     for (ProofVerifier.Breach breach : content.breaches()) {
-      inlet.report(
+      listener.report(
           new Evidence(peer, breach.rule(), breach.sequence()), "entry " + breach.sequence());
     }
     if (content.unjudged() > 0 && unjudged == 0) {
@@ -245,16 +251,17 @@ public final class PeerNetwork {
     }
     unjudged += content.unjudged();
     for (Message message : content.messages()) {
-      inlet.handle(new Envelope(peer, content.epochs(), message), nowNanos);
+      listener.handle(new Envelope(peer, content.epochs(), message), nowNanos);
     }
   }
 
   /**
-   * Whether too much waits for receivers, so that whoever makes entries should pause. Those that
-   * are only slow are waited for, or they would be left behind and have to be helped, which costs
-   * all of them more ({@link Tally#isWorthAPause}). One that stays congested may be faulty, and
-   * what is dropped for it is repaired; unless these are more than u, or the strategy repairs
-   * nothing.
+   * Returns whether the queues to receivers are so long that no new entries should be accepted.
+   *
+   * <p>The endpoint pauses for receivers that are merely slow, because letting them fall behind and
+   * catch up later costs everyone more. A receiver that stays congested may be faulty, so its
+   * messages are dropped and repaired later. The pause is unlimited only if congested receivers
+   * have a stake above u, or if the strategy repairs no losses.
    */
   public boolean congested(long nowNanos) {
     Cluster receiving = identity.link().receiving();
@@ -264,7 +271,7 @@ public final class PeerNetwork {
       if (remote.congested() && remote.peer().side() == Side.RECEIVING) {
         slow.add(remote.peer().replica());
       }
-      if (remote.worthAPause(nowNanos) && remote.peer().side() == Side.RECEIVING) {
+      if (remote.warrantsPause(nowNanos) && remote.peer().side() == Side.RECEIVING) {
         waitedFor.add(remote.peer().replica());
       }
     }
@@ -276,9 +283,9 @@ public final class PeerNetwork {
   }
 
   /**
-   * Whether it is of use to send: receivers with the stake of a QUACK are connected. At first all
-   * but u are waited for, or all where nothing repairs what a late one misses, so that a start does
-   * not look like losses; but not for ever, they may be down.
+   * Returns whether enough receivers are connected to start sending. After the grace period, the
+   * stake of a QUACK is enough. During it, all but a stake of u are required, or all if the
+   * strategy repairs no losses, so that a normal start does not look like message loss.
    */
   public boolean reachable() {
     Cluster receiving = identity.link().receiving();
@@ -288,58 +295,61 @@ public final class PeerNetwork {
         stake += receiving.stake(remote.peer().replica());
       }
     }
-    long spared = repairs() ? receiving.thresholds().u() : 0;
-    long awaited = receiving.totalStake() - spared;
-    return stake >= (grace ? awaited : receiving.quackStake());
+    long mayBeMissing = repairs() ? receiving.thresholds().u() : 0;
+    long required = receiving.totalStake() - mayBeMissing;
+    return stake >= (inGracePeriod ? required : receiving.quackStake());
   }
 
-  /** Dials and gives up; whatever is due. */
+  /** Runs the timers for dialing, handshakes and the grace period. */
   public void run(long nowNanos) {
     for (Dialer dialer : dialers) {
       dialer.run(nowNanos);
     }
-    if (reception != null) {
-      reception.run(nowNanos);
+    if (acceptor != null) {
+      acceptor.run(nowNanos);
     }
-    if (grace && nowNanos - graceEndNanos >= 0) {
-      grace = false;
-      remotes.values().forEach(RemotePeer::stopWaiting);
+    if (inGracePeriod && nowNanos - graceEndNanos >= 0) {
+      inGracePeriod = false;
+      remotes.values().forEach(RemotePeer::stopQueueingIfDown);
     }
   }
 
-  /** Writes what there is, and takes in what senders sent if that relieved a congestion. */
+  /** Writes queued messages, and handles deferred batches if that has relieved the congestion. */
   public void flush(long nowNanos) {
     do {
       busy.removeIf(remote -> !flush(remote, nowNanos));
-    } while (resume(nowNanos));
+    } while (processDeferred(nowNanos));
   }
 
-  /** Returns whether something still waits. */
+  /** Returns whether the peer is still busy. */
   private boolean flush(RemotePeer remote, long nowNanos) {
     long sentBefore = remote.batchesSent();
     long droppedBefore = remote.dropped();
-    boolean waits = remote.flush(nowNanos);
+    boolean stillBusy = remote.flush(nowNanos);
     batchesSent += remote.batchesSent() - sentBefore;
     dropped += remote.dropped() - droppedBefore;
-    return waits;
+    return stillBusy;
   }
 
-  /** Returns whether anything was taken in. */
-  private boolean resume(long nowNanos) {
-    boolean taken = false;
-    while (!withheld.isEmpty() && !congested(nowNanos)) {
-      DeferredBatch next = withheld.poll();
-      take(next.session(), next.batch(), nowNanos);
-      taken = true;
+  /**
+   * Handles deferred batches in order until the network is congested. Returns whether it handled
+   * any.
+   */
+  private boolean processDeferred(long nowNanos) {
+    boolean processed = false;
+    while (!deferred.isEmpty() && !congested(nowNanos)) {
+      DeferredBatch next = deferred.poll();
+      process(next.session(), next.batch(), nowNanos);
+      processed = true;
     }
-    return taken;
+    return processed;
   }
 
-  /** How long nothing is due by itself. */
+  /** Returns the nanoseconds until the next timer is due. */
   public long idleNanos(long nowNanos) {
-    long idle = grace ? until(graceEndNanos, nowNanos) : Long.MAX_VALUE;
-    if (reception != null) {
-      idle = Math.min(idle, until(reception.deadlineNanos(), nowNanos));
+    long idle = inGracePeriod ? until(graceEndNanos, nowNanos) : Long.MAX_VALUE;
+    if (acceptor != null) {
+      idle = Math.min(idle, until(acceptor.deadlineNanos(), nowNanos));
     }
     for (Dialer dialer : dialers) {
       idle = Math.min(idle, until(dialer.deadlineNanos(), nowNanos));
@@ -350,7 +360,10 @@ public final class PeerNetwork {
     return idle;
   }
 
-  /** The time left to a deadline, {@link Long#MAX_VALUE} standing for none. */
+  /**
+   * Returns the time until a deadline. {@link Long#MAX_VALUE} stands for no deadline, in both
+   * argument and result.
+   */
   public static long until(long deadlineNanos, long nowNanos) {
     return deadlineNanos == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, deadlineNanos - nowNanos);
   }
@@ -365,32 +378,32 @@ public final class PeerNetwork {
         corrupt,
         evidence,
         connections,
-        reception == null ? 0 : reception.refusals());
+        acceptor == null ? 0 : acceptor.refusals());
   }
 
-  /** Whether any sender has ever been connected. Any thread. */
+  /** Returns whether any sender has ever been connected. Any thread may call this. */
   public boolean hasMetSender() {
     return remotes.values().stream()
-        .anyMatch(remote -> remote.peer().side() == Side.SENDING && remote.met());
+        .anyMatch(remote -> remote.peer().side() == Side.SENDING && remote.wasEverConnected());
   }
 
-  /** Any thread may read their figures. */
+  /** Returns all peers. Any thread may call this and read their metrics. */
   public Collection<RemotePeer> remotes() {
     return remotes.values();
   }
 
-  /** One line per peer. Any thread. */
+  /** Returns one line of status per peer. Any thread may call this. */
   public String status() {
     return remotes.values().stream().map(RemotePeer::status).collect(Collectors.joining("\n"));
   }
 
-  /** Ends every stream; does not wait. */
+  /** Closes every stream without waiting. */
   public void close(Status status) {
     dialers.forEach(Dialer::close);
     remotes.values().forEach(remote -> remote.close(status));
   }
 
-  /** Waits until dialled connections have released what they held. */
+  /** Waits up to a second until the outgoing connections have released their resources. */
   public void awaitClosed() throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
     for (Dialer dialer : dialers) {

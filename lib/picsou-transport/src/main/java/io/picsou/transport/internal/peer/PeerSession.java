@@ -17,19 +17,22 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
 /**
- * One stream with one peer, dialled or accepted. gRPC's callbacks only decode, verify and post
- * events; all else, writing included, is up to the driver thread.
+ * One bidirectional gRPC stream with a peer, either dialed or accepted. gRPC's callbacks only
+ * decode and verify batches, and post them as events. The driver thread does everything else,
+ * including all writes.
  */
 final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch> {
-  /** Whoever made the session. Called by the driver thread. */
+  /** The dialer or acceptor that created the session. Only the driver thread calls it. */
   interface Owner {
-    /** The peer's first batch came; its hello is empty if it had none. */
+    /**
+     * Called for the peer's first batch. If the batch has no hello, the argument is an empty one.
+     */
     void greeted(PeerSession session, Wire.Hello hello, long nowNanos);
 
-    /** The peer sent a batch after the first. */
+    /** Called for every batch after the first. */
     void received(PeerSession session, Inbound batch, long nowNanos);
 
-    /** The stream is over. Also called after {@link #close}. */
+    /** Called when the stream has ended, even if {@link PeerSession#close} ended it. */
     void closed(PeerSession session, Status status, long nowNanos);
   }
 
@@ -37,7 +40,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
    * A decoded batch.
    *
    * @param bytes its size on the wire
-   * @param readAhead whether the next batch was asked for already
+   * @param readAhead whether the next batch has already been requested
    */
   record Inbound(BatchCodec.Decoded content, boolean ping, int bytes, boolean readAhead) {}
 
@@ -49,7 +52,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
   private boolean greeted;
   private SocketAddress caller;
 
-  /** Asked only once the peer has answered. */
+  /** Valid only after the peer has responded. */
   private Supplier<SSLSession> tlsSession = () -> null;
 
   /** Driver thread only. */
@@ -59,7 +62,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
   private boolean closed;
 
   /**
-   * @param proofs refuses entries, or null to take them as they come
+   * @param proofs verifies commit proofs, or null to accept entries without them
    */
   PeerSession(Owner owner, Driver driver, InboundBudget budget, ProofVerifier proofs) {
     this.proofs = proofs;
@@ -68,7 +71,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     this.budget = budget;
   }
 
-  /** The dialling end. */
+  /** Sets up the stream of a dialed session. */
   @Override
   public void beforeStart(ClientCallStreamObserver<Wire.Batch> requests) {
     stream = requests;
@@ -76,12 +79,15 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     requests.setOnReadyHandler(driver::wake);
   }
 
-  /** The dialling end; before anything is sent. */
+  /** Attaches the call of a dialed session. Call this before anything is sent. */
   void dialled(ClientCall<?, ?> call) {
     tlsSession = () -> GrpcFactory.tlsSession(call.getAttributes());
   }
 
-  /** The accepting end; before the driver sees the session. */
+  /**
+   * Records the remote address of an accepted session. Call this before the driver sees the
+   * session.
+   */
   void calledFrom(SocketAddress address) {
     caller = address;
   }
@@ -91,13 +97,13 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     return caller;
   }
 
-  /** The accepting end. */
+  /** Sets up the stream of an accepted session. */
   void serve(ServerCallStreamObserver<Wire.Batch> responses, SSLSession tls) {
     stream = responses;
     tlsSession = () -> tls;
     responses.disableAutoRequest();
     responses.setOnReadyHandler(driver::wake);
-    responses.setOnCancelHandler(() -> over(Status.CANCELLED));
+    responses.setOnCancelHandler(() -> postClosed(Status.CANCELLED));
     responses.request(1);
   }
 
@@ -112,7 +118,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     int bytes = batch.getSerializedSize();
     BatchCodec.Decoded decoded = BatchCodec.decode(batch);
     BatchCodec.Decoded content = proofs == null ? decoded : decoded.filtered(proofs);
-    boolean readAhead = budget.take(bytes);
+    boolean readAhead = budget.charge(bytes);
     Inbound inbound = new Inbound(content, batch.getPing(), bytes, readAhead);
     driver.post(now -> owner.received(this, inbound, now));
     if (readAhead) {
@@ -122,15 +128,15 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
 
   @Override
   public void onError(Throwable error) {
-    over(Status.fromThrowable(error));
+    postClosed(Status.fromThrowable(error));
   }
 
   @Override
   public void onCompleted() {
-    over(Status.UNAVAILABLE.withDescription("the peer ended the stream"));
+    postClosed(Status.UNAVAILABLE.withDescription("the peer ended the stream"));
   }
 
-  private void over(Status status) {
+  private void postClosed(Status status) {
     driver.post(now -> owner.closed(this, status, now));
   }
 
@@ -145,15 +151,21 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     }
   }
 
-  /** Says that a batch is handled: the peer may send another. */
+  /**
+   * Releases a handled batch from the inbound budget, and requests the next one unless that was
+   * already done.
+   */
   void handled(Inbound batch) {
-    budget.giveBack(batch.bytes());
+    budget.release(batch.bytes());
     if (!batch.readAhead() && !closed) {
       stream.request(1);
     }
   }
 
-  /** That of the connection, once the peer has sent its hello; null without TLS. */
+  /**
+   * Returns the TLS session, or null for plaintext. Call this only after the peer has sent its
+   * hello.
+   */
   SSLSession tlsSession() {
     return tlsSession.get();
   }
@@ -163,13 +175,13 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     return peer;
   }
 
-  /** The hello was accepted. Only now are further batches read. */
+  /** Marks the hello as accepted. No further batch is read before this call. */
   void accept(Peer accepted) {
     peer = accepted;
     stream.request(1);
   }
 
-  /** Ends the stream; a peer that dialled is told the status. */
+  /** Ends the stream. If the peer dialed, it receives the status. */
   void close(Status status) {
     if (closed) {
       return;
@@ -182,7 +194,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     }
   }
 
-  /** Marks that the stream has ended by itself. */
+  /** Records that gRPC has already ended the stream. */
   void ended() {
     closed = true;
   }

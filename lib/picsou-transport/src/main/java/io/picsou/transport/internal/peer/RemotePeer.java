@@ -7,8 +7,8 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.transport.Wire;
 
 /**
- * One peer as an endpoint sees it: the session with it, if there is one, and what waits to be sent.
- * Driver thread only, but for {@link #status}.
+ * An endpoint's state for one peer: the current session, if any, and the send queue. Only the
+ * driver thread may use it, unless a method says otherwise.
  */
 public final class RemotePeer {
   private static final Wire.Batch PING = Wire.Batch.newBuilder().setPing(true).build();
@@ -17,22 +17,22 @@ public final class RemotePeer {
   private final String address;
   private final Outbox outbox;
   private final Congestion congestion;
-  private final PeerConnectionState presence = new PeerConnectionState(this);
+  private final PeerConnectionState state = new PeerConnectionState(this);
   private PeerSession session;
   private long incarnation;
 
   /**
-   * Whether messages are kept for the peer: while it is connected, and at first, because peers that
-   * start together take a moment to find each other.
+   * Whether messages are queued for the peer. This holds while it is connected, and also during the
+   * grace period after the start, because peers that start together need a moment to connect.
    */
-  private boolean expected = true;
+  private boolean queueing = true;
 
   private boolean challenged;
   private long challengedAtNanos;
   private long batchesSent;
-  private long droppedWhileAway;
+  private long droppedWhileDown;
 
-  /** Whether the network has it among those that something waits for. */
+  /** Whether the peer is in the network's list of busy peers. */
   private boolean busy;
 
   private volatile long dropped;
@@ -70,54 +70,59 @@ public final class RemotePeer {
     session = accepted;
     incarnation = hello.getIncarnation();
     if (!hello.getVouches()) {
-      outbox.withoutVouches();
+      outbox.discardVouches();
     }
     challenged = false;
-    expected = true;
-    presence.connected();
+    queueing = true;
+    state.connected();
   }
 
-  /** Whether it has ever been connected. Any thread. */
-  boolean met() {
-    return presence.connections() > 0;
+  /** Returns whether the peer has ever been connected. Any thread may call this. */
+  boolean wasEverConnected() {
+    return state.connections() > 0;
   }
 
   /**
-   * Forgets the session and what was meant for it: the peer may have lost its memory.
+   * Forgets the session and discards the queued messages, because the peer may have restarted and
+   * lost its state.
    *
-   * @param wrong whether it will not come back by itself
+   * @param misconfigured whether the problem needs a change of configuration
    */
-  void disconnected(String why, boolean wrong, long nowNanos) {
+  void disconnected(String reason, boolean misconfigured, long nowNanos) {
     session = null;
-    stopWaiting();
-    presence.away(why, wrong, nowNanos);
+    stopQueueingIfDown();
+    state.disconnected(reason, misconfigured, nowNanos);
   }
 
-  /** Keeps nothing for a peer that is not there; without effect on one that is. */
-  void stopWaiting() {
+  /** Stops queueing messages until the peer connects. It has no effect on a connected peer. */
+  void stopQueueingIfDown() {
     if (session == null) {
-      expected = false;
+      queueing = false;
       outbox.clear();
     }
   }
 
-  /** Returns whether it is busy from now on, and was not before. */
+  /**
+   * Queues a message, or drops it if the peer is down. Returns true if the peer was not busy
+   * before.
+   */
   boolean add(Envelope envelope) {
-    if (expected) {
+    if (queueing) {
       outbox.add(envelope);
     } else if (Outbox.hasEntries(envelope.message())) {
-      droppedWhileAway++;
+      droppedWhileDown++;
     }
-    boolean news = !busy;
+    boolean becameBusy = !busy;
     busy = true;
-    return news;
+    return becameBusy;
   }
 
   /**
-   * Writes what there is, as long as the connection takes it. Also notes since when the peer has
-   * been congested, so it is to be called in every cycle while it is busy.
+   * Writes queued messages while the stream is ready. It also tracks how long the peer has been
+   * congested, so it must be called in every cycle while the peer is busy.
    *
-   * @return whether it still is: something waits, or it has not taken enough since it was congested
+   * @return whether the peer is still busy: messages are queued, or it has not yet recovered from
+   *     congestion
    */
   boolean flush(long nowNanos) {
     long before = outbox.entryBytes();
@@ -127,32 +132,39 @@ public final class RemotePeer {
     }
     congestion.observe(outbox.congested(), before - outbox.entryBytes(), nowNanos);
     queuedBytes = outbox.entryBytes();
-    dropped = outbox.dropped() + droppedWhileAway;
+    dropped = outbox.dropped() + droppedWhileDown;
     busy = !outbox.isEmpty() || congestion.lasts();
     return busy;
   }
 
-  /** When {@link #worthAPause} changes by itself. */
+  /**
+   * Returns the time at which {@link #warrantsPause} turns false unless the peer makes progress.
+   */
   long deadlineNanos(long nowNanos) {
     return congestion.deadlineNanos(outbox.congested(), nowNanos);
   }
 
-  /** Whether so much waits for the peer that whoever makes entries should pause. */
+  /** Returns whether the peer's queue is more than half full. */
   boolean congested() {
     return outbox.congested();
   }
 
-  /** Whether the peer is slow, and a pause is of use ({@link Congestion}). */
-  boolean worthAPause(long nowNanos) {
+  /**
+   * Returns whether the peer is congested, but not for so long that the endpoint has stopped
+   * waiting for it.
+   */
+  boolean warrantsPause(long nowNanos) {
     return congestion.isWorthAPause(outbox.congested(), nowNanos);
   }
 
-  /** Whether a newcomer is the endpoint that is connected already and just reconnects. */
+  /**
+   * Returns whether a caller is the same endpoint as the connected one, and is merely reconnecting.
+   */
   boolean isIncarnation(long other) {
     return incarnation == other;
   }
 
-  /** Asks the connected peer for a sign of life, because somebody else claims to be it. */
+  /** Pings the connected peer, because another caller claims the same replica ID. */
   void challenge(long nowNanos) {
     if (!challenged) {
       challenged = true;
@@ -161,11 +173,15 @@ public final class RemotePeer {
     }
   }
 
+  /** Records that a batch has arrived, which answers any pending challenge. */
   void heard() {
     challenged = false;
   }
 
-  /** Whether the challenge stayed unanswered for so long. */
+  /**
+   * Returns whether the ping of {@link #challenge} has been unanswered for longer than the given
+   * time.
+   */
   boolean silentFor(long nanos, long nowNanos) {
     return challenged && nowNanos - challengedAtNanos > nanos;
   }
@@ -176,26 +192,15 @@ public final class RemotePeer {
     }
   }
 
-  /** Any thread. */
-  public PeerMetrics figures() {
+  /** Returns the peer's metrics. Any thread may call this. */
+  public PeerMetrics metrics() {
     return new PeerMetrics(
-        presence.isConnected() ? 1 : 0,
-        presence.state(),
-        presence.connections(),
-        queuedBytes,
-        dropped);
+        state.isConnected() ? 1 : 0, state.state(), state.connections(), queuedBytes, dropped);
   }
 
-  /** For people. Any thread. */
+  /** Returns a readable status. Any thread may call this. */
   String status() {
-    return this
-        + ": "
-        + presence.state()
-        + ", "
-        + queuedBytes
-        + " B queued, "
-        + dropped
-        + " dropped";
+    return this + ": " + state.state() + ", " + queuedBytes + " B queued, " + dropped + " dropped";
   }
 
   @Override

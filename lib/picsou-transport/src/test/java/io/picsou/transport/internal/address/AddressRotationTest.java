@@ -11,37 +11,39 @@ class AddressRotationTest {
   private static final HostPort A2 = new HostPort("a", 2);
   private static final HostPort B1 = new HostPort("b", 1);
 
-  private final AddressRotation places = new AddressRotation();
+  private final AddressRotation rotation = new AddressRotation();
 
   @Test
   void areTriedInTurnAndOnceARound() {
-    places.begin(List.of(A1, A2, B1));
-    assertThat(List.of(places.next(), places.next(), places.next())).containsExactly(A1, A2, B1);
-    assertThat(places.isOver()).isTrue();
-    assertThat(places.next()).isNull();
+    rotation.begin(List.of(A1, A2, B1));
+    assertThat(List.of(rotation.next(), rotation.next(), rotation.next()))
+        .containsExactly(A1, A2, B1);
+    assertThat(rotation.isOver()).isTrue();
+    assertThat(rotation.next()).isNull();
   }
 
   @Test
   void beginWhereThePeerWasLast() {
-    places.begin(List.of(A1, A2, B1));
-    places.next();
-    places.next();
-    places.found();
-    assertThat(places.isOver()).as("the next search is a new round").isTrue();
+    rotation.begin(List.of(A1, A2, B1));
+    rotation.next();
+    rotation.next();
+    rotation.found();
+    assertThat(rotation.isOver()).as("the next search is a new round").isTrue();
 
-    places.begin(List.of(A1, A2, B1));
-    assertThat(List.of(places.next(), places.next(), places.next())).containsExactly(A2, A1, B1);
+    rotation.begin(List.of(A1, A2, B1));
+    assertThat(List.of(rotation.next(), rotation.next(), rotation.next()))
+        .containsExactly(A2, A1, B1);
 
-    places.found();
-    places.begin(List.of(A1, A2));
-    assertThat(places.next()).as("a place that is gone is not tried").isEqualTo(A1);
+    rotation.found();
+    rotation.begin(List.of(A1, A2));
+    assertThat(rotation.next()).as("a place that is gone is not tried").isEqualTo(A1);
   }
 
   @Test
   void ofASilentHostAreLeftOut() {
-    places.begin(List.of(A1, A2, B1));
-    places.next();
-    places.hostIsSilent();
-    assertThat(places.next()).isEqualTo(B1);
+    rotation.begin(List.of(A1, A2, B1));
+    rotation.next();
+    rotation.skipCurrentHost();
+    assertThat(rotation.next()).isEqualTo(B1);
   }
 }

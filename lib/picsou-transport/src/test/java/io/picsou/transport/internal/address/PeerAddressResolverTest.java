@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PeerAddressResolverTest {
-  private static List<String> homesOfFirst(String... addresses) {
-    return toListen("", addresses);
+  private static List<String> candidatesOfFirst(String... addresses) {
+    return listenAddresses("", addresses);
   }
 
-  private static List<String> toListen(String listen, String... addresses) {
+  private static List<String> listenAddresses(String listen, String... addresses) {
     List<Replica> replicas =
         IntStream.range(0, addresses.length)
             .mapToObj(i -> new Replica(i, addresses[i], 1))
@@ -29,7 +29,7 @@ class PeerAddressResolverTest {
     Cluster sending = new Cluster("a", 0, List.of(new Replica(0, "", 1)), none);
     Link link = new Link("a-to-b", sending, new Cluster("b", 0, replicas, none));
     EndpointOptions options = EndpointOptions.defaults().withListen(listen);
-    return PeerAddressResolver.toListen(EndpointIdentity.of(link, Peer.receiver(0), options))
+    return PeerAddressResolver.listenAddresses(EndpointIdentity.of(link, Peer.receiver(0), options))
         .stream()
         .map(HostPort::toString)
         .toList();
@@ -37,24 +37,24 @@ class PeerAddressResolverTest {
 
   @Test
   void aReceiverKeepsItsPortAtTheHostsOfTheOthers() {
-    assertThat(homesOfFirst("b0:7100", "b1:7101", "b2:7102", "b1:7103"))
+    assertThat(candidatesOfFirst("b0:7100", "b1:7101", "b2:7102", "b1:7103"))
         .containsExactly("b0:7100", "b1:7100", "b2:7100");
   }
 
   /** Or senders would take the place of their own connections to older receivers. */
   @Test
   void aReceiverThatSharesItsPortNumberStays() {
-    assertThat(homesOfFirst("b0:7100", "b1:7100", "b2:7102")).containsExactly("b0:7100");
+    assertThat(candidatesOfFirst("b0:7100", "b1:7100", "b2:7102")).containsExactly("b0:7100");
   }
 
   @Test
   void malformedAddressesOfOthersDoNotMatter() {
-    assertThat(homesOfFirst("b0:7100", "b1", "http://b2/x", "")).containsExactly("b0:7100");
+    assertThat(candidatesOfFirst("b0:7100", "b1", "http://b2/x", "")).containsExactly("b0:7100");
   }
 
   @Test
   void itListensWhereItIsTold() {
-    assertThat(toListen("0.0.0.0:7100-7101", "b0:1", "b1:2"))
+    assertThat(listenAddresses("0.0.0.0:7100-7101", "b0:1", "b1:2"))
         .containsExactlyElementsOf(Stream.of(7100, 7101).map(port -> "0.0.0.0:" + port).toList());
   }
 }

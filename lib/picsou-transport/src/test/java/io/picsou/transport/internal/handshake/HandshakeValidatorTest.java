@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class HandshakeValidatorTest {
   private final Link link = Loopback.link("l", 3, 2);
   private final EndpointOptions options = EndpointOptions.defaults();
-  private final HandshakeValidator greeting =
+  private final HandshakeValidator validator =
       new HandshakeValidator(EndpointIdentity.of(link, Peer.receiver(1), options));
 
   private Wire.Hello hello(Peer peer) {
@@ -21,15 +21,15 @@ class HandshakeValidatorTest {
   }
 
   private void assertRefused(Wire.Hello hello, Status.Code code, String text) {
-    Status refusal = greeting.refusal(hello, null);
+    Status refusal = validator.refusal(hello, null);
     assertThat(refusal.getCode()).isEqualTo(code);
     assertThat(refusal.getDescription()).contains(text);
   }
 
   @Test
   void everyOtherReplicaOfTheLinkIsWelcome() {
-    assertThat(greeting.refusal(hello(Peer.sender(2)), null)).isNull();
-    assertThat(greeting.refusal(hello(Peer.receiver(0)), null)).isNull();
+    assertThat(validator.refusal(hello(Peer.sender(2)), null)).isNull();
+    assertThat(validator.refusal(hello(Peer.receiver(0)), null)).isNull();
     assertThat(HandshakeValidator.peer(hello(Peer.sender(2)))).isEqualTo(Peer.sender(2));
   }
 
@@ -37,11 +37,11 @@ class HandshakeValidatorTest {
   @Test
   void onlyThoseWhoLookForAnotherReceiverAreMisdirected() {
     Wire.Hello hello = hello(Peer.sender(0));
-    assertThat(greeting.isMisdirected(hello)).isFalse();
-    assertThat(greeting.isMisdirected(hello.toBuilder().setWanted(1).build())).isFalse();
-    assertThat(greeting.isMisdirected(hello.toBuilder().setWanted(0).build())).isTrue();
+    assertThat(validator.isMisdirected(hello)).isFalse();
+    assertThat(validator.isMisdirected(hello.toBuilder().setWanted(1).build())).isFalse();
+    assertThat(validator.isMisdirected(hello.toBuilder().setWanted(0).build())).isTrue();
     Wire.Hello other = hello.toBuilder().setWanted(1).setLink("other").build();
-    assertThat(greeting.isMisdirected(other)).isTrue();
+    assertThat(validator.isMisdirected(other)).isTrue();
   }
 
   @Test

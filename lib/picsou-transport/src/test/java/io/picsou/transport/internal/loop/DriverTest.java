@@ -77,9 +77,9 @@ class DriverTest {
     driver.start(new Idle());
     driver.post(now -> running.countDown());
     assertThat(running.await(10, TimeUnit.SECONDS)).isTrue();
-    double with = Driver.runningPerProcessor();
+    double with = Driver.runningPerCpu();
     assertThat(with).isPositive();
     driver.close();
-    assertThat(Driver.runningPerProcessor()).isLessThan(with);
+    assertThat(Driver.runningPerCpu()).isLessThan(with);
   }
 }

@@ -8,9 +8,9 @@ class InboundBudgetTest {
   @Test
   void readingAheadEndsWithTheBudget() {
     InboundBudget budget = new InboundBudget(100);
-    assertThat(budget.take(60)).isTrue();
-    assertThat(budget.take(60)).isFalse();
-    budget.giveBack(60);
-    assertThat(budget.take(10)).isTrue();
+    assertThat(budget.charge(60)).isTrue();
+    assertThat(budget.charge(60)).isFalse();
+    budget.release(60);
+    assertThat(budget.charge(10)).isTrue();
   }
 }

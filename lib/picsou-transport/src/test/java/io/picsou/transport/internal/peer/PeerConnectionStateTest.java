@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class PeerConnectionStateTest {
   private static final long SECOND = 1_000_000_000;
 
-  private final PeerConnectionState presence = new PeerConnectionState("receiver 7");
+  private final PeerConnectionState state = new PeerConnectionState("receiver 7");
 
   /** What a call logs; tests log to standard error. */
   private static String log(Runnable call) {
@@ -26,40 +26,43 @@ class PeerConnectionStateTest {
     return written.toString(StandardCharsets.UTF_8);
   }
 
-  private String away(String why, boolean wrong, long seconds) {
-    return log(() -> presence.away(why, wrong, seconds * SECOND));
+  private String disconnected(String reason, boolean misconfigured, long seconds) {
+    return log(() -> state.disconnected(reason, misconfigured, seconds * SECOND));
   }
 
   @Test
   void aRestartIsNormal() {
-    assertThat(log(presence::connected)).contains("INFO", "receiver 7: connected");
-    assertThat(away("disconnected", false, 100)).contains("INFO", "receiver 7: disconnected");
-    assertThat(away("not reachable", false, 101)).contains("INFO", "receiver 7: not reachable");
-    assertThat(away("not reachable", false, 159)).isEmpty();
-    assertThat(log(presence::connected)).contains("INFO");
-    assertThat(presence.connections()).isEqualTo(2);
+    assertThat(log(state::connected)).contains("INFO", "receiver 7: connected");
+    assertThat(disconnected("disconnected", false, 100))
+        .contains("INFO", "receiver 7: disconnected");
+    assertThat(disconnected("not reachable", false, 101))
+        .contains("INFO", "receiver 7: not reachable");
+    assertThat(disconnected("not reachable", false, 159)).isEmpty();
+    assertThat(log(state::connected)).contains("INFO");
+    assertThat(state.connections()).isEqualTo(2);
   }
 
   @Test
   void whoStaysAwayIsAWarningOnce() {
-    presence.connected();
-    away("not reachable", false, 100);
+    state.connected();
+    disconnected("not reachable", false, 100);
 
-    assertThat(away("not reachable", false, 160)).contains("WARN", "receiver 7: not reachable");
-    assertThat(away("not reachable", false, 220)).isEmpty();
-    assertThat(presence.isConnected()).isFalse();
-    assertThat(presence.state()).isEqualTo("not reachable");
+    assertThat(disconnected("not reachable", false, 160))
+        .contains("WARN", "receiver 7: not reachable");
+    assertThat(disconnected("not reachable", false, 220)).isEmpty();
+    assertThat(state.isConnected()).isFalse();
+    assertThat(state.state()).isEqualTo("not reachable");
   }
 
   @Test
   void whoNeverCameMayHaveAnotherAddress() {
-    assertThat(away("not reachable", false, 0)).contains("INFO");
-    assertThat(away("not reachable", false, 10)).contains("WARN");
+    assertThat(disconnected("not reachable", false, 0)).contains("INFO");
+    assertThat(disconnected("not reachable", false, 10)).contains("WARN");
   }
 
   @Test
   void aRefusalIsAWarningAtOnce() {
-    assertThat(away("refused: the links differ", true, 0)).contains("WARN");
-    assertThat(away("refused: the links differ", true, 5)).isEmpty();
+    assertThat(disconnected("refused: the links differ", true, 0)).contains("WARN");
+    assertThat(disconnected("refused: the links differ", true, 5)).isEmpty();
   }
 }

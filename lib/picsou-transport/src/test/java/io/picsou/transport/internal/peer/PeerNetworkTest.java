@@ -43,7 +43,7 @@ class PeerNetworkTest {
   private static final int QUEUE = 2;
 
   private final Driver driver = new Driver("test", () -> 0);
-  private final Listener inlet = new Listener();
+  private final Listener listener = new Listener();
   private final PeerNetwork network = network();
   private final FakeStream fromSender = new FakeStream();
   private final FakeStream fromOther = new FakeStream();
@@ -81,7 +81,7 @@ class PeerNetworkTest {
     EndpointOptions options =
         Loopback.options().withBatching(new BatchOptions(COST, Duration.ZERO, (long) QUEUE * COST));
     return new PeerNetwork(
-        EndpointIdentity.of(link, Peer.receiver(0), options), driver, inlet, START);
+        EndpointIdentity.of(link, Peer.receiver(0), options), driver, listener, START);
   }
 
   private static Cluster cluster(String id, int size) {
@@ -104,7 +104,7 @@ class PeerNetworkTest {
   void isTakenInAtOnceWhileNobodyIsSlow() {
     receive(sender, 1);
 
-    assertThat(inlet.handled).containsExactly(1L);
+    assertThat(listener.handled).containsExactly(1L);
     assertThat(fromSender.requested).as("its sender may send more").isEqualTo(1);
   }
 
@@ -114,7 +114,7 @@ class PeerNetworkTest {
 
     receive(sender, 1);
 
-    assertThat(inlet.handled).isEmpty();
+    assertThat(listener.handled).isEmpty();
     assertThat(fromSender.requested).isZero();
   }
 
@@ -128,7 +128,7 @@ class PeerNetworkTest {
     toSlow.room = QUEUE;
     network.flush(START);
 
-    assertThat(inlet.handled).containsExactly(1L, 2L, 3L);
+    assertThat(listener.handled).containsExactly(1L, 2L, 3L);
     assertThat(fromSender.requested).isEqualTo(2);
     assertThat(fromOther.requested).isEqualTo(1);
   }
@@ -141,11 +141,11 @@ class PeerNetworkTest {
     toSlow.room = QUEUE;
     network.remote(SLOW).flush(START);
     receive(sender, 2);
-    assertThat(inlet.handled).isEmpty();
+    assertThat(listener.handled).isEmpty();
 
     network.flush(START);
 
-    assertThat(inlet.handled).containsExactly(1L, 2L);
+    assertThat(listener.handled).containsExactly(1L, 2L);
   }
 
   /** Peers do not make entries, and what they tell relieves others. */
@@ -156,7 +156,7 @@ class PeerNetworkTest {
     Message ack = new Message.Acknowledge(new Ack(0, 0, new long[0]));
     network.received(slow, inbound(ack), START);
 
-    assertThat(inlet.handled).containsExactly(-1L);
+    assertThat(listener.handled).containsExactly(-1L);
   }
 
   @Test
@@ -168,10 +168,10 @@ class PeerNetworkTest {
     assertThat(network.idleNanos(START)).isLessThanOrEqualTo(Congestion.PATIENCE_NANOS);
 
     network.flush(end - 1);
-    assertThat(inlet.handled).isEmpty();
+    assertThat(listener.handled).isEmpty();
 
     network.flush(end);
-    assertThat(inlet.handled).containsExactly(1L);
+    assertThat(listener.handled).containsExactly(1L);
     assertThat(network.congested(end)).isFalse();
   }
 
@@ -184,7 +184,7 @@ class PeerNetworkTest {
 
     network.flush(START + 100 * Congestion.PATIENCE_NANOS);
 
-    assertThat(inlet.handled).isEmpty();
+    assertThat(listener.handled).isEmpty();
   }
 
   @Test
@@ -197,7 +197,7 @@ class PeerNetworkTest {
     toSlow.room = QUEUE;
     network.flush(START);
 
-    assertThat(inlet.handled).containsExactly(2L);
+    assertThat(listener.handled).containsExactly(2L);
   }
 
   private void congest() {

@@ -52,20 +52,20 @@ class RemotePeerTest {
     remote.flush(START);
 
     assertThat(remote.congested()).isFalse();
-    assertThat(remote.worthAPause(START)).isFalse();
+    assertThat(remote.warrantsPause(START)).isFalse();
     assertThat(remote.deadlineNanos(START)).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
   void aPauseLastsUntilPatienceEnds() {
     add(HALF + 1);
-    assertThat(remote.worthAPause(START)).as("congested since just now").isTrue();
+    assertThat(remote.warrantsPause(START)).as("congested since just now").isTrue();
 
     remote.flush(START);
 
     assertThat(remote.deadlineNanos(START)).isEqualTo(END);
-    assertThat(remote.worthAPause(END - 1)).isTrue();
-    assertThat(remote.worthAPause(END)).isFalse();
+    assertThat(remote.warrantsPause(END - 1)).isTrue();
+    assertThat(remote.warrantsPause(END)).isFalse();
     assertThat(remote.congested()).as("and yet it is").isTrue();
   }
 
@@ -77,7 +77,7 @@ class RemotePeerTest {
     take(1, START + 1);
 
     assertThat(stream.written).hasSize(1);
-    assertThat(remote.worthAPause(START + 1)).isFalse();
+    assertThat(remote.warrantsPause(START + 1)).isFalse();
   }
 
   /** One step is two entries here: after a single one, the old patience goes on. */
@@ -89,8 +89,8 @@ class RemotePeerTest {
     add(1);
     remote.flush(START + 2);
 
-    assertThat(remote.worthAPause(END - 1)).isTrue();
-    assertThat(remote.worthAPause(END)).isFalse();
+    assertThat(remote.warrantsPause(END - 1)).isTrue();
+    assertThat(remote.warrantsPause(END)).isFalse();
   }
 
   @Test
@@ -101,7 +101,7 @@ class RemotePeerTest {
     add(2);
     remote.flush(END);
 
-    assertThat(remote.worthAPause(END)).isTrue();
+    assertThat(remote.warrantsPause(END)).isTrue();
     assertThat(remote.deadlineNanos(END)).isEqualTo(END + Congestion.PATIENCE_NANOS);
   }
 
@@ -110,13 +110,13 @@ class RemotePeerTest {
     add(CAPACITY);
     remote.flush(START);
     take(2, END);
-    assertThat(remote.worthAPause(END)).as("a step, but still congested").isFalse();
+    assertThat(remote.warrantsPause(END)).as("a step, but still congested").isFalse();
 
     take(HALF, END + 1);
     add(HALF);
     remote.flush(END + 2);
 
-    assertThat(remote.worthAPause(END + 2)).isTrue();
+    assertThat(remote.warrantsPause(END + 2)).isTrue();
   }
 
   @Test
@@ -130,7 +130,7 @@ class RemotePeerTest {
     remote.flush(START + 1);
 
     assertThat(remote.congested()).isFalse();
-    assertThat(remote.worthAPause(START + 1)).isFalse();
+    assertThat(remote.warrantsPause(START + 1)).isFalse();
     assertThat(remote.dropped()).as("messages with entries").isEqualTo(HALF + 1);
   }
 
