@@ -20,7 +20,7 @@ class BoundProcessIT {
 
   @TempDir private Path directory;
 
-  /** What stands for the JVM of the tests: starts a process, says which, and waits. */
+  /** The parent JVM of the test: it starts a process, prints its ID, and waits. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Process child = BoundProcess.start(SLEEPER, Path.of(args[0]));
     System.out.println(child.pid());
@@ -39,8 +39,8 @@ class BoundProcessIT {
                     BoundProcessIT.class.getName(),
                     directory.resolve("output").toString()))
             .start();
-    try (BufferedReader said = parent.inputReader()) {
-      ProcessHandle child = ProcessHandle.of(Long.parseLong(said.readLine())).orElseThrow();
+    try (BufferedReader output = parent.inputReader()) {
+      ProcessHandle child = ProcessHandle.of(Long.parseLong(output.readLine())).orElseThrow();
       await().until(() -> child.info().command().orElse("").endsWith("sleep"));
       parent.destroyForcibly().waitFor();
       assertThat(child.onExit()).succeedsWithin(Duration.ofSeconds(10));

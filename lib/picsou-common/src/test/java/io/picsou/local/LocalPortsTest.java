@@ -11,10 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LocalPortsTest {
-  /** Two class loaders share as little as two processes do. */
+  /** Two class loaders stand in for two processes, because they share no static state either. */
   @Test
   @SuppressWarnings("unchecked")
-  void twoProcessesGetDifferentOnes() throws Exception {
+  void twoProcessesGetDifferentPorts() throws Exception {
     URL classes = LocalPorts.class.getProtectionDomain().getCodeSource().getLocation();
     List<Integer> all = new ArrayList<>();
     for (int process = 0; process < 2; process++) {
@@ -27,7 +27,7 @@ class LocalPortsTest {
   }
 
   @Test
-  void aRangeLeavesOutWhatIsTaken() throws Exception {
+  void aRangeSkipsPortsInUse() throws Exception {
     int before = LocalPorts.next();
     while (before % 100 > 90) {
       before = LocalPorts.next(); // until the ports after it are in the same block

@@ -4,14 +4,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Finds programs that {@code make install} brings. */
+/** Finds the programs that the install scripts provide. */
 public final class InstalledProgram {
   private InstalledProgram() {}
 
   /**
-   * Where a program is: on PATH, or where the install script of this checkout puts it.
+   * Returns the path of a program, from PATH or from where this checkout's install script puts it.
    *
-   * @param product what the script is named after, such as etcd
+   * @param product the product in the script's name, such as etcd
    */
   public static Path find(String product, String name) {
     Stream<Path> onPath = Stream.of(System.getenv("PATH").split(":")).map(Path::of);

@@ -28,7 +28,7 @@ class ConnectorClassesTest {
   }
 
   @Test
-  void anUnknownNameIsAnErrorWithThoseThereAre() {
+  void anUnknownNameListsTheInstalledConnectors() {
     assertThatThrownBy(() -> ConnectorClasses.installed().find("EtcdSauce"))
         .isInstanceOf(ClassNotFoundException.class)
         .hasMessageContaining("there is no class EtcdSauce")
@@ -36,7 +36,7 @@ class ConnectorClassesTest {
   }
 
   @Test
-  void anAmbiguousNameIsAnErrorWithAllThatItMayMean() throws Exception {
+  void anAmbiguousNameListsAllMatches() throws Exception {
     ConnectorClasses two =
         new ConnectorClasses(List.of(EtcdSourceConnector.class, Other.EtcdSourceConnector.class));
     assertThatThrownBy(() -> two.find("EtcdSource"))

@@ -27,13 +27,16 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 
-/** A source that counts, and a sink that remembers; tests reach the tasks through probes. */
+/**
+ * A source that emits numbers, and a sink that records them. Tests observe and control the tasks
+ * through probes.
+ */
 public final class FakeConnectors {
   private static final Map<String, Probe> probes = new ConcurrentHashMap<>();
 
   private FakeConnectors() {}
 
-  /** What a test sees of one connector's task, and how it makes it behave. */
+  /** The observed state of one connector's task, and the switches that control its behavior. */
   public static final class Probe {
     public final List<Long> values = new CopyOnWriteArrayList<>();
     public final List<Long> offsets = new CopyOnWriteArrayList<>();
@@ -171,7 +174,7 @@ public final class FakeConnectors {
     }
   }
 
-  /** Takes everything; calls safe what the probe allows. */
+  /** Accepts all records, and confirms them up to the probe's limit. */
   public static final class Sink extends SinkConnector {
     private Map<String, String> settings;
 

@@ -75,7 +75,7 @@ class OffsetsFileTest {
   }
 
   @Test
-  void whatIsFoundIsWrittenAgainBecauseAFailedSyncMayHaveLostIt() throws IOException {
+  void rewritesTheFileOnOpenInCaseASyncHadFailed() throws IOException {
     try (OffsetsFile offsets = OffsetsFile.open(file)) {
       offsets.confirmed("source", released(0, record(RSM, 1)));
       offsets.save();
@@ -101,7 +101,7 @@ class OffsetsFileTest {
   }
 
   @Test
-  void notesNothingBeforeItIsSaved() {
+  void unsavedOffsetsAreNotPersisted() {
     try (OffsetsFile offsets = OffsetsFile.open(file)) {
       offsets.confirmed("source", released(0, record(RSM, 1)));
     }
@@ -120,7 +120,7 @@ class OffsetsFileTest {
   }
 
   @Test
-  void secondUserIsTurnedAway() {
+  void secondUserIsRejected() {
     try (OffsetsFile first = OffsetsFile.open(file)) {
       assertThat(first.next("t")).isZero();
       assertThatThrownBy(() -> OffsetsFile.open(file))

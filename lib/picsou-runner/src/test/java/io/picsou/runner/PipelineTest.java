@@ -70,7 +70,7 @@ class PipelineTest {
   }
 
   @Test
-  void isNotDrainedBeforeEverySourceHasLooked() {
+  void isNotDrainedBeforeEverySourceHasPolled() {
     probe("source").limit = RECORDS;
     probe("source").awake = new CountDownLatch(1);
     start(source("source", "t"), sink("sink", "t"));
@@ -80,7 +80,7 @@ class PipelineTest {
   }
 
   @Test
-  void sourceHearsOfARecordOnlyOnceEverySinkHasConfirmedIt() {
+  void commitsARecordOnlyAfterEverySinkHasConfirmedIt() {
     Probe slow = probe("slow");
     slow.safe = 15;
     probe("source").limit = 100;
@@ -161,7 +161,7 @@ class PipelineTest {
   }
 
   @Test
-  void otherConnectorsGoOnAndStatisticsTellWhoDoesNot() throws Exception {
+  void otherConnectorsContinueAndProgressShowsTheFailedOne() throws Exception {
     probe("bad").fatal = new IllegalStateException("disk full");
     probe("good").limit = RECORDS;
     start(source("bad", "t"), source("good", "u"), sink("bad-sink", "t"), sink("good-sink", "u"));
@@ -194,7 +194,7 @@ class PipelineTest {
   }
 
   @Test
-  void failedSinkHoldsUpNoOtherAndReadsOnAfterARestart() {
+  void failedSinkBlocksNoOtherAndResumesAfterARestart() {
     probe("bad").safe = 42;
     probe("source").limit = 100;
     start(source("source", "t"), sink("bad", "t"), sink("good", "t"));
@@ -215,7 +215,7 @@ class PipelineTest {
   }
 
   @Test
-  void failedSinkIsAskedOnceMoreWhatIsSafe() {
+  void failedSinkGetsAFinalPreCommit() {
     probe("source").limit = 100;
     probe("sink").safe = 0;
     start(source("source", "t"), sink("sink", "t"));
@@ -239,7 +239,7 @@ class PipelineTest {
         Pipeline.start(
             List.of(source("source", "t"), sink("sink", "t")), options(200), failed::add);
     await().until(() -> probe("sink").values.size() == 200);
-    // One more batch was polled and waits at the topic's door.
+    // One more batch was polled, and waits for room in the topic.
     await().until(() -> probe("source").polled.get() == 210);
     assertThat(probe("sink").values).hasSize(200);
     probe("sink").safe = Long.MAX_VALUE;
@@ -270,7 +270,7 @@ class PipelineTest {
     assertThat(probe("sink").values.subList(110, 195)).isEqualTo(range(26, 110));
   }
 
-  /** A sink that goes back again and again must not have the whole log read each time. */
+  /** A sink that seeks back repeatedly must not cause a read of the whole log each time. */
   @Test
   void rewindReadsLittleMoreThanItNeeds() {
     probe("source").limit = 5_000;

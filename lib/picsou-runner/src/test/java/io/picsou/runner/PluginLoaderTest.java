@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class PluginLoaderTest {
   @Test
-  void takesGoodFiles() {
+  void acceptsValidFiles() {
     ConnectorFile withConverter =
         file(
             "sink",

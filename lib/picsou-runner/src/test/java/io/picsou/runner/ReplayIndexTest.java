@@ -23,7 +23,7 @@ class ReplayIndexTest {
   }
 
   @Test
-  void beginsAtTheBeginningIfItKnowsNoBetterPlace() {
+  void fallsBackToTheStartOfTheTopic() {
     index.passed(position(1_000));
 
     assertThat(index.before(999).next()).isZero();
@@ -31,7 +31,7 @@ class ReplayIndexTest {
   }
 
   @Test
-  void goesOnWhereAReaderStopped() {
+  void resumesWhereAReplayStopped() {
     index.passed(position(1_000));
     index.ended(position(1_050));
     index.ended(position(1_020));

@@ -21,13 +21,13 @@ class StatisticsFileTest {
 
   @TempDir private Path directory;
 
-  /** What a task shows. */
+  /** The MBean of a task. */
   public interface Counter {
-    /** So many entries. */
+    /** Returns the number of entries. */
     long getEntries();
   }
 
-  private void show(String name, Runnable whenRead) throws JMException {
+  private void register(String name, Runnable whenRead) throws JMException {
     StandardMBean bean =
         new StandardMBean(() -> 7, Counter.class, false) {
           @Override
@@ -47,7 +47,7 @@ class StatisticsFileTest {
     }
   }
 
-  private void hide(String name) {
+  private void unregister(String name) {
     try {
       if (server.isRegistered(name(name))) {
         server.unregisterMBean(name(name));
@@ -58,9 +58,9 @@ class StatisticsFileTest {
   }
 
   @AfterEach
-  void hideAll() {
-    hide("one");
-    hide("two");
+  void unregisterAll() {
+    unregister("one");
+    unregister("two");
   }
 
   private Path write() throws IOException {
@@ -69,11 +69,11 @@ class StatisticsFileTest {
     return file;
   }
 
-  /** Whichever is read first, the other one has gone when its turn comes. */
+  /** Whichever bean is read first unregisters the other one. */
   @Test
-  void leavesOutWhatEndsMeanwhile() throws Exception {
-    show("one", () -> hide("two"));
-    show("two", () -> hide("one"));
+  void skipsBeansThatAreUnregisteredMeanwhile() throws Exception {
+    register("one", () -> unregister("two"));
+    register("two", () -> unregister("one"));
 
     assertThat(StatisticsFile.read(write()).links().values())
         .singleElement()
@@ -81,8 +81,8 @@ class StatisticsFileTest {
   }
 
   @Test
-  void saysThatACounterIsBroken() throws Exception {
-    show(
+  void reportsACounterThatCannotBeRead() throws Exception {
+    register(
         "one",
         () -> {
           throw new IllegalStateException("broken");

@@ -4,7 +4,9 @@ import io.picsou.core.protocol.Protocol;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
-/** Runs a protocol whose time goes by faster, so that a test need not wait out its patience. */
+/**
+ * Wraps a protocol so that its clock runs faster, and a test need not wait for its real timeouts.
+ */
 final class AcceleratedClock {
   private static final int FACTOR = 20;
 
@@ -18,7 +20,8 @@ final class AcceleratedClock {
             (proxy, method, arguments) -> {
               int last = arguments == null ? -1 : arguments.length - 1;
               if (last >= 0 && method.getParameterTypes()[last] == long.class) {
-                arguments[last] = FACTOR * (long) arguments[last]; // the time, wherever it is given
+                arguments[last] =
+                    FACTOR * (long) arguments[last]; // the last long parameter is the time
               }
               try {
                 Object result = method.invoke(core, arguments);

@@ -11,16 +11,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A sender that could send for ever, and a receiver that nobody polls. */
+/**
+ * Checks that memory stays bounded when a sender has endless input and the receiver is not polled.
+ */
 @Timeout(60)
 class BackPressureIT {
   private static final int PAYLOAD = 100_000;
   private static final long WINDOW = 2L << 20;
   private static final long QUEUE = 1L << 20;
 
-  /**
-   * What a receiver delivers ahead, what it holds in its window, and what one cycle adds to both.
-   */
+  /** The receiver's delivery queue and receive window, plus what one cycle can add to them. */
   private static final long RECEIVER_BYTES = ReceiverEndpoint.DELIVERY_BYTES + 2 * WINDOW;
 
   private static EndpointOptions options(LinkOptions.Acks acks) {
@@ -43,7 +43,7 @@ class BackPressureIT {
 
   @ParameterizedTest
   @EnumSource
-  void whatIsUnderWayIsBoundedAndNothingIsLost(LinkOptions.Acks acks) throws InterruptedException {
+  void boundsBytesInFlightAndLosesNothing(LinkOptions.Acks acks) throws InterruptedException {
     Link link = Loopback.link("pressure", 1, 1);
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options(acks), 0);
         SenderEndpoint sender = SenderEndpoint.open(link, 0, options(acks), 0)) {

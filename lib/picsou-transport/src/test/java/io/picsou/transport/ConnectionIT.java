@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who gets a connection and who does not, over real sockets. */
+/** Checks which peers are accepted and which are refused, over real sockets. */
 @Timeout(60)
 class ConnectionIT {
   private final Link link = Loopback.link("l", 2, 1);
@@ -31,15 +31,15 @@ class ConnectionIT {
   }
 
   @Test
-  void aLinkWithAnotherIdIsRefusedByNameOfTheSetting() throws InterruptedException {
+  void refusesAnotherLinkIdAndNamesTheSetting() throws InterruptedException {
     Link other = new Link("m", link.sending(), link.receiving());
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0);
-        SenderEndpoint stranger = SenderEndpoint.open(other, 0, options, 0);
+        SenderEndpoint otherLink = SenderEndpoint.open(other, 0, options, 0);
         SenderEndpoint sender = SenderEndpoint.open(link, 1, options, 0)) {
       awaitStatus(
-          stranger, "refused: picsou.link.id differs: l at receiver 0, m at sender 0; give both");
+          otherLink, "refused: picsou.link.id differs: l at receiver 0, m at sender 0; give both");
       awaitStatus(sender, "connected");
-      assertThat(stranger.failure()).isNull();
+      assertThat(otherLink.failure()).isNull();
       assertThat(receiver.network().refusals()).isPositive();
       assertThat(receiver.status()).contains("sender 0: not connected yet");
     }
@@ -64,10 +64,10 @@ class ConnectionIT {
     Link smaller = new Link("l", larger, link.receiving());
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0);
         SenderEndpoint striped = SenderEndpoint.open(link, 0, options.withLink(stripe1), 0);
-        SenderEndpoint lonely = SenderEndpoint.open(smaller, 0, options, 0)) {
+        SenderEndpoint smallerCluster = SenderEndpoint.open(smaller, 0, options, 0)) {
       awaitStatus(
           striped, "picsou.stripe differs: " + defaults.stripe() + " at receiver 0, 1 at sender 0");
-      awaitStatus(lonely, "picsou.sending.replicas differs: stakes [1, 1] at receiver 0");
+      awaitStatus(smallerCluster, "picsou.sending.replicas differs: stakes [1, 1] at receiver 0");
       assertThat(receiver.failure()).isNull();
     }
   }
@@ -89,14 +89,14 @@ class ConnectionIT {
   }
 
   @Test
-  void aGhostThatDoesNotAnswerIsReplaced() {
+  void replacesAStaleConnectionThatIgnoresPings() {
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0);
-        ScriptedSender ghost = new ScriptedSender(link, options)) {
-      ghost.awaitAdmitted();
+        ScriptedSender scripted = new ScriptedSender(link, options)) {
+      scripted.awaitAdmitted();
       try (SenderEndpoint sender = SenderEndpoint.open(link, 0, options, 0)) {
         awaitStatus(sender, ": connected");
         assertThat(receiver.network().refusals()).isPositive();
-        assertThatThrownBy(() -> ghost.ended.get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> scripted.ended.get(10, TimeUnit.SECONDS))
             .cause()
             .isInstanceOfSatisfying(
                 StatusRuntimeException.class,
@@ -106,21 +106,21 @@ class ConnectionIT {
   }
 
   @Test
-  void aCorruptFrameIsDroppedAndCountedAndTheStreamGoesOn() throws InterruptedException {
+  void dropsAndCountsACorruptFrameAndKeepsTheStream() throws InterruptedException {
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0);
-        ScriptedSender ghost = new ScriptedSender(link, options)) {
-      ghost.awaitAdmitted();
-      ghost.send(Loopback.run(1, 2, 100), true);
-      ghost.send(Loopback.run(1, 2, 100), false);
+        ScriptedSender scripted = new ScriptedSender(link, options)) {
+      scripted.awaitAdmitted();
+      scripted.send(Loopback.run(1, 2, 100), true);
+      scripted.send(Loopback.run(1, 2, 100), false);
       assertThat(receiver.poll(Duration.ofSeconds(10)).last()).isEqualTo(2);
       await().untilAsserted(() -> assertThat(receiver.network().corrupt()).isEqualTo(1));
       assertThat(receiver.network().evidence()).isEqualTo(1);
-      assertThat(ghost.ended).isNotDone();
+      assertThat(scripted.ended).isNotDone();
     }
   }
 
   @Test
-  void whoeverAnswersAtTheWrongAddressIsRefused() {
+  void refusesAReceiverAtAnotherReceiversAddress() {
     Link pair = Loopback.link("pair", 1, 2);
     List<Replica> replicas = pair.receiving().replicas();
     Cluster swapped =

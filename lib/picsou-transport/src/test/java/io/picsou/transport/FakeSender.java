@@ -12,9 +12,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A protocol that sends every run to receiver 0 and notes what it hears. */
+/** A protocol that sends every frame to receiver 0, and records the messages that it receives. */
 final class FakeSender implements SenderProtocol {
-  final Queue<Envelope> heard = new ConcurrentLinkedQueue<>();
+  final Queue<Envelope> received = new ConcurrentLinkedQueue<>();
   volatile boolean windowFull;
   volatile RuntimeException broken;
   private final ArrayDeque<Envelope> out = new ArrayDeque<>();
@@ -32,7 +32,7 @@ final class FakeSender implements SenderProtocol {
 
   @Override
   public void handle(Envelope envelope, long nowNanos) {
-    heard.add(envelope);
+    received.add(envelope);
   }
 
   @Override

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * As many senders as may lie have other entries in their logs; no receiver delivers any of them.
+ * Byzantine senders, as many as r allows, have forged entries in their logs. No receiver may
+ * deliver one.
  */
 @Tag("slow")
 @Timeout(180)
@@ -22,7 +23,7 @@ class ForgedEntriesIT {
     }
   }
 
-  /** What it missed, its peers vouch for, and bring. */
+  /** The other receivers supply and vouch for the entries that the restarted one missed. */
   @Test
   void twoOfSevenSendersForgeAndAReceiverComesBack() {
     try (LinkFixture fixture = fixture(7).withForgers(0, 4)) {
@@ -34,9 +35,9 @@ class ForgedEntriesIT {
     }
   }
 
-  /** Others vouch in its place once receivers have asked them. */
+  /** Other senders vouch instead of the stopped one, once receivers ask them to. */
   @Test
-  void aSenderIsDownBesides() {
+  void oneSenderForgesAndAnotherIsDown() {
     try (LinkFixture fixture = fixture(7).withForgers(6)) {
       fixture.startAll().awaitDelivered(0, 1_000);
       fixture.stopSender(2);
@@ -46,11 +47,11 @@ class ForgedEntriesIT {
 
   private static LinkFixture fixture(int replicas) {
     Link link = Loopback.link("forged", replicas, replicas);
-    Link lying = new Link(link.id(), mayLie(link.sending()), mayLie(link.receiving()));
-    return new LinkFixture(lying, Loopback.options(), ENTRIES, 100, 50);
+    Link tolerant = new Link(link.id(), byzantine(link.sending()), byzantine(link.receiving()));
+    return new LinkFixture(tolerant, Loopback.options(), ENTRIES, 100, 50);
   }
 
-  private static Cluster mayLie(Cluster cluster) {
+  private static Cluster byzantine(Cluster cluster) {
     return new Cluster(cluster.id(), 0, cluster.replicas(), Thresholds.byzantine(cluster.size()));
   }
 }

@@ -20,14 +20,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A log that jumps to a snapshot, one sender with a gap of its own, one receiver that is late. */
+/**
+ * Replicates a log that jumps to a snapshot. One sender has a larger gap than the others, and one
+ * receiver starts late.
+ */
 @Tag("slow")
 @Timeout(120)
 class GapIT {
   private static final Duration STEP = Duration.ofMillis(20);
   private static final long END = 1_000;
   private static final long START = 1_766_000_000_000_000L;
-  private static final int BEHIND = 500;
+  private static final int ENTRIES_AFTER_START = 500;
 
   private final Link link = Loopback.link("gap", 3, 3);
   private final EndpointOptions options = Loopback.options().withLink(smallRetention());
@@ -36,7 +39,7 @@ class GapIT {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean closed;
 
-  /** Senders no longer have what is before this. */
+  /** The oldest entry that the senders' logs still have. */
   private volatile long oldest = 1;
 
   @AfterEach
@@ -50,7 +53,7 @@ class GapIT {
   }
 
   @Test
-  void everybodyHasTheSameFromTheStartOn() {
+  void allReceiversAgreeFromTheSnapshotOn() {
     List<Long> first = receive(0);
     List<Long> second = receive(1);
     send(0, END);
@@ -63,10 +66,10 @@ class GapIT {
     awaitEnd(late);
 
     List<Long> all = new ArrayList<>(range(1, END));
-    all.addAll(range(START, START + BEHIND));
+    all.addAll(range(START, START + ENTRIES_AFTER_START));
     assertThat(first).isEqualTo(all);
     assertThat(second).isEqualTo(all);
-    assertThat(late).isEqualTo(range(START, START + BEHIND));
+    assertThat(late).isEqualTo(range(START, START + ENTRIES_AFTER_START));
   }
 
   private static LinkOptions smallRetention() {
@@ -87,14 +90,16 @@ class GapIT {
   private void awaitEnd(List<Long> delivered) {
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> !delivered.isEmpty() && last(delivered) == START + BEHIND);
+        .until(() -> !delivered.isEmpty() && last(delivered) == START + ENTRIES_AFTER_START);
   }
 
   private static long last(List<Long> delivered) {
     return delivered.get(delivered.size() - 1);
   }
 
-  /** Offers the log, of which this sender lacks what is between an entry and the start. */
+  /**
+   * Starts a sender whose log lacks the entries between {@code end} and the start of the snapshot.
+   */
   private void send(int replica, long end) {
     SenderProtocol core = options.strategy().sender(link, replica, options.link(), 0);
     SenderEndpoint sender =
@@ -104,17 +109,17 @@ class GapIT {
     start(
         () -> {
           for (long next = 1; !closed; ) {
-            if (next > START + BEHIND) {
+            if (next > START + ENTRIES_AFTER_START) {
               Thread.sleep(STEP.toMillis());
             } else if (sender.offer(entry(next), STEP)) {
               next = next == end ? START : next + 1;
             }
-            help(sender, end);
+            supplyHistory(sender, end);
           }
         });
   }
 
-  private void help(SenderEndpoint sender, long end) throws InterruptedException {
+  private void supplyHistory(SenderEndpoint sender, long end) throws InterruptedException {
     long wanted = sender.historyWanted();
     if (wanted == 0) {
       return;
@@ -155,7 +160,7 @@ class GapIT {
     return LongStream.rangeClosed(first, last).boxed().toList();
   }
 
-  /** What an application does; it ends when its endpoint is closed. */
+  /** An application thread, which ends when its endpoint is closed. */
   private interface Job {
     void run() throws InterruptedException;
   }

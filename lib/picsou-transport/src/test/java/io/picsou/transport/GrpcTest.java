@@ -8,12 +8,15 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 class GrpcTest {
-  /** It takes them if they can be loaded, and says nothing if it has to do without. */
+  /**
+   * The transport silently falls back to NIO if epoll cannot be loaded, so only this test would
+   * notice.
+   */
   @Test
   @EnabledOnOs(
       value = OS.LINUX,
       architectures = {"amd64", "aarch64"})
-  void linuxHasItsOwnEventLoops() {
+  void epollIsAvailableOnLinux() {
     assertThat(Epoll.unavailabilityCause()).isNull();
   }
 }

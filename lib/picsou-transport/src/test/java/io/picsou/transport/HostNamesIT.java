@@ -23,13 +23,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Receivers by name, with the names of {@code src/test/hosts}. */
+/** Addresses receivers by the host names in {@code src/test/hosts}. */
 @Timeout(180)
 class HostNamesIT {
   private static final Duration POLL = Duration.ofSeconds(60);
 
-  /** Time for the first TLS handshakes of a process on a busy machine. */
-  private static final ConnectionOptions PATIENT =
+  /** Allows time for the first TLS handshakes of a process on a busy machine. */
+  private static final ConnectionOptions LONG_TIMEOUT =
       new ConnectionOptions(
           Duration.ofSeconds(20),
           Loopback.QUICK.keepAlive(),
@@ -39,11 +39,15 @@ class HostNamesIT {
           Loopback.QUICK.flowWindowBytes(),
           Loopback.QUICK.maxMessageBytes());
 
-  private static final EndpointOptions PLAIN = EndpointOptions.defaults().withConnection(PATIENT);
+  private static final EndpointOptions PLAIN =
+      EndpointOptions.defaults().withConnection(LONG_TIMEOUT);
 
   @TempDir private Path directory;
 
-  /** Receivers 0 and 1 have names as Docker Swarm makes them; 2 is where the test wants it. */
+  /**
+   * Receivers 0 and 1 have names with underscores, as in Docker Swarm. Receiver 2 has the given
+   * address.
+   */
   private static Link link(String address2) {
     Link local = Loopback.link("l", 1, 3);
     List<Replica> named = new ArrayList<>();
@@ -57,7 +61,7 @@ class HostNamesIT {
         "l", local.sending(), new Cluster(receiving.id(), 0, named, receiving.thresholds()));
   }
 
-  private static void assertCarries(Link link, EndpointOptions[] options, String trouble)
+  private static void assertDelivers(Link link, EndpointOptions[] options, String expectedStatus)
       throws InterruptedException {
     try (ReceiverEndpoint receiver0 = ReceiverEndpoint.open(link, 0, options[0], 0);
         ReceiverEndpoint receiver1 = ReceiverEndpoint.open(link, 1, options[1], 0);
@@ -76,7 +80,7 @@ class HostNamesIT {
           .untilAsserted(
               () ->
                   assertThat(sender.status())
-                      .contains(trouble)
+                      .contains(expectedStatus)
                       .contains("picsou.receiving.replicas"));
       assertThat(sender.failure()).isNull();
     }
@@ -84,8 +88,8 @@ class HostNamesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"no_such_host:1", "http://b/path", "b", "a..b:1"})
-  void onePeersAddressDoesNotKeepTheOthersFromTheirEntries(String address2) throws Exception {
-    assertCarries(
+  void oneBadAddressDoesNotAffectTheOtherReceivers(String address2) throws Exception {
+    assertDelivers(
         link(address2),
         new EndpointOptions[] {PLAIN, PLAIN, PLAIN},
         "receiver 2 at " + address2 + ": not reachable: ");
@@ -94,32 +98,32 @@ class HostNamesIT {
   @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"rsa2048", "ecp384", "ed25519"})
-  void tlsDoesNotMindTheNamesAndTakesEveryKindOfKey(Algorithm algorithm) throws Exception {
+  void tlsIgnoresHostNamesAndSupportsEveryKeyType(Algorithm algorithm) throws Exception {
     TestCertificates certificates = new TestCertificates(directory, "ca", algorithm);
     EndpointOptions[] options = {
       PLAIN.withTls(certificates.of("r", 0)),
       PLAIN.withTls(certificates.of("r", 1)),
       PLAIN.withTls(certificates.of("s", 0))
     };
-    assertCarries(link("no_such_host:1"), options, "no address found for host no_such_host");
+    assertDelivers(link("no_such_host:1"), options, "no address found for host no_such_host");
   }
 
-  /** Java excepts localhost from the proxy by itself, but no other name. */
+  /** Java bypasses the proxy for localhost, but not for other names. */
   @Test
-  void aProxyOfTheWholeProcessIsNotForLinks() throws Exception {
+  void linksBypassTheJvmProxy() throws Exception {
     System.setProperty("https.proxyHost", "127.0.0.1");
     System.setProperty("https.proxyPort", "1");
     try {
-      onePeersAddressDoesNotKeepTheOthersFromTheirEntries("no_such_host:1");
+      oneBadAddressDoesNotAffectTheOtherReceivers("no_such_host:1");
     } finally {
       System.clearProperty("https.proxyHost");
       System.clearProperty("https.proxyPort");
     }
   }
 
-  /** As when Connect gives the task of a lost worker to another one. */
+  /** This happens when Connect moves the task of a failed worker to another one. */
   @Test
-  void aReceiverWhoseHostIsGoneIsFoundAtThatOfAnother() throws Exception {
+  void findsAReceiverThatMovedToAnotherReceiversHost() throws Exception {
     Link link = link("no_such_host:" + LocalPorts.next());
     try (ReceiverEndpoint moved = ReceiverEndpoint.open(link, 2, PLAIN, 0);
         ReceiverEndpoint other = ReceiverEndpoint.open(link, 0, PLAIN, 0);
@@ -137,7 +141,7 @@ class HostNamesIT {
   }
 
   @Test
-  void aReceiverThatCanListenNowhereSaysSo() {
+  void reportsAReceiverThatCannotBindAnyAddress() {
     Link local = Loopback.link("l", 1, 1);
     Cluster lost =
         new Cluster(

@@ -60,7 +60,7 @@ class LinkConfigTest {
   }
 
   @Test
-  void whereSomeMayLieTheOthersBearAsManyFailuresAsTheyCan() {
+  void uDefaultsToTheLargestValueThatRAllows() {
     settings.put("picsou.sending.replicas", "0,1,2,3,4,5,6");
     settings.put("picsou.sending.r", "2");
     assertThat(read(Side.SENDING).link().sending().thresholds()).isEqualTo(Thresholds.byzantine(7));
@@ -83,7 +83,7 @@ class LinkConfigTest {
   }
 
   @Test
-  void receiversMayBeAtSeveralPlaces() {
+  void readsEndpointsForReceiversWithoutAnAddress() {
     settings.remove("picsou.replica.id");
     settings.put("picsou.receiving.replicas", "0,1,2");
     settings.put("picsou.receiving.places", "w0:7100-7109, w1:7100");
@@ -100,7 +100,7 @@ class LinkConfigTest {
   }
 
   @Test
-  void nobodyLingersForSoLongThatHeSeemsDead() {
+  void rejectsALingerTimeAboveTheMaximum() {
     settings.put("picsou.linger.ms", "101");
     assertThatThrownBy(() -> read(Side.SENDING)).hasMessageContaining("picsou.linger.ms");
   }

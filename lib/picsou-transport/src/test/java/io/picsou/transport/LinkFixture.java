@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A whole link with its applications: feeders that offer the same entries at every sender, and
- * drains that check and acknowledge what every receiver delivers.
+ * A whole link with its applications. One thread per sender offers the same entries, and one thread
+ * per receiver checks and acknowledges what is delivered.
  */
 final class LinkFixture implements AutoCloseable {
   private static final Duration STEP = Duration.ofMillis(50);
@@ -48,7 +48,7 @@ final class LinkFixture implements AutoCloseable {
     this.runEntries = runEntries;
   }
 
-  /** The logs of some senders have other entries of the same size. */
+  /** Gives some senders a log with forged entries of the same size. */
   LinkFixture withForgers(Integer... replicas) {
     forgers.addAll(List.of(replicas));
     return this;
@@ -79,12 +79,12 @@ final class LinkFixture implements AutoCloseable {
     start(() -> drain(replica, receiver, after));
   }
 
-  /** Whoever starts from now on starts under another configuration. */
+  /** Sets the configuration for endpoints that start from now on. */
   void configure(Link next) {
     link = next;
   }
 
-  /** Stops a sender; it will go on behind its last QUACK. */
+  /** Stops a sender. When restarted, it resumes after its last QUACK. */
   void stopSender(int replica) {
     SenderEndpoint sender = senders.remove(replica);
     sender.close();
@@ -169,7 +169,7 @@ final class LinkFixture implements AutoCloseable {
     }
   }
 
-  /** What an application does; it ends when its endpoint is closed. */
+  /** An application thread, which ends when its endpoint is closed. */
   private interface Job {
     void run() throws InterruptedException;
   }

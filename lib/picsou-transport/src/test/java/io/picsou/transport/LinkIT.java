@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whole links over real sockets. */
+/** Runs whole links over real sockets. */
 @Timeout(120)
 class LinkIT {
   @Test
@@ -35,7 +35,7 @@ class LinkIT {
   }
 
   @Test
-  void aReceiverThatRestartsGoesOnWhereItWas() {
+  void aRestartedReceiverResumes() {
     try (LinkFixture fixture =
         new LinkFixture(Loopback.link("restart", 4, 4), Loopback.options(), 20_000, 100, 50)) {
       fixture.startAll();
@@ -48,7 +48,7 @@ class LinkIT {
   }
 
   @Test
-  void bigEntriesTravel() {
+  void deliversLargeEntries() {
     try (LinkFixture fixture =
         new LinkFixture(Loopback.link("big", 2, 3), Loopback.options(), 8, 8 << 20, 1)) {
       fixture.startAll().awaitAllDelivered();

@@ -14,9 +14,9 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Links between clusters on this machine, and the entries that travel on them. */
+/** Creates links on the loopback interface, and entries to send over them. */
 public final class Loopback {
-  /** Small pauses, so that tests see reconnects and repairs soon. */
+  /** Short timeouts and backoffs, so that tests see reconnects and repairs soon. */
   public static final ConnectionOptions QUICK =
       new ConnectionOptions(
           Duration.ofSeconds(1),

@@ -13,13 +13,13 @@ import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the two ends of a link show while it works, stands still and ends. */
+/** Checks the metrics of both ends of a link while it stalls, runs and closes. */
 @Timeout(120)
 class MetricsIT {
   private static final long ENTRIES = 1_000;
 
   @Test
-  void showWhetherTheLinkKeepsUp() throws Exception {
+  void reportLagAndConnections() throws Exception {
     try (LinkFixture fixture =
         new LinkFixture(Loopback.link("fig,\"*", 1, 3), Loopback.options(), ENTRIES, 100, 100)) {
       fixture.startSender(0);
@@ -50,7 +50,7 @@ class MetricsIT {
                         .containsEntry("PeersConnected", 2L));
       }
       assertPeers(fixture.sender(0).figures());
-      assertMeanings(fixture.sender(0).figures(), fixture.receiver(0).figures());
+      assertDocumented(fixture.sender(0).figures(), fixture.receiver(0).figures());
       fixture.stopReceiver(1);
       await().until(() -> sender.values().get("PeersAway").equals(2L));
       fixture.startReceiver(1);
@@ -81,12 +81,12 @@ class MetricsIT {
     return peer.get("Connected") + " " + peer.get("State");
   }
 
-  private static void assertMeanings(List<Figures> sender, List<Figures> receiver) {
+  private static void assertDocumented(List<Figures> sender, List<Figures> receiver) {
     Stream.concat(sender.stream(), receiver.stream())
         .forEach(
             figures ->
                 assertThat(figures.values().keySet())
-                    .as("figures of a %s, as the manual has them", figures.type())
+                    .as("documented metrics of a %s", figures.type())
                     .containsExactlyInAnyOrderElementsOf(
                         Meaning.ALL.stream()
                             .filter(meaning -> meaning.types().contains(figures.type()))

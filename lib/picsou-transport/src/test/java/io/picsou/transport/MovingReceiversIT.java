@@ -16,7 +16,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Receivers without an address of their own, as Connect moves them from worker to worker. */
+/**
+ * Checks that receivers without a fixed address are found when Connect moves them between workers.
+ */
 @Timeout(120)
 class MovingReceiversIT {
   private static final int REPLICAS = 3;
@@ -28,7 +30,7 @@ class MovingReceiversIT {
           .withPlaces(List.of(HostPorts.parse("no-such-host.invalid:7100"), range));
 
   @Test
-  void areFoundWhereverTheyAre() throws IOException {
+  void findsAReceiverOnAnotherPort() throws IOException {
     try (LinkFixture fixture = new LinkFixture(link("places"), options, 20_000, 100, 100)) {
       fixture.startAll().awaitDelivered(1, 1_000);
 
@@ -43,7 +45,7 @@ class MovingReceiversIT {
 
   /** Senders of older releases know fixed addresses only. */
   @Test
-  void takeTheirOwnPortsWhateverTheOrder() {
+  void eachReceiverPrefersItsOwnPortInAnyStartOrder() {
     try (LinkFixture fixture = new LinkFixture(link("order"), options, 10, 100, 10)) {
       for (int i : new int[] {2, 0, 1}) {
         fixture.startReceiver(i);
@@ -52,9 +54,9 @@ class MovingReceiversIT {
     }
   }
 
-  /** Several links share the places, as connectors share workers. */
+  /** Several links share the same endpoints, as connectors share workers. */
   @Test
-  void areToldFromThoseOfOtherLinks() {
+  void distinguishesReceiversOfDifferentLinks() {
     try (LinkFixture first = new LinkFixture(link("first"), options, 2_000, 100, 100);
         LinkFixture second = new LinkFixture(link("second"), options, 2_000, 100, 100)) {
       first.startAll();
@@ -65,7 +67,7 @@ class MovingReceiversIT {
   }
 
   @Test
-  void areNamedWhenTheyAreNowhere() {
+  void reportsAReceiverThatIsNotFound() {
     try (LinkFixture fixture = new LinkFixture(link("nowhere"), options, 10, 100, 10)) {
       fixture.startSender(0);
       await()

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Receivers that demand proofs, over real sockets. */
+/** Runs receivers that verify commit proofs, over real sockets. */
 @Timeout(60)
 class ProofIT {
   private final List<KeyPair> keys = new ArrayList<>();
@@ -41,19 +41,19 @@ class ProofIT {
   void aForgedEntryIsRefusedAndTheOtherSenderRepairsIt() throws Exception {
     List<Entry> good = prover.prove(Loopback.run(1, 200, 100).entries());
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0);
-        ScriptedSender liar = new ScriptedSender(link, options)) {
-      liar.awaitAdmitted();
+        ScriptedSender forger = new ScriptedSender(link, options)) {
+      forger.awaitAdmitted();
       List<Entry> forged = new ArrayList<>(good.subList(0, 50));
       Entry third = forged.get(2);
       forged.set(2, new Entry(3, null, new byte[] {66}, third.headers()));
       forged.set(9, Entry.of(10, third.payload()));
-      liar.send(Frame.of(forged), false);
+      forger.send(Frame.of(forged), false);
       Frame first = poll(receiver);
       assertThat(first.last()).isEqualTo(2);
       await().untilAsserted(() -> assertThat(receiver.network().evidence()).isEqualTo(2));
 
-      try (SenderEndpoint honest = SenderEndpoint.open(link, 1, options, 0)) {
-        honest.offer(Frame.of(good), Duration.ofSeconds(1));
+      try (SenderEndpoint correct = SenderEndpoint.open(link, 1, options, 0)) {
+        correct.offer(Frame.of(good), Duration.ofSeconds(1));
         List<Entry> delivered = new ArrayList<>(first.entries());
         while (delivered.size() < 200) {
           delivered.addAll(poll(receiver).entries());

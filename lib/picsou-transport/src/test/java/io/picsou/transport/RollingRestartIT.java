@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A new configuration reaches a running link by one restart after the other. */
+/** Changes the configuration of a running link by a rolling restart. */
 @Tag("slow")
 @Timeout(180)
 class RollingRestartIT {

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sender 0 as nobody should be: it gets admitted by receiver 0, and then answers nothing, as a
- * machine that lost its power, or sends what the test tells it to.
+ * A faulty sender 0. It completes the handshake with receiver 0, and then sends only what the test
+ * tells it to. It never answers pings, like a machine that has lost power.
  */
 final class ScriptedSender implements StreamObserver<Wire.Batch>, AutoCloseable {
   final CompletableFuture<Void> ended = new CompletableFuture<>();

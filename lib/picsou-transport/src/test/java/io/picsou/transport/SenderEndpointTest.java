@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The application's side of a sender, over a core that does as it is told; nobody listens. */
+/** Tests the application's side of a sender, with a fake protocol core and no receiver. */
 @Timeout(30)
 class SenderEndpointTest {
   private static final Duration SOON = Duration.ofSeconds(10);
@@ -27,7 +27,7 @@ class SenderEndpointTest {
   }
 
   @Test
-  void takesRunsInOrderOnly() throws InterruptedException {
+  void acceptsOnlyConsecutiveFrames() throws InterruptedException {
     try (SenderEndpoint sender = open()) {
       assertThat(sender.offer(Loopback.run(1, 3, 8), SOON)).isTrue();
       assertThat(sender.offered()).isEqualTo(3);
@@ -38,7 +38,7 @@ class SenderEndpointTest {
   }
 
   @Test
-  void refusesInTimeWhenTheWindowIsFull() throws InterruptedException {
+  void offerTimesOutWhenTheWindowIsFull() throws InterruptedException {
     core.windowFull = true;
     try (SenderEndpoint sender = open()) {
       Frame first = Loopback.run(1, 1, 9_000);
@@ -61,7 +61,7 @@ class SenderEndpointTest {
   }
 
   @Test
-  void closeLetsAWaitingCallerGo() throws InterruptedException {
+  void closeReleasesAWaitingCaller() throws InterruptedException {
     core.windowFull = true;
     SenderEndpoint sender = open();
     assertThat(sender.offer(Loopback.run(1, 1, 9_000), SOON)).isTrue();

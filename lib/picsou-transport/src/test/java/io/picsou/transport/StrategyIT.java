@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The rivals over real sockets: four replicas on each side, nothing fails, every copy counted. */
+/**
+ * Runs the baseline strategies over real sockets, with four replicas on each side, and counts the
+ * copies of each entry.
+ */
 @Tag("slow")
 @Timeout(120)
 class StrategyIT {
@@ -29,11 +32,14 @@ class StrategyIT {
         .startAll();
   }
 
-  private static long sent(LinkFixture fixture, ToLongFunction<SenderCounters> figure) {
-    return replicas().mapToLong(i -> figure.applyAsLong(fixture.sender(i).counters())).sum();
+  private static long sent(LinkFixture fixture, ToLongFunction<SenderCounters> metric) {
+    return replicas().mapToLong(i -> metric.applyAsLong(fixture.sender(i).counters())).sum();
   }
 
-  /** A slow machine may take an entry for lost and repeat it: the simulations count those. */
+  /**
+   * Excludes resends, which a slow machine may cause without any loss. The simulations check the
+   * number of resends.
+   */
   private static long firstTransmissions(LinkFixture fixture) {
     return sent(fixture, SenderCounters::entriesSent)
         - sent(fixture, SenderCounters::entriesResent);
@@ -97,7 +103,7 @@ class StrategyIT {
   }
 
   @Test
-  void otuMakesOneCopyMoreThanMayFail() {
+  void otuSendsUPlusOneCopies() {
     try (LinkFixture fixture = start(Strategy.OTU)) {
       fixture.awaitAllDelivered();
       assertThat(firstTransmissions(fixture)).isBetween(2 * ENTRIES, 4 * ENTRIES);

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A certificate authority of its own, and what it certifies, as PEM files. */
+/** A test certificate authority that issues certificates as PEM files. */
 public final class TestCertificates {
   private static final Duration DAY = Duration.ofDays(1);
 
@@ -26,7 +26,7 @@ public final class TestCertificates {
     this(directory, name, Algorithm.ecp256);
   }
 
-  /** Every key is of one algorithm. */
+  /** Creates an authority that uses one algorithm for all keys. */
   TestCertificates(Path directory, String name, Algorithm algorithm) throws Exception {
     this.algorithm = algorithm;
     this.directory = Files.createDirectories(directory.resolve(name));
@@ -39,7 +39,7 @@ public final class TestCertificates {
     this.authorities = write("ca.pem", authority.getCertificatePEM());
   }
 
-  /** Valid for a day, in the name of a replica of a cluster. */
+  /** Issues a certificate for a replica, valid for a day. */
   public TlsFiles of(String cluster, int replica) throws Exception {
     return issue(PeerCertificate.name(cluster, replica), now.plus(DAY));
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What of {@code picsou.tls.*} is found wrong before anything starts. */
+/** Checks the validation of {@code picsou.tls.*} before an endpoint starts. */
 class TlsConfigTest {
   @TempDir private Path directory;
   private TestCertificates certificates;
@@ -51,21 +51,21 @@ class TlsConfigTest {
   }
 
   @Test
-  void rightFilesAreTaken() throws Exception {
+  void acceptsValidFiles() throws Exception {
     TlsFiles files = certificates.of("cluster a", 1);
     assertThat(read(files).tls()).isEqualTo(files);
     assertThat(read(certificates.withUri("picsou://cluster%20a/1")).tls()).isNotNull();
   }
 
   @Test
-  void allFilesGoTogether() throws Exception {
+  void requiresAllFilesOrNone() throws Exception {
     TlsFiles files = certificates.of("cluster a", 1);
     TlsFiles without = new TlsFiles(files.certificate(), Path.of(""), files.authorities());
     assertWrong(without, "picsou.tls.key", "set all of [picsou.tls.cert, ");
   }
 
   @Test
-  void aFileThatIsNotThereIsNamed() throws Exception {
+  void aMissingFileIsNamed() throws Exception {
     TlsFiles files = certificates.of("cluster a", 1);
     Path none = directory.resolve("none.pem");
     assertWrong(

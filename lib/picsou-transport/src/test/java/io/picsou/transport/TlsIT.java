@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Links whose ends show certificates, over real sockets: sender 0 and both receivers have right
- * ones, and go on whatever sender 1 comes with.
+ * Runs links with mutual TLS over real sockets. Sender 0 and both receivers have valid
+ * certificates, and must keep working whatever sender 1 presents.
  */
 @Timeout(60)
 class TlsIT {
@@ -31,7 +31,7 @@ class TlsIT {
   private SenderEndpoint sender;
 
   @BeforeEach
-  void openRightEnds() throws Exception {
+  void openValidEndpoints() throws Exception {
     certificates = new TestCertificates(directory, "ca");
     receiver0 = ReceiverEndpoint.open(link, 0, with(certificates.of("r", 0)), 0);
     receiver1 = ReceiverEndpoint.open(link, 1, with(certificates.of("r", 1)), 0);
@@ -39,7 +39,7 @@ class TlsIT {
   }
 
   @AfterEach
-  void closeThem() {
+  void closeEndpoints() {
     sender.close();
     receiver1.close();
     receiver0.close();
@@ -49,27 +49,27 @@ class TlsIT {
     return Loopback.options().withTls(files);
   }
 
-  /** Entries up to the stripe's end are sender 0's own, so they need nobody else. */
-  private void assertTheRestGoesOn() throws InterruptedException {
+  /** The first stripe belongs to sender 0, so these entries need no other sender. */
+  private void assertTheLinkStillWorks() throws InterruptedException {
     assertThat(sender.offer(Loopback.run(1, 2, 100), POLL)).isTrue();
     assertThat(receiver0.poll(POLL).last()).isEqualTo(2);
     assertThat(receiver1.poll(POLL).last()).isEqualTo(2);
     assertThat(receiver0.status()).contains("sender 1: not connected yet");
   }
 
-  private void assertTurnedAway(EndpointOptions options, String message) throws Exception {
-    try (SenderEndpoint stranger = SenderEndpoint.open(link, 1, options, 0)) {
+  private void assertRejected(EndpointOptions options, String message) throws Exception {
+    try (SenderEndpoint rejected = SenderEndpoint.open(link, 1, options, 0)) {
       await()
           .atMost(POLL)
-          .untilAsserted(() -> assertThat(stranger.status()).containsPattern(message));
-      assertThat(stranger.failure()).isNull();
-      assertTheRestGoesOn();
-      assertThat(stranger.network().connections()).isZero();
+          .untilAsserted(() -> assertThat(rejected.status()).containsPattern(message));
+      assertThat(rejected.failure()).isNull();
+      assertTheLinkStillWorks();
+      assertThat(rejected.network().connections()).isZero();
     }
   }
 
   @Test
-  void rightCertificatesMakeALink() throws Exception {
+  void validCertificatesConnect() throws Exception {
     try (SenderEndpoint other = SenderEndpoint.open(link, 1, with(certificates.of("s", 1)), 0)) {
       await().atMost(POLL).until(() -> other.network().connections() == 2);
       for (SenderEndpoint offering : new SenderEndpoint[] {sender, other}) {
@@ -83,27 +83,27 @@ class TlsIT {
   }
 
   @Test
-  void aCertificateOfAnotherAuthorityIsTurnedAway() throws Exception {
+  void rejectsASenderOfAnotherAuthority() throws Exception {
     TlsFiles foreign = new TestCertificates(directory, "another").of("s", 1);
     TlsFiles known = certificates.of("s", 1);
     TlsFiles mixed = new TlsFiles(foreign.certificate(), foreign.key(), known.authorities());
-    assertTurnedAway(with(mixed), "not reachable: .*(certificate|alert)");
+    assertRejected(with(mixed), "not reachable: .*(certificate|alert)");
   }
 
   @Test
-  void aReceiverOfAnotherAuthorityIsNotBelieved() throws Exception {
+  void rejectsAReceiverOfAnotherAuthority() throws Exception {
     TlsFiles foreign = new TestCertificates(directory, "another").of("s", 1);
-    assertTurnedAway(with(foreign), "not reachable: .*certification path");
+    assertRejected(with(foreign), "not reachable: .*certification path");
   }
 
   @Test
-  void anExpiredCertificateIsTurnedAway() throws Exception {
-    assertTurnedAway(with(certificates.expired("s", 1)), "not reachable: .*(certificate|alert)");
+  void rejectsAnExpiredCertificate() throws Exception {
+    assertRejected(with(certificates.expired("s", 1)), "not reachable: .*(certificate|alert)");
   }
 
   @Test
   void aCertificateOfAnotherReplicaIsRefusedByName() throws Exception {
-    assertTurnedAway(
+    assertRejected(
         with(certificates.of("s", 0)),
         "refused: picsou.tls.cert of picsou://s/1 is for \\[picsou://s/0\\]; give every replica");
     // The other receiver may not have answered yet.
@@ -123,12 +123,12 @@ class TlsIT {
   }
 
   @Test
-  void whoeverSpeaksPlaintextIsTurnedAway() throws Exception {
-    assertTurnedAway(Loopback.options(), "not reachable: .*picsou.tls");
+  void rejectsAPlaintextSender() throws Exception {
+    assertRejected(Loopback.options(), "not reachable: .*picsou.tls");
   }
 
   @Test
-  void whoeverAnswersInPlaintextIsNotBelieved() throws Exception {
+  void rejectsAPlaintextReceiver() throws Exception {
     receiver1.close();
     receiver1 = ReceiverEndpoint.open(link, 1, Loopback.options(), 0);
     await()
@@ -161,7 +161,7 @@ class TlsIT {
   }
 
   @Test
-  void aNewCertificateCountsOnceItsKeyIsThere() throws Exception {
+  void usesANewCertificateOnlyOnceItsKeyIsReplacedToo() throws Exception {
     TlsFiles own = certificates.of("r", 0);
     receiver0.close();
     receiver0 = ReceiverEndpoint.open(link, 0, with(own), 0);

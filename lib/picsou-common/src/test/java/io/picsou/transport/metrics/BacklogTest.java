@@ -11,12 +11,12 @@ class BacklogTest {
   private static final long SECOND = 1_000_000_000;
 
   @Test
-  void nothingIsBehindAtFirst() {
+  void hasNoLagAtFirst() {
     assertThat(new Backlog(100).behind(100, SECOND)).isEqualTo(Lag.NONE);
   }
 
   @Test
-  void tellsNumberSizeAndAgeOfWhatIsLeft() {
+  void reportsLagInEntriesBytesAndSeconds() {
     Backlog backlog = new Backlog(100);
     backlog.reached(110, 1_000, 100, SECOND);
     backlog.reached(120, 5_000, 100, 3 * SECOND);
@@ -27,9 +27,12 @@ class BacklogTest {
     assertThat(backlog.behind(120, 4 * SECOND)).isEqualTo(Lag.NONE);
   }
 
-  /** A day in which nothing is dealt with takes no more memory than a second. */
+  /**
+   * A day without progress needs no more memory than a second, and does not lose the age of the
+   * oldest entry.
+   */
   @Test
-  void theOldestEntryKeepsItsAgeHoweverLongThatLasts() {
+  void theOldestEntryKeepsItsAgeDuringALongStall() {
     Backlog backlog = new Backlog(0);
     for (long i = 1; i <= 86_400; i++) {
       backlog.reached(i, 10 * i, 0, i * SECOND);
@@ -39,17 +42,17 @@ class BacklogTest {
   }
 
   @Test
-  void isRightWithinItsResolution() {
+  void isAccurateWithinItsResolution() {
     Random random = new Random(34);
     Backlog backlog = new Backlog(0);
-    TreeMap<Long, Long> came = new TreeMap<>();
+    TreeMap<Long, Long> arrivals = new TreeMap<>();
     long last = 0;
     long done = 0;
     long now = 0;
     for (int i = 0; i < 50_000; i++) {
       now += random.nextInt(20_000_000);
       last += 1 + random.nextInt(10);
-      came.put(last, now);
+      arrivals.put(last, now);
       backlog.reached(last, 100 * last, done, now);
       done = Math.min(last, Math.max(done, last - random.nextInt(500)));
 
@@ -58,7 +61,7 @@ class BacklogTest {
       assertThat(lag.lagEntries()).isEqualTo(last - done);
       assertThat(lag.lagBytes()).isCloseTo(100 * (last - done), within(1L));
       if (done < last) {
-        double age = (now - came.higherEntry(done).getValue()) / 1e9;
+        double age = (now - arrivals.higherEntry(done).getValue()) / 1e9;
         assertThat(lag.lagSeconds()).isBetween(age, age + 0.2);
       }
     }

@@ -24,7 +24,7 @@ class JmxBeanTest {
   }
 
   @Test
-  void usersTextStaysText() throws Exception {
+  void quotesTagValuesFromUsers() throws Exception {
     for (String name :
         List.of("a", "a,b", "*", "what?", "\"a\"", "a=b:c", "a\\b", "a\nb", "", "ö")) {
       try (Shown shown = show(name, 7)) {
@@ -38,9 +38,9 @@ class JmxBeanTest {
     assertThat(server.queryNames(new ObjectName("io.picsou:type=sender,*"), null)).isEmpty();
   }
 
-  /** As when a task starts before its predecessor has ended. */
+  /** This happens when a task starts before its predecessor has stopped. */
   @Test
-  void theNewerOfTwoIsShownUntilItEnds() throws Exception {
+  void theNewerOfTwoBeansIsRegisteredUntilItCloses() throws Exception {
     ObjectName bean = JmxBean.name(figures("twins", 0));
     Shown older = show("twins", 1);
     Shown newer = show("twins", 2);
@@ -54,9 +54,9 @@ class JmxBeanTest {
     assertThat(server.isRegistered(bean)).isFalse();
   }
 
-  /** As when a second task reads a log again beside the one that follows it. */
+  /** This happens when a second task replays a log beside the task that follows it. */
   @Test
-  void theOlderIsShownAgainOnceTheNewerHasEnded() throws Exception {
+  void theOlderBeanReturnsWhenTheNewerCloses() throws Exception {
     ObjectName bean = JmxBean.name(figures("again", 0));
     try (Shown older = show("again", 1)) {
       show("again", 2).close();
@@ -66,9 +66,12 @@ class JmxBeanTest {
     assertThat(server.isRegistered(bean)).isFalse();
   }
 
-  /** Two replicas that were given one id, in one process, must both live to be told so. */
+  /**
+   * Two replicas in one process that have the same ID by mistake must both survive, so that the
+   * handshake can report the mistake.
+   */
   @Test
-  void thoseOfOneNameMayComeAndGoAtOnce() throws Exception {
+  void beansOfOneNameMayOpenAndCloseConcurrently() throws Exception {
     List<Shown> all =
         IntStream.range(0, 2_000)
             .parallel()
@@ -87,7 +90,7 @@ class JmxBeanTest {
   }
 
   @Test
-  void tellsWhatItsFiguresMean() throws Exception {
+  void describesItsMetrics() throws Exception {
     try (Shown shown = show("meaning", 1)) {
       assertThat(shown).isNotNull();
       assertThat(server.getMBeanInfo(JmxBean.name(figures("meaning", 1))).getAttributes())

@@ -11,23 +11,24 @@ import org.apache.kafka.common.metrics.MetricValueProvider;
 import org.junit.jupiter.api.Test;
 
 /**
- * The API of Kafka 4.1, as its documentation has it; the project is compiled against an older one.
+ * Imitates the plugin metrics API of Kafka 4.1 from its documentation, because the project compiles
+ * against an older release.
  */
 class WorkerMetricsTest {
   private record Count(long connections) {}
 
-  private static final Figures FIGURES =
+  private static final Figures METRICS =
       new Figures("sink", Map.of("connector", "c", "link", "a"), List.of(() -> new Count(7)));
 
-  /** A worker before 4.1. */
+  /** The task context of a worker before 4.1. */
   public interface OldContext {}
 
-  /** What a newer worker gives to a task. */
+  /** The task context of a newer worker. */
   public interface NewContext {
     Metrics pluginMetrics();
   }
 
-  /** What it takes figures by. */
+  /** The API through which that worker accepts metrics. */
   public static class Metrics {
     final Map<MetricName, MetricValueProvider<?>> all = new LinkedHashMap<>();
 
@@ -46,17 +47,17 @@ class WorkerMetricsTest {
   }
 
   @Test
-  void anOlderWorkerIsLeftAlone() {
+  void doesNothingInAnOlderWorker() {
     OldContext context = new OldContext() {};
 
-    assertThat(WorkerMetrics.show(OldContext.class, context, List.of(FIGURES)))
+    assertThat(WorkerMetrics.show(OldContext.class, context, List.of(METRICS)))
         .isSameAs(Shown.NOTHING);
   }
 
   @Test
-  void aNewerWorkerShowsTheSameFigures() {
+  void publishesMetricsInANewerWorker() {
     Metrics metrics = new Metrics();
-    Shown shown = WorkerMetrics.show(NewContext.class, () -> metrics, List.of(FIGURES));
+    Shown shown = WorkerMetrics.show(NewContext.class, () -> metrics, List.of(METRICS));
 
     assertThat(metrics.all)
         .hasSize(1)
@@ -81,7 +82,7 @@ class WorkerMetricsTest {
           }
         };
 
-    assertThat(WorkerMetrics.show(NewContext.class, () -> metrics, List.of(FIGURES)))
+    assertThat(WorkerMetrics.show(NewContext.class, () -> metrics, List.of(METRICS)))
         .isSameAs(Shown.NOTHING);
   }
 }

@@ -27,7 +27,7 @@ class HostPortTest {
     "[fe80::1%eth0]:1, fe80::1%eth0, 1",
     "Bücher.example:1, xn--bcher-kva.example, 1",
   })
-  void takesWhatPeopleWrite(String text, String host, int port) {
+  void parsesValidAddresses(String text, String host, int port) {
     HostPort address = HostPort.parse(text);
     assertThat(address).isEqualTo(new HostPort(host, port));
     assertThat(HostPort.parse(address.toString())).isEqualTo(address);
@@ -56,7 +56,7 @@ class HostPortTest {
     "me:secret@node:1, has a user",
     "a:1 b:2, commas separate",
   })
-  void saysWhatCannotBeRight(String text, String reason) {
+  void explainsMalformedAddresses(String text, String reason) {
     assertThatThrownBy(() -> HostPort.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(reason)
@@ -65,7 +65,7 @@ class HostPortTest {
   }
 
   @Property(tries = 500, seed = "1")
-  void whatIsReadIsWrittenAlike(
+  void parsesAnyValidHostAndPort(
       @ForAll("hosts") String host, @ForAll @IntRange(max = 65535) int port) {
     assertThat(HostPort.parse(host + ":" + port)).isEqualTo(new HostPort(host, port));
   }

@@ -19,7 +19,7 @@ class HostPortsTest {
     "[::1]:1-3, ::1, 1, 3",
     "w0:0, w0, 0, 0",
   })
-  void takesRangesAndSingleAddresses(String text, String host, int first, int last) {
+  void parsesRangesAndSingleAddresses(String text, String host, int first, int last) {
     HostPorts ports = HostPorts.parse(text);
     assertThat(ports).isEqualTo(new HostPorts(host, first, last));
     assertThat(HostPorts.parse(ports.toString())).isEqualTo(ports);
@@ -28,18 +28,18 @@ class HostPortsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"w0:7109-7100", "w0:0-3", "w0:1-101", "w0:1-70000", "w0:-1", "w0", "w0:1-"})
-  void refusesWhatIsNone(String text) {
+  void rejectsInvalidRanges(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> HostPorts.parse(text));
   }
 
   @Test
-  void namesEachAddress() {
+  void listsEachAddress() {
     assertThat(HostPorts.parse("a:8-9").addresses())
         .containsExactly(new HostPort("a", 8), new HostPort("a", 9));
   }
 
   @Property
-  void noTextGivesAnotherError(@ForAll String text) {
+  void anyTextIsARangeOrAnError(@ForAll String text) {
     try {
       assertThat(HostPorts.parse(text).addresses()).isNotEmpty();
     } catch (IllegalArgumentException expected) {

@@ -127,7 +127,7 @@ class PemFileTest {
     }
   }
 
-  /** An error names the setting, for every damaged file. */
+  /** Every corrupt file causes an error that names the setting. */
   @Property(tries = 300, seed = "3")
   void damageIsAnErrorThatNamesTheSetting(@ForAll long seed) throws Exception {
     Random random = new Random(seed);

@@ -23,7 +23,7 @@ class SettingListTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a,b", "a,b,", ",a,,b", " a , b , ", "a,\n b,\n"})
-  void commasTooManyDoNotMatter(String text) {
+  void ignoresExtraCommas(String text) {
     assertThat(read(text)).containsExactly("a", "b");
   }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads a node that answers as a real one does, with blocks that are made here. */
+/** Reads generated blocks from a fake node. */
 class AlgorandLogReaderIT {
   private static final int LAST = 100;
   private static final Duration WAIT = Duration.ofMillis(200);
@@ -99,7 +99,7 @@ class AlgorandLogReaderIT {
   }
 
   @Test
-  void continuesWhereItWasAndKnowsItsChain() {
+  void resumesOnTheSameChain() {
     node.moveTo(40);
     open();
     readTo(40);
@@ -111,7 +111,7 @@ class AlgorandLogReaderIT {
   }
 
   @Test
-  void numbersBeginBehindTheBaseRound() {
+  void entriesStartAfterTheBaseRound() {
     node.deleteBelow(61);
     open("algorand.base.round", "60");
     readTo(LAST - 60);
@@ -119,7 +119,7 @@ class AlgorandLogReaderIT {
   }
 
   @Test
-  void asksAgainWhenAnAnswerIsCutShortOrRefused() {
+  void retriesTruncatedAndRefusedResponses() {
     node.cutShort(3);
     node.refuse(429, 3);
     node.refuse(500, 3);
@@ -129,7 +129,7 @@ class AlgorandLogReaderIT {
   }
 
   @Test
-  void tellsARoundThatWasDeletedFromOneToCome() {
+  void distinguishesAPrunedRoundFromAFutureOne() {
     open();
     readTo(LAST);
     reader.close();
@@ -154,7 +154,7 @@ class AlgorandLogReaderIT {
   }
 
   @Test
-  void warnsOfANodeThatFollowsOthersAndStandsStill() {
+  void warnsOfAStalledFollowerNode() {
     node.follow();
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     PrintStream before = System.err;
@@ -173,7 +173,7 @@ class AlgorandLogReaderIT {
   }
 
   @Test
-  void noticesWhatFastCatchUpHasSkipped() {
+  void detectsRoundsSkippedByFastCatchUp() {
     node.moveTo(20);
     open();
     readTo(20);
@@ -185,7 +185,7 @@ class AlgorandLogReaderIT {
   }
 
   @Test
-  void knowsAnotherNetworkByItsGenesis() {
+  void detectsAnotherNetworkByItsGenesis() {
     node.moveTo(20);
     open();
     readTo(20);
@@ -196,7 +196,7 @@ class AlgorandLogReaderIT {
   }
 
   @Test
-  void knowsANetworkThatWasCreatedAnewWithTheSameGenesis() {
+  void detectsARecreatedNetworkWithTheSameGenesis() {
     node.moveTo(20);
     open();
     readTo(20);
@@ -225,7 +225,7 @@ class AlgorandLogReaderIT {
   }
 
   @Test
-  void reportsANodeThatStaysAway() {
+  void reportsAnUnreachableNode() {
     node.close();
     open("algorand.unreachable.timeout.ms", "100");
     assertFails(node.endpoint(), "has not answered for 100 ms", "algorand.endpoint");

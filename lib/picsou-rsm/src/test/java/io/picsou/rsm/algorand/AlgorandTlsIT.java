@@ -19,14 +19,14 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node behind TLS, with a certificate of its network's own. */
+/** Reads from a node that uses TLS with a private certificate authority. */
 class AlgorandTlsIT {
   private static final int LAST = 3;
 
   @TempDir private Path directory;
 
   @Test
-  void trustsOnlyWhomTheSettingNames() throws Exception {
+  void trustsOnlyTheConfiguredAuthority() throws Exception {
     X509Bundle bundle =
         new CertificateBuilder()
             .subject("CN=algod")
@@ -64,7 +64,7 @@ class AlgorandTlsIT {
     }
   }
 
-  /** The last entry that comes within some time. */
+  /** Returns the last entry that can be read before a timeout. */
   private static long read(Map<String, String> settings) throws InterruptedException {
     try (CommittedLogReader reader = new AlgorandLog().open(settings, LogPosition.START)) {
       return last(reader);

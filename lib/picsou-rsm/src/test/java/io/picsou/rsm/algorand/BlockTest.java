@@ -15,7 +15,7 @@ class BlockTest {
   private static final int LAST = 5;
 
   @Property(tries = 200)
-  void takesOutTheBlockAndHashesItsHeader(@ForAll long seed) throws IOException {
+  void extractsTheBlockAndHashesItsHeader(@ForAll long seed) throws IOException {
     MadeChain chain = MadeChain.of(seed, LAST);
     byte[] previous = {};
     for (int round = 0; round <= LAST; round++) {
@@ -30,16 +30,16 @@ class BlockTest {
   }
 
   @Property(tries = 200)
-  void knowsAnAnswerThatIsCutShort(@ForAll long seed, @ForAll @IntRange(max = 999) int part) {
+  void detectsATruncatedResponse(@ForAll long seed, @ForAll @IntRange(max = 999) int part) {
     byte[] answer = MadeChain.of(seed, LAST).answers().get(LAST);
     byte[] start = Arrays.copyOf(answer, answer.length * part / 1000);
 
     assertThatThrownBy(() -> Block.parse(start)).isInstanceOf(EOFException.class);
   }
 
-  /** Any bytes end soon, and with an error that the reader expects. */
+  /** Corrupt input either parses or fails with an exception that the reader handles. */
   @Property(tries = 2000)
-  void refusesWhatIsNoBlock(@ForAll long seed) {
+  void failsCleanlyOnCorruptInput(@ForAll long seed) {
     Random random = new Random(seed);
     byte[] answer = MadeChain.of(seed % 10, 1).answers().get(1).clone();
     for (int i = random.nextInt(5); i >= 0; i--) {

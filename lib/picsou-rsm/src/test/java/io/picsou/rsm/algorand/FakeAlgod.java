@@ -15,7 +15,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Answers as an Algorand node does, from blocks in memory. Its long wait is short. Thread-safe. */
+/**
+ * A fake Algorand node that serves blocks from memory. Its long poll is much shorter than a real
+ * one. Thread-safe.
+ */
 public final class FakeAlgod implements AutoCloseable {
   public static final String TOKEN = "a".repeat(64);
   public static final String GENESIS = "7iETbAkbHk1hPv6SM7X9/PcKw9uZbBmEgjJmUjLK+tQ=";
@@ -53,8 +56,8 @@ public final class FakeAlgod implements AutoCloseable {
   /**
    * Starts a node.
    *
-   * @param answers by round
-   * @param last the round that it is at
+   * @param answers the responses to block requests, by round
+   * @param last the node's current round
    */
   public static FakeAlgod start(List<byte[]> answers, int last) throws IOException {
     return start(HttpServer.create(), answers, last);
@@ -73,18 +76,18 @@ public final class FakeAlgod implements AutoCloseable {
     return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + port();
   }
 
-  /** Commits the rounds up to one. */
+  /** Commits all rounds up to the given one. */
   public synchronized void moveTo(int round) {
     last = round;
     notifyAll();
   }
 
-  /** Has no older blocks any more. */
+  /** Prunes the blocks before a round. */
   synchronized void deleteBelow(int round) {
     oldest = round;
   }
 
-  /** Fetches a newer state of the ledger, until it is given an empty text. */
+  /** Enters fast catchup, or leaves it if the label is empty. */
   synchronized void catchUpTo(String label) {
     catchpoint = label;
   }
@@ -106,12 +109,12 @@ public final class FakeAlgod implements AutoCloseable {
     }
   }
 
-  /** Breaks off in the middle of the next blocks. */
+  /** Truncates the next responses with blocks. */
   public void cutShort(int times) {
     cuts = times;
   }
 
-  /** How many blocks it was asked for at the same time. */
+  /** Returns the highest number of concurrent block requests. */
   int busiest() {
     return busiest.get();
   }
@@ -209,7 +212,7 @@ public final class FakeAlgod implements AutoCloseable {
     }
   }
 
-  /** The settings to read it. */
+  /** Returns the settings with which a reader connects to this node. */
   public Map<String, String> settings() {
     return Map.of(
         "algorand.endpoint",

@@ -33,7 +33,7 @@ class LimitedBodyTest {
   }
 
   @Test
-  void collectsWhatIsWithinTheLimit() throws Exception {
+  void collectsABodyWithinTheLimit() throws Exception {
     LimitedBody body = receive(4, 6);
     body.onComplete();
     assertThat(body.getBody().toCompletableFuture().get()).hasSize(10);
@@ -41,7 +41,7 @@ class LimitedBodyTest {
   }
 
   @Test
-  void breaksOffAtTheLimitAndForGood() {
+  void aBodyAboveTheLimitIsAFatalError() {
     LimitedBody body = receive(4, 7);
     assertThat(cancelled).isTrue();
     assertThatThrownBy(() -> body.getBody().toCompletableFuture().get())

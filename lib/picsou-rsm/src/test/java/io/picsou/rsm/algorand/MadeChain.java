@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * The answers of a node with a chain that a test has made up: blocks of 5 to 20 fields, with and
- * without transactions.
+ * A generated chain, as a node would serve it. Its blocks have 5 to 20 fields, and some have
+ * transactions.
  */
 public final class MadeChain {
   private final Random random;
@@ -23,7 +23,7 @@ public final class MadeChain {
     this.random = new Random(seed);
   }
 
-  /** A chain from the genesis block, round 0, to another one. */
+  /** Generates the rounds from the genesis block, round 0, up to {@code last}. */
   public static MadeChain of(long seed, int last) {
     MadeChain chain = new MadeChain(seed);
     for (int round = 0; round <= last; round++) {
@@ -79,7 +79,7 @@ public final class MadeChain {
     }
   }
 
-  /** What a node answers for each round. */
+  /** Returns a node's response for each round. */
   public List<byte[]> answers() {
     return answers;
   }

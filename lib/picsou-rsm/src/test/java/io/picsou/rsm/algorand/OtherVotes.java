@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The answers of a second node of a network: it has collected other votes, so its certificates
- * differ, and its blocks do not.
+ * Derives the responses of a second node of the same network. It has collected other votes, so its
+ * certificates differ while its blocks are the same.
  */
 public final class OtherVotes {
   private static final int TWO_VOTES = 0x92;

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Blocks of real nodes, where there are any. */
+/** Reads blocks that were recorded from real nodes, if the recording is available. */
 class RecordedBlocksIT {
   @TempDir private Path directory;
 
-  /** Reads so many entries, however few come at a time, or until an error or a long silence. */
+  /** Reads a number of entries, stopping early on an error or a timeout. */
   private static List<Entry> read(CommittedLogReader reader, int count)
       throws InterruptedException {
     List<Entry> read = new ArrayList<>();
@@ -78,7 +78,7 @@ class RecordedBlocksIT {
   }
 
   @Test
-  void knowsTheOtherChain() throws Exception {
+  void detectsBlocksOfAnotherChain() throws Exception {
     List<byte[]> rounds = new ArrayList<>(RecordedData.rounds(directory).subList(0, 4));
     for (int round = 4; round <= 5; round++) {
       Path other = RecordedData.path("other-chain").resolve("00" + round + ".msgpack");

@@ -5,7 +5,7 @@ import io.picsou.rsm.generator.GeneratorReader;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Goes on with a log for ever, and says after each flush what it confirms. */
+/** Appends to a log endlessly, and prints the applied sequence number after each flush. */
 final class AppendingProcess {
   static final int PAYLOAD_BYTES = 1000;
 

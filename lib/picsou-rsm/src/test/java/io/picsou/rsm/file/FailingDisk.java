@@ -14,9 +14,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * A disk below Linux's page cache, for one file. The file itself stands for the cache, which every
- * process reads. A sync copies its dirty bytes to the disk; one that fails loses them there, and
- * marks them clean all the same.
+ * Simulates a disk below Linux's page cache, for one file. The real file stands for the cache,
+ * which every process reads. A sync copies its dirty bytes to the disk. A failed sync does not, but
+ * marks them clean anyway.
  */
 final class FailingDisk implements Disk {
   private final Path file;
@@ -33,7 +33,7 @@ final class FailingDisk implements Disk {
     this.file = file;
   }
 
-  /** What a machine finds in the file after a power cut. */
+  /** Returns the content that the file would have after a power failure. */
   byte[] content() {
     return content.clone();
   }
@@ -63,7 +63,7 @@ final class FailingDisk implements Disk {
     content = synced;
   }
 
-  /** Passes everything on, and takes note of what was written and not synced. */
+  /** Delegates to the real file, and records which bytes were written but not synced. */
   private final class Channel extends FileChannel {
     private final FileChannel cache;
 

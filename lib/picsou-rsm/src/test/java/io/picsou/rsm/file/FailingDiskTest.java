@@ -14,7 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AfterTry;
 import net.jqwik.api.lifecycle.BeforeTry;
 
-/** The disk has every entry that a writer reports as applied. */
+/** Checks that every entry that a writer reports as applied is on disk, despite disk errors. */
 class FailingDiskTest {
   private Path directory;
   private Path log;
@@ -47,7 +47,7 @@ class FailingDiskTest {
   }
 
   @Example
-  void whatAFailedSyncLostIsOnTheDiskOnceTheLogIsOpenAgain() throws IOException {
+  void reopeningRewritesWhatAFailedSyncLost() throws IOException {
     try (FileApplier applier = open()) {
       applier.apply(Logs.frame(1, 5, 1));
       applier.flush();
@@ -85,7 +85,7 @@ class FailingDiskTest {
   }
 
   @Example
-  void aRecordThatAFullDiskCutShortComesAgain() throws IOException {
+  void recoversFromARecordTruncatedByAFullDisk() throws IOException {
     try (FileApplier applier = open()) {
       applier.apply(Logs.frame(1, 5, 1));
       applier.flush();

@@ -26,7 +26,7 @@ class FileApplierTest {
   }
 
   @Test
-  void appliedShowsWhatWasFlushedOnly() {
+  void appliedAdvancesOnlyOnFlush() {
     try (FileApplier applier = FileApplier.open(log)) {
       assertThat(applier.applied()).isZero();
       applier.apply(Logs.frame(1, 5, 1));
@@ -116,7 +116,7 @@ class FileApplierTest {
   }
 
   @Test
-  void theReportSumsTheLogUp() throws Exception {
+  void theReportSummarizesTheLog() throws Exception {
     List<Entry> entries = Logs.entries(1, 40, new Random(4));
     Logs.write(log, entries);
     byte[] records = Files.readAllBytes(log);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FileConfigTest {
   @Test
-  void givesWhatWasSet() {
+  void returnsTheConfiguredPath() {
     FileConfig config = parse(Map.of("file.path", "/data/a.log"));
     assertThat(config.path()).isEqualTo(Path.of("/data/a.log"));
   }

@@ -73,7 +73,7 @@ class FileLogReaderTest {
   }
 
   @Test
-  void goesOnAnywhereWithAndWithoutARightOffset() throws Exception {
+  void resumesAnywhereWithOrWithoutAValidOffset() throws Exception {
     Logs.write(log, entries);
     List<Integer> ends = Logs.ends(entries);
     for (int after : new int[] {0, 1, 2, 777, COUNT - 1, COUNT}) {
@@ -92,9 +92,9 @@ class FileLogReaderTest {
     }
   }
 
-  /** The damage in front is not seen, so nothing in front was read. */
+  /** The corruption at the start goes unnoticed, which proves that the start was not read. */
   @Test
-  void aRightOffsetSavesTheScan() throws Exception {
+  void aValidOffsetAvoidsTheScan() throws Exception {
     Logs.write(log, entries);
     Logs.removeCheckpoint(log);
     flip(LogHeader.BYTES + 9);
@@ -109,7 +109,7 @@ class FileLogReaderTest {
   }
 
   @Test
-  void theWritersCheckpointSavesTheScanToo() throws Exception {
+  void theWritersCheckpointAvoidsTheScanToo() throws Exception {
     Logs.write(log, entries);
     flip(LogHeader.BYTES + 9);
     try (FileLogReader reader = FileLogReader.open(log, COUNT)) {
@@ -132,7 +132,9 @@ class FileLogReaderTest {
     Logs.assertSame(read, entries);
   }
 
-  /** Byte by byte at times, so that the reader meets half a record, half a header. */
+  /**
+   * Sometimes writes single bytes, so that the reader sees partial records and a partial header.
+   */
   private void writeInUnevenPieces() {
     try (FileChannel channel =
         FileChannel.open(log, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
@@ -151,7 +153,7 @@ class FileLogReaderTest {
   }
 
   @Test
-  void aTornTailIsReportedUntilItsWriterGoesOn() throws Exception {
+  void aTornTailIsReportedUntilAWriterTruncatesIt() throws Exception {
     Logs.write(log, entries.subList(0, 3));
     long end = Files.size(log);
     Files.write(log, new byte[] {0, 0, 0, 77, 1}, APPEND);
@@ -170,7 +172,7 @@ class FileLogReaderTest {
   }
 
   @Test
-  void whatWasReadMustStay() throws Exception {
+  void failsIfEntriesThatWereReadDisappear() throws Exception {
     Logs.write(log, entries);
     try (FileLogReader reader = FileLogReader.open(log, 0)) {
       assertThat(Logs.readAll(reader, 10_000)).hasSize(COUNT);
@@ -185,7 +187,7 @@ class FileLogReaderTest {
   }
 
   @Test
-  void aReplacedOrRemovedLogIsNotReadOn() throws Exception {
+  void failsIfTheLogIsReplacedOrRemoved() throws Exception {
     Logs.write(log, entries);
     Path other = directory.resolve("other");
     Files.copy(log, other);
@@ -234,7 +236,7 @@ class FileLogReaderTest {
   }
 
   @Test
-  void anInterruptedReaderReadsOn() throws Exception {
+  void remainsUsableAfterAnInterrupt() throws Exception {
     Logs.write(log, entries);
     try (FileLogReader reader = FileLogReader.open(log, 0)) {
       assertThat(reader.read(1, Logs.NOW).last()).isEqualTo(1);

@@ -24,13 +24,13 @@ class GapsTest {
   @TempDir Path directory;
   private Path log;
   private final List<Entry> before = Logs.entries(1, 20, new Random(1));
-  private final List<Entry> behind = new ArrayList<>();
+  private final List<Entry> afterGap = new ArrayList<>();
 
   @BeforeEach
   void write() {
     log = directory.resolve("log");
-    behind.add(new Entry(START, null, new byte[9], List.of(new Header(Entry.START, null))));
-    behind.addAll(Logs.entries(START + 1, 20, new Random(2)));
+    afterGap.add(new Entry(START, null, new byte[9], List.of(new Header(Entry.START, null))));
+    afterGap.addAll(Logs.entries(START + 1, 20, new Random(2)));
     Logs.write(log, before);
   }
 
@@ -53,14 +53,14 @@ class GapsTest {
   }
 
   @Test
-  void aSnapshotMayStartBehindAGap() throws Exception {
+  void aSnapshotMayStartAfterAGap() throws Exception {
     assertThat(Files.readAllBytes(log)[VERSION_AT]).isEqualTo((byte) 1);
-    append(behind);
-    append(behind);
+    append(afterGap);
+    append(afterGap);
     append(Logs.entries(START + 21, 1, new Random(3)));
 
     List<Long> all = new ArrayList<>(sequences(before));
-    all.addAll(sequences(behind));
+    all.addAll(sequences(afterGap));
     all.add(START + 21);
     assertThat(read(0, 0)).isEqualTo(all);
     assertThat(read(20, 0)).isEqualTo(all.subList(20, all.size()));
@@ -74,16 +74,19 @@ class GapsTest {
   }
 
   @Test
-  void noOtherEntryMay() {
+  void otherEntriesMayNotFollowAGap() {
     assertThatExceptionOfType(RsmException.class)
-        .isThrownBy(() -> append(behind.subList(1, 3)))
+        .isThrownBy(() -> append(afterGap.subList(1, 3)))
         .withMessageContaining("must continue the log");
   }
 
-  /** The records behind it have far higher sequences than the file has room for. */
+  /**
+   * The records after the gap have far higher sequence numbers than the size of the file would
+   * suggest.
+   */
   @Test
-  void damageBeforeAGapIsNoTornTail() throws Exception {
-    append(behind);
+  void corruptionBeforeAGapIsNotATornTail() throws Exception {
+    append(afterGap);
     byte[] bytes = Files.readAllBytes(log);
     bytes[Logs.ends(before).get(20) + 30] ^= 1;
     Files.write(log, bytes);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A writer killed with SIGKILL, again and again: what it had confirmed is there. */
+/** Kills a writer repeatedly with SIGKILL, and checks that every confirmed entry survives. */
 @Timeout(120)
 class KilledWriterIT {
   private static final int KILLS = 5;

@@ -21,7 +21,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AfterProperty;
 import net.jqwik.api.lifecycle.BeforeProperty;
 
-/** Whatever a crash or a bad disk does to a log: nothing wrong is read, nothing right is lost. */
+/**
+ * Checks that after a crash or corruption no invalid entry is read, and no intact entry is lost.
+ */
 class LogCrashTest {
   private static final int ENTRIES = 4;
 
@@ -54,7 +56,7 @@ class LogCrashTest {
       int intact = (int) ends.subList(1, ends.size()).stream().filter(upTo(size)).count();
 
       assertReads(entries.subList(0, intact), !ends.contains(size));
-      assertApplierGoesOn(entries, intact, whole);
+      assertApplierResumes(entries, intact, whole);
     }
   }
 
@@ -68,7 +70,7 @@ class LogCrashTest {
       byte[] zeroed = Arrays.copyOf(Arrays.copyOf(whole, size), whole.length + 5000);
       damaged(zeroed);
       assertReads(entries.subList(0, ENTRIES - 1), true);
-      assertApplierGoesOn(entries, ENTRIES - 1, whole);
+      assertApplierResumes(entries, ENTRIES - 1, whole);
     }
   }
 
@@ -115,8 +117,8 @@ class LogCrashTest {
     Random random = new Random(seed);
     List<Entry> entries = Logs.entries(1, ENTRIES, random);
     List<Entry> wrong = new ArrayList<>(entries);
-    Entry stranger = Logs.entries(5L + random.nextInt(3), 1, random).get(0);
-    wrong.set(ENTRIES - 1, stranger);
+    Entry misplaced = Logs.entries(5L + random.nextInt(3), 1, random).get(0);
+    wrong.set(ENTRIES - 1, misplaced);
     ByteBuffer bytes = ByteBuffer.allocate(Logs.ends(wrong).get(ENTRIES)).put(LogHeader.encode());
     wrong.forEach(entry -> bytes.put(Frame.of(List.of(entry)).bytes()));
     damaged(bytes.array());
@@ -170,7 +172,7 @@ class LogCrashTest {
     assertThat(Files.readAllBytes(log)).isEqualTo(before);
   }
 
-  private void assertApplierGoesOn(List<Entry> entries, int intact, byte[] whole)
+  private void assertApplierResumes(List<Entry> entries, int intact, byte[] whole)
       throws IOException {
     try (FileApplier applier = FileApplier.open(log)) {
       assertThat(applier.applied()).isEqualTo(intact);

@@ -64,7 +64,7 @@ final class Logs {
     return entries;
   }
 
-  /** Compares entries by their encoded form, which says all of them. */
+  /** Compares entries by their encoded form, which covers all their fields. */
   static void assertSame(List<Entry> actual, List<Entry> expected) {
     assertThat(encoded(actual)).isEqualTo(encoded(expected));
   }

@@ -10,28 +10,28 @@ class TornTailTrackerTest {
   private static final TornTail TAIL = new TornTail(100, 7, 4, "incomplete record");
   private static final TornTail GROWN = new TornTail(100, 8, 4, "incomplete record");
 
-  private final TornTailTracker watch = new TornTailTracker(Path.of("log"));
+  private final TornTailTracker tracker = new TornTailTracker(Path.of("log"));
 
   @Test
   void aTailThatStaysIsLoggedOnce() {
-    assertThat(watch.observe(TAIL, 0)).isFalse();
-    assertThat(watch.observe(TAIL, STAYS - 1)).isFalse();
-    assertThat(watch.observe(TAIL, STAYS)).isTrue();
-    assertThat(watch.observe(TAIL, 10 * STAYS)).isFalse();
-    assertThat(watch.tail()).isEqualTo(TAIL);
+    assertThat(tracker.observe(TAIL, 0)).isFalse();
+    assertThat(tracker.observe(TAIL, STAYS - 1)).isFalse();
+    assertThat(tracker.observe(TAIL, STAYS)).isTrue();
+    assertThat(tracker.observe(TAIL, 10 * STAYS)).isFalse();
+    assertThat(tracker.tail()).isEqualTo(TAIL);
   }
 
   @Test
-  void aTailThatGrowsIsAnAppendUnderWay() {
-    assertThat(watch.observe(TAIL, 0)).isFalse();
-    assertThat(watch.observe(GROWN, STAYS)).isFalse();
-    assertThat(watch.observe(GROWN, 2 * STAYS)).isTrue();
+  void aGrowingTailIsAnAppendInProgress() {
+    assertThat(tracker.observe(TAIL, 0)).isFalse();
+    assertThat(tracker.observe(GROWN, STAYS)).isFalse();
+    assertThat(tracker.observe(GROWN, 2 * STAYS)).isTrue();
   }
 
   @Test
   void noTailIsNeverLogged() {
-    assertThat(watch.observe(null, 0)).isFalse();
-    assertThat(watch.observe(null, 2 * STAYS)).isFalse();
-    assertThat(watch.tail()).isNull();
+    assertThat(tracker.observe(null, 0)).isFalse();
+    assertThat(tracker.observe(null, 2 * STAYS)).isFalse();
+    assertThat(tracker.tail()).isNull();
   }
 }

@@ -51,7 +51,7 @@ class GeneratorReaderTest {
   }
 
   @Example
-  void runsEndWithTheTemplateAndGoOnBehindIt() throws Exception {
+  void framesEndWithTheTemplateAndThenWrapAround() throws Exception {
     int inTemplate = EntryTemplate.MAX_BYTES / (EntryCodec.OVERHEAD_BYTES + 100);
     try (GeneratorReader reader = GeneratorReader.open(100, 0)) {
       Frame first = Frame.verified(reader.read(1 << 20, NOW).bytes());
@@ -64,7 +64,7 @@ class GeneratorReaderTest {
   }
 
   @Example
-  void neighboursDiffer() {
+  void consecutivePayloadsDiffer() {
     assertThat(GeneratorReader.entry(1, 50).payload())
         .isNotEqualTo(GeneratorReader.entry(2, 50).payload());
   }

@@ -13,8 +13,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Answers queries as a replica of release 1.11 does: one for each connection, from the batches that
- * it has executed, up to the first that is missing. Thread-safe.
+ * A fake replica of release 1.11. It answers one query per connection with the batches that it has
+ * executed, up to the first missing one. Thread-safe.
  */
 public final class FakeReplica implements AutoCloseable {
   private final ServerSocket server;
@@ -47,7 +47,7 @@ public final class FakeReplica implements AutoCloseable {
     executed.clear();
   }
 
-  /** Breaks off in the middle of the next answers. */
+  /** Truncates the next responses. */
   public synchronized void cutShort(int times) {
     cuts = times;
   }

@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Batches that a test makes up, and the messages in which replicas agree on them. */
+/** Generated batches, and the messages with which replicas agree on them. */
 public final class MadeBatches {
   private MadeBatches() {}
 
-  /** Batches from 1 on; every tenth is a hole that a change of views has filled. */
+  /** Generates batches from sequence number 1. Every tenth is a no-op from a view change. */
   public static List<Batch> of(long seed, int count) {
     Random random = new Random(seed);
     List<Batch> batches = new ArrayList<>();
@@ -28,7 +28,7 @@ public final class MadeBatches {
     return batches;
   }
 
-  /** The payloads that entries have to have. */
+  /** Returns the expected payloads of the entries. */
   public static List<ByteBuffer> payloads(long seed, int count) {
     return of(seed, count).stream().map(batch -> ByteBuffer.wrap(batch.data())).toList();
   }
@@ -69,7 +69,7 @@ public final class MadeBatches {
     return encode(out -> out.writeByteArray(1, response));
   }
 
-  /** Parts with their lengths in front, as on connections and in log files. */
+  /** Prefixes each part with its length, as on connections and in log files. */
   static byte[] framed(byte[]... parts) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (byte[] part : parts) {

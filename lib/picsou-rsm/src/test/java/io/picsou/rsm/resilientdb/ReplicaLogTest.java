@@ -140,9 +140,9 @@ class ReplicaLogTest {
     assertRead(71, 100);
   }
 
-  /** A checkpoint without messages since the last one gives such a file. */
+  /** A replica writes such a file if there were no messages between two checkpoints. */
   @Test
-  void passesOverFilesWithoutMessages() throws Exception {
+  void skipsFilesWithoutMessages() throws Exception {
     List<Batch> batches = MadeBatches.of(SEED, 20);
     beginFile();
     openReader(LogPosition.START);
@@ -173,7 +173,10 @@ class ReplicaLogTest {
     assertRead(11, 20);
   }
 
-  /** Replicas agree once more on what they have, and ignore the outcome. */
+  /**
+   * After a view change, replicas run consensus again for batches that they already have, and
+   * ignore the result.
+   */
   @Test
   void keepsABatchForWhichALaterViewCommitsAFiller() throws Exception {
     List<Batch> batches = MadeBatches.of(SEED, 2);

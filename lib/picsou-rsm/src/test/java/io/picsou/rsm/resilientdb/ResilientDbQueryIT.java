@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Asks a replica that answers as one of release 1.11 does. */
+/** Queries a fake replica of release 1.11. */
 class ResilientDbQueryIT {
   private static final int SEED = 1;
   private static final Duration WAIT = Duration.ofMillis(100);
@@ -89,7 +89,7 @@ class ResilientDbQueryIT {
   }
 
   @Test
-  void waitsForAReplicaThatFillsItsMemoryAgain() throws Exception {
+  void waitsForARestartedReplicaToRecover() throws Exception {
     replica.execute(SEED, 1, 55);
     open();
     readTo(55);
@@ -104,7 +104,7 @@ class ResilientDbQueryIT {
   }
 
   @Test
-  void noticesAClusterThatBeganAnew() throws Exception {
+  void detectsARecreatedCluster() throws Exception {
     replica.execute(SEED, 1, 55);
     open();
     readTo(55);
@@ -119,7 +119,7 @@ class ResilientDbQueryIT {
   }
 
   @Test
-  void noticesAGap() throws Exception {
+  void detectsAGap() throws Exception {
     replica.execute(SEED, 1, 20);
     replica.execute(SEED, 22, 30);
     open("resilientdb.stall.timeout.ms", "20");
@@ -141,7 +141,7 @@ class ResilientDbQueryIT {
   }
 
   @Test
-  void reportsAReplicaThatStaysAway() throws Exception {
+  void reportsAnUnreachableReplica() throws Exception {
     replica.close();
     open("resilientdb.unreachable.timeout.ms", "50");
     assertThatThrownBy(() -> readTo(1))

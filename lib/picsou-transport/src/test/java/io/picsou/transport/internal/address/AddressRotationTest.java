@@ -14,7 +14,7 @@ class AddressRotationTest {
   private final AddressRotation rotation = new AddressRotation();
 
   @Test
-  void areTriedInTurnAndOnceARound() {
+  void triesEachAddressOncePerRound() {
     rotation.begin(List.of(A1, A2, B1));
     assertThat(List.of(rotation.next(), rotation.next(), rotation.next()))
         .containsExactly(A1, A2, B1);
@@ -23,7 +23,7 @@ class AddressRotationTest {
   }
 
   @Test
-  void beginWhereThePeerWasLast() {
+  void startsWhereThePeerWasLastFound() {
     rotation.begin(List.of(A1, A2, B1));
     rotation.next();
     rotation.next();
@@ -36,11 +36,11 @@ class AddressRotationTest {
 
     rotation.found();
     rotation.begin(List.of(A1, A2));
-    assertThat(rotation.next()).as("a place that is gone is not tried").isEqualTo(A1);
+    assertThat(rotation.next()).as("a removed address is not tried").isEqualTo(A1);
   }
 
   @Test
-  void ofASilentHostAreLeftOut() {
+  void skipsTheOtherPortsOfAnUnresponsiveHost() {
     rotation.begin(List.of(A1, A2, B1));
     rotation.next();
     rotation.skipCurrentHost();

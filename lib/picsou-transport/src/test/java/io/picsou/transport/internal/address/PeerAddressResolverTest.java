@@ -41,9 +41,12 @@ class PeerAddressResolverTest {
         .containsExactly("b0:7100", "b1:7100", "b2:7100");
   }
 
-  /** Or senders would take the place of their own connections to older receivers. */
+  /**
+   * Otherwise a sender that searches for it could replace its own connection to another receiver of
+   * an older release.
+   */
   @Test
-  void aReceiverThatSharesItsPortNumberStays() {
+  void aReceiverWhosePortIsNotUniqueHasOneAddress() {
     assertThat(candidatesOfFirst("b0:7100", "b1:7100", "b2:7102")).containsExactly("b0:7100");
   }
 
@@ -53,7 +56,7 @@ class PeerAddressResolverTest {
   }
 
   @Test
-  void itListensWhereItIsTold() {
+  void theListenSettingOverridesTheAddress() {
     assertThat(listenAddresses("0.0.0.0:7100-7101", "b0:1", "b1:2"))
         .containsExactlyElementsOf(Stream.of(7100, 7101).map(port -> "0.0.0.0:" + port).toList());
   }

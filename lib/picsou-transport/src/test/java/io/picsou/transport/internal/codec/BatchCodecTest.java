@@ -28,7 +28,7 @@ import net.jqwik.api.Provide;
 
 class BatchCodecTest {
   @Property(tries = 200)
-  void whatIsEncodedIsDecoded(@ForAll("messages") List<Message> messages) {
+  void messagesSurviveARoundTrip(@ForAll("messages") List<Message> messages) {
     Epochs epochs = new Epochs(3, 4);
     Wire.Batch batch = BatchCodec.encode(epochs, messages, new AckEncoder());
     int bound = messages.stream().mapToInt(BatchCodec::wireBytes).sum();
@@ -63,7 +63,7 @@ class BatchCodecTest {
   }
 
   @Example
-  void messagesThatNoPeerMaySendAreDropped() {
+  void dropsInvalidMessages() {
     Wire.Run shortDigest = Wire.Run.newBuilder().setFirst(1).setLast(1).build();
     Wire.Ack backwards = Wire.Ack.newBuilder().setDurable(2).setHeld(1).build();
     Wire.Batch batch =
@@ -81,29 +81,32 @@ class BatchCodecTest {
     assertThat(decoded.messages()).isEmpty();
   }
 
-  /** A peer of an earlier release reads what it knows, and says nothing that is new. */
+  /**
+   * An older release reads the fields of a probe that it knows, and its own probes decode without a
+   * gap.
+   */
   @Example
-  void earlierReleasesGetOnWithGaps() throws Exception {
+  void probesAreCompatibleWithOlderReleases() throws Exception {
     DescriptorProto.Builder earlier = Wire.Probe.getDescriptor().toProto().toBuilder();
     earlier.removeField(3).removeField(2);
     FileDescriptorProto file = FileDescriptorProto.newBuilder().addMessageType(earlier).build();
     Descriptor known =
         FileDescriptor.buildFrom(file, new FileDescriptor[0]).getMessageTypes().get(0);
-    Message told = new Message.Probe(7, 9, 5, new long[] {6, 8});
-    Wire.Batch batch = BatchCodec.encode(new Epochs(0, 0), List.of(told), new AckEncoder());
+    Message probe = new Message.Probe(7, 9, 5, new long[] {6, 8});
+    Wire.Batch batch = BatchCodec.encode(new Epochs(0, 0), List.of(probe), new AckEncoder());
 
     DynamicMessage read =
         DynamicMessage.parseFrom(known, batch.getMessages(0).getProbe().toByteString());
     assertThat(read.getAllFields().values()).containsExactly(7L, 9L);
 
-    Wire.Probe said =
+    Wire.Probe oldProbe =
         Wire.Probe.parseFrom(
             DynamicMessage.newBuilder(known)
                 .setField(known.findFieldByName("quacked"), 7L)
                 .setField(known.findFieldByName("offered"), 9L)
                 .build()
                 .toByteString());
-    Wire.Batch old = Wire.Batch.newBuilder().addMessages(message().setProbe(said)).build();
+    Wire.Batch old = Wire.Batch.newBuilder().addMessages(message().setProbe(oldProbe)).build();
     assertThat(BatchCodec.decode(old).messages()).containsExactly(new Message.Probe(7, 9));
   }
 

@@ -24,7 +24,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Protobuf's own parser says what is right. */
+/** Compares the parser with Protobuf's own, which serves as the reference. */
 class BatchParserTest {
   /** A field of a later release. */
   private static final UnknownFieldSet LATER =
@@ -67,7 +67,7 @@ class BatchParserTest {
   }
 
   @Property(tries = 3_000, seed = "2")
-  void damageHasTheSameResult(@ForAll Random random) throws IOException {
+  void handlesCorruptInputAsProtobufDoes(@ForAll Random random) throws IOException {
     byte[] whole = batch(random);
     int length = random.nextInt(4) == 0 ? 1 + random.nextInt(whole.length) : whole.length;
     byte[] bytes = Arrays.copyOf(whole, length);
@@ -129,7 +129,7 @@ class BatchParserTest {
     return bytes;
   }
 
-  /** Mostly small ones, so that damage often hits a tag or a length. */
+  /** Generates mostly small frames, so that corruption often hits a tag or a length. */
   private static ByteString frames(Random random) {
     ByteString bytes = ByteString.EMPTY;
     for (int left = random.nextInt(4); left > 0; left--) {

@@ -14,7 +14,7 @@ import net.jqwik.api.constraints.IntRange;
 
 class PhiCodecTest {
   @Property(tries = 300)
-  void comesBackAsItWas(@ForAll long seed, @ForAll @IntRange(min = 1, max = 600) int meanRun) {
+  void survivesARoundTrip(@ForAll long seed, @ForAll @IntRange(min = 1, max = 600) int meanRun) {
     Random random = new Random(seed);
     long[] words = new long[random.nextInt(100)];
     BitSet bits = new BitSet();
@@ -41,7 +41,7 @@ class PhiCodecTest {
   }
 
   @Example
-  void refusesWhatNoSettingAllows() {
+  void rejectsAListAboveTheMaximumLength() {
     Wire.Ack long1 = Wire.Ack.newBuilder().addPhiRuns(LinkOptions.MAX_PHI + 1).build();
     Wire.Ack long2 = Wire.Ack.newBuilder().addPhiRuns(-1).addPhiRuns(-1).addPhiRuns(2).build();
 

@@ -25,8 +25,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Whatever a peer sends is decoded or refused, with bounded memory. The measure is everything that
- * the thread allocates, garbage included, so it is an upper bound of the peak.
+ * Checks that any input is either decoded or rejected, with bounded memory. It measures all
+ * allocations of the thread, including garbage, which is an upper bound of the peak.
  */
 class WireFuzzTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two ends of an HTTP/2 connection, with what one writes handed to the other in pieces. */
+/** Connects two HTTP/2 endpoints in memory, and passes the bytes between them in small reads. */
 class LargeHttp2FramesTest {
-  /** Less than a new connection may carry unasked. */
+  /** Smaller than the initial flow-control window. */
   private static final int MESSAGE_BYTES = 60_000;
 
   private static final int READ_BYTES = 7_000;
@@ -38,23 +38,24 @@ class LargeHttp2FramesTest {
   }
 
   @Test
-  void whoDoesNotKnowThemGetsSmallOnes() {
+  void aPeerWithoutTheHandlerGetsSmallFrames() {
     LargeHttp2Frames.on(client);
     assertThat(framesOfOneMessage()).hasSize(4);
   }
 
-  /** Their sizes; the bytes are checked to be those that were sent. */
+  /** Sends one message, checks the received bytes, and returns the sizes of its frames. */
   private List<Integer> framesOfOneMessage() {
     exchange();
     Http2ConnectionHandler http = client.pipeline().get(Http2ConnectionHandler.class);
-    ChannelHandlerContext its = client.pipeline().context(http);
+    ChannelHandlerContext httpContext = client.pipeline().context(http);
     Http2ConnectionEncoder encoder = http.encoder();
-    encoder.writeHeaders(its, STREAM, new DefaultHttp2Headers(), 0, false, its.newPromise());
+    encoder.writeHeaders(
+        httpContext, STREAM, new DefaultHttp2Headers(), 0, false, httpContext.newPromise());
     ByteBuf message = Unpooled.buffer(MESSAGE_BYTES);
     while (message.writerIndex() < MESSAGE_BYTES) {
       message.writeByte(message.writerIndex() * 31);
     }
-    encoder.writeData(its, STREAM, message, 0, false, its.newPromise());
+    encoder.writeData(httpContext, STREAM, message, 0, false, httpContext.newPromise());
     client.flush();
     exchange();
     return received();
@@ -75,7 +76,7 @@ class LargeHttp2FramesTest {
     return sizes;
   }
 
-  /** Until neither has anything to say. */
+  /** Passes bytes in both directions until neither end has more to send. */
   private void exchange() {
     while (carry(client, server) | carry(server, client)) {
       client.runPendingTasks();

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who knocks at a receiver's port is not always a replica. None of them may fill the log. */
+/**
+ * Connects clients that are not replicas to a receiver's port. They must neither flood the log nor
+ * lock out peers.
+ */
 @Timeout(60)
 class UnexpectedClientsIT {
   private static final List<String> CALLS =
@@ -70,11 +73,11 @@ class UnexpectedClientsIT {
     System.setErr(console);
   }
 
-  private void call(String words) throws IOException {
+  private void call(String payload) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
       socket.setSoTimeout(10_000);
       OutputStream out = socket.getOutputStream();
-      out.write(words.getBytes(StandardCharsets.ISO_8859_1));
+      out.write(payload.getBytes(StandardCharsets.ISO_8859_1));
       out.flush();
       socket.shutdownOutput();
       socket.getInputStream().readAllBytes();
@@ -89,8 +92,8 @@ class UnexpectedClientsIT {
   private void assertQuiet(EndpointOptions receiving, EndpointOptions sending) throws Exception {
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, receiving, 0)) {
       for (int round = 0; round < 3; round++) {
-        for (String words : CALLS) {
-          call(words);
+        for (String payload : CALLS) {
+          call(payload);
         }
       }
       try (SenderEndpoint sender = SenderEndpoint.open(link, 0, sending, 0)) {
@@ -104,7 +107,7 @@ class UnexpectedClientsIT {
   }
 
   @Test
-  void aPlaintextPortMentionsThemOnce() throws Exception {
+  void aPlaintextPortLogsThemOnce() throws Exception {
     assertQuiet(Loopback.options(), Loopback.options());
     assertThat(log.toString(StandardCharsets.UTF_8)).contains("does not speak gRPC");
   }

@@ -27,15 +27,15 @@ class HandshakeValidatorTest {
   }
 
   @Test
-  void everyOtherReplicaOfTheLinkIsWelcome() {
+  void acceptsEveryOtherReplicaOfTheLink() {
     assertThat(validator.refusal(hello(Peer.sender(2)), null)).isNull();
     assertThat(validator.refusal(hello(Peer.receiver(0)), null)).isNull();
     assertThat(HandshakeValidator.peer(hello(Peer.sender(2)))).isEqualTo(Peer.sender(2));
   }
 
-  /** Callers of older releases do not say whom they look for. */
+  /** Callers of older releases do not say which receiver they want. */
   @Test
-  void onlyThoseWhoLookForAnotherReceiverAreMisdirected() {
+  void onlyCallersThatWantAnotherReceiverAreMisdirected() {
     Wire.Hello hello = hello(Peer.sender(0));
     assertThat(validator.isMisdirected(hello)).isFalse();
     assertThat(validator.isMisdirected(hello.toBuilder().setWanted(1).build())).isFalse();
@@ -70,7 +70,7 @@ class HandshakeValidatorTest {
   }
 
   @Test
-  void oneselfIsRefused() {
+  void itsOwnReplicaIdIsRefused() {
     assertRefused(hello(Peer.receiver(1)), Status.Code.INVALID_ARGUMENT, "both ends is receiver 1");
   }
 

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 
 class DriverTest {
   private static final int EVENTS = 2_000;
-  private static final long PAUSE = 1_000_000;
-  private static final long LONG_PAUSE = 200_000_000;
+  private static final long LINGER = 1_000_000;
+  private static final long LONG_LINGER = 200_000_000;
 
-  /** Never has anything to do by itself. */
+  /** Work that is never due. */
   private static final class Idle implements Driver.Work {
     private final AtomicInteger cycles = new AtomicInteger();
 
@@ -26,10 +26,13 @@ class DriverTest {
     public void stop(Throwable cause) {}
   }
 
-  /** Each event is posted when the one before has run: now into the pause, now into the sleep. */
+  /**
+   * Each event is posted after the previous one has run, so some arrive while the driver lingers
+   * and some while it is parked.
+   */
   @Test
-  void noEventIsForgotten() throws InterruptedException {
-    Driver driver = new Driver("test", () -> PAUSE);
+  void runsEveryEvent() throws InterruptedException {
+    Driver driver = new Driver("test", () -> LINGER);
     driver.start(new Idle());
     for (int i = 0; i < EVENTS / 10; i++) {
       CountDownLatch done = new CountDownLatch(1);
@@ -40,10 +43,13 @@ class DriverTest {
     assertThat(driver.failure()).isNull();
   }
 
-  /** However slow the poster, what it posts takes a cycle per pause at most. */
+  /**
+   * However slowly events are posted, they cause at most one cycle per linger time, apart from full
+   * cycles.
+   */
   @Test
-  void whatComesDuringAPauseIsDoneTogether() throws InterruptedException {
-    Driver driver = new Driver("test", () -> LONG_PAUSE);
+  void batchesEventsThatArriveWhileItLingers() throws InterruptedException {
+    Driver driver = new Driver("test", () -> LONG_LINGER);
     Idle work = new Idle();
     CountDownLatch done = new CountDownLatch(EVENTS);
     driver.start(work);
@@ -52,14 +58,14 @@ class DriverTest {
       driver.post(now -> done.countDown());
     }
     assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
-    long pauses = (System.nanoTime() - start) / LONG_PAUSE;
+    long lingers = (System.nanoTime() - start) / LONG_LINGER;
     driver.close();
     long full = EVENTS / Driver.MAX_EVENTS;
-    assertThat(work.cycles.get()).isLessThanOrEqualTo((int) (pauses + full) + 3);
+    assertThat(work.cycles.get()).isLessThanOrEqualTo((int) (lingers + full) + 3);
   }
 
   @Test
-  void withoutAPauseEventsRunToo() throws InterruptedException {
+  void runsEventsWithoutALingerTime() throws InterruptedException {
     Driver driver = new Driver("test", () -> 0);
     driver.start(new Idle());
     CountDownLatch done = new CountDownLatch(EVENTS);
@@ -71,9 +77,9 @@ class DriverTest {
   }
 
   @Test
-  void runningOnesAreCounted() throws InterruptedException {
+  void countsRunningDrivers() throws InterruptedException {
     CountDownLatch running = new CountDownLatch(1);
-    Driver driver = new Driver("test", () -> PAUSE);
+    Driver driver = new Driver("test", () -> LINGER);
     driver.start(new Idle());
     driver.post(now -> running.countDown());
     assertThat(running.await(10, TimeUnit.SECONDS)).isTrue();

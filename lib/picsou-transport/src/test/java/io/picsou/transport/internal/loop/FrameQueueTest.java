@@ -35,7 +35,7 @@ class FrameQueueTest {
   }
 
   @Test
-  void aClosedQueueTakesAndGivesNothing() throws InterruptedException {
+  void aClosedQueueRejectsOffersAndReturnsNothing() throws InterruptedException {
     queue.addAll(List.of(first));
     queue.close();
     assertThat(queue.poll(Long.MAX_VALUE)).isNull();

@@ -24,7 +24,7 @@ class LingerTimeTest {
   }
 
   @Test
-  void lingersLongerWhereManyShareAProcessor() {
+  void lingersLongerWithManyEndpointsPerCpu() {
     Duration linger = Duration.ofMillis(1);
     assertThat(LingerTime.nanos(linger, 1, LingerTime.ENDPOINTS_PER_CPU)).isEqualTo(MILLI);
     assertThat(LingerTime.nanos(linger, 1, 4.5 * LingerTime.ENDPOINTS_PER_CPU))
@@ -37,7 +37,7 @@ class LingerTimeTest {
   }
 
   @Test
-  void anEndpointHasStreamsWithTheOtherClusterAndReceiversWithTheirPeers() {
+  void peersAreTheOtherClusterAndForAReceiverAlsoItsOwn() {
     var link = Loopback.link("peers", 4, 7);
     var options = EndpointOptions.defaults();
     assertThat(EndpointIdentity.of(link, Peer.sender(0), options).peers()).isEqualTo(7);

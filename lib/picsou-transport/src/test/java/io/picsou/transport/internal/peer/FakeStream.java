@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A stream without a network: takes what is written while it is ready, and counts what it is asked
- * for.
+ * A stream without a network. It records the batches that are written, and counts the batches that
+ * are requested.
  */
 final class FakeStream extends ServerCallStreamObserver<Wire.Batch> {
   final List<Wire.Batch> written = new ArrayList<>();
 
-  /** How many batches it takes before it is not ready for more. */
+  /** How many more batches it accepts before it is not ready. */
   int room;
 
   int requested;
@@ -60,22 +60,22 @@ final class FakeStream extends ServerCallStreamObserver<Wire.Batch> {
 
   @Override
   public void setOnCancelHandler(Runnable handler) {
-    // Nobody cancels.
+    // The stream is never cancelled.
   }
 
   @Override
   public void setOnReadyHandler(Runnable handler) {
-    // Tests say when it is ready.
+    // Tests control readiness directly.
   }
 
   @Override
   public void disableAutoRequest() {
-    // Nothing is asked for by itself.
+    // The stream never requests batches automatically.
   }
 
   @Override
   public void disableAutoInboundFlowControl() {
-    // As above, by an older name.
+    // This is the older name of disableAutoRequest.
   }
 
   @Override

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class InboundBudgetTest {
   @Test
-  void readingAheadEndsWithTheBudget() {
+  void allowsReadAheadOnlyWithinTheBudget() {
     InboundBudget budget = new InboundBudget(100);
     assertThat(budget.charge(60)).isTrue();
     assertThat(budget.charge(60)).isFalse();

@@ -54,14 +54,14 @@ class OutboxTest {
   }
 
   @Test
-  void anEntryLargerThanABatchGoesAlone() {
+  void anOversizedEntryGetsItsOwnBatch() {
     add(new Message.Data(Loopback.run(1, 1, 5 * COST), false, 0));
     add(data(2));
     assertThat(nextSequences()).containsExactly(1L);
   }
 
   @Test
-  void whatDoesNotFitIsDroppedAndCounted() {
+  void dropsAndCountsEntriesThatDoNotFit() {
     for (int sequence = 1; sequence <= 6; sequence++) {
       add(data(sequence));
     }
@@ -74,7 +74,7 @@ class OutboxTest {
   }
 
   @Test
-  void thePoolIsRoomBeyondItsOwn() {
+  void mayExceedItsCapacityWhileThePoolHasRoom() {
     OutboxPool large = new OutboxPool(6 * COST);
     BatchOptions options = new BatchOptions(COST, Duration.ZERO, COST);
     Outbox greedy = new Outbox(options, large, new AckEncoder());
@@ -116,7 +116,7 @@ class OutboxTest {
   }
 
   @Test
-  void aNewEpochDropsWhatWasMeantForTheOld() {
+  void aNewEpochDiscardsQueuedMessages() {
     add(data(1));
     outbox.add(new Envelope(Peer.receiver(0), new Epochs(0, 1), ack(7)));
     BatchCodec.Decoded batch = BatchCodec.decode(outbox.next());

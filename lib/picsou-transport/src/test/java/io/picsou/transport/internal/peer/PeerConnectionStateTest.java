@@ -7,13 +7,13 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** What of the comings and goings of peers is a warning. */
+/** Checks which changes of a peer's connection are logged as warnings. */
 class PeerConnectionStateTest {
   private static final long SECOND = 1_000_000_000;
 
   private final PeerConnectionState state = new PeerConnectionState("receiver 7");
 
-  /** What a call logs; tests log to standard error. */
+  /** Returns what a call logs. Tests log to standard error. */
   private static String log(Runnable call) {
     PrintStream usual = System.err;
     ByteArrayOutputStream written = new ByteArrayOutputStream();
@@ -43,7 +43,7 @@ class PeerConnectionStateTest {
   }
 
   @Test
-  void whoStaysAwayIsAWarningOnce() {
+  void warnsOnceAboutALongOutage() {
     state.connected();
     disconnected("not reachable", false, 100);
 
@@ -55,13 +55,13 @@ class PeerConnectionStateTest {
   }
 
   @Test
-  void whoNeverCameMayHaveAnotherAddress() {
+  void warnsSoonerAboutAPeerThatNeverConnected() {
     assertThat(disconnected("not reachable", false, 0)).contains("INFO");
     assertThat(disconnected("not reachable", false, 10)).contains("WARN");
   }
 
   @Test
-  void aRefusalIsAWarningAtOnce() {
+  void warnsAtOnceAboutARefusal() {
     assertThat(disconnected("refused: the links differ", true, 0)).contains("WARN");
     assertThat(disconnected("refused: the links differ", true, 5)).isEmpty();
   }

@@ -27,7 +27,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What senders send waits while too much waits for a receiver's own peers. */
+/**
+ * Checks that a receiver defers senders' batches while its queues to other receivers are congested.
+ */
 class PeerNetworkTest {
   private static final Wire.Hello HELLO = Wire.Hello.newBuilder().setIncarnation(1).build();
   private static final long START = -77;
@@ -39,7 +41,7 @@ class PeerNetworkTest {
   private static final int PAYLOAD = 100;
   private static final int COST = PAYLOAD + 24 + BatchCodec.MESSAGE_OVERHEAD_BYTES;
 
-  /** Batches of one entry that may wait for a peer; one makes no congestion. */
+  /** The capacity of a peer's queue, in batches of one entry. One batch does not congest it. */
   private static final int QUEUE = 2;
 
   private final Driver driver = new Driver("test", () -> 0);
@@ -54,7 +56,7 @@ class PeerNetworkTest {
   private final PeerSession slow = toSlow.session(driver);
   private long next = 1;
 
-  /** Notes the watermarks of what came in. */
+  /** Records the QUACK in each handled probe, and -1 for any other message. */
   private static final class Listener implements PeerNetwork.Listener {
     private final List<Long> handled = new ArrayList<>();
 
@@ -101,7 +103,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void isTakenInAtOnceWhileNobodyIsSlow() {
+  void handlesABatchAtOnceWithoutCongestion() {
     receive(sender, 1);
 
     assertThat(listener.handled).containsExactly(1L);
@@ -109,7 +111,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void waitsWhileAPeerIsCongestedAndItsSenderWithIt() {
+  void defersABatchAndStopsReadingWhileAPeerIsCongested() {
     congest();
 
     receive(sender, 1);
@@ -119,7 +121,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void isTakenInInOrderOnceThePeerHasTakenEnough() {
+  void handlesDeferredBatchesInOrderWhenCongestionEnds() {
     congest();
     receive(sender, 1);
     receive(other, 2);
@@ -133,9 +135,11 @@ class PeerNetworkTest {
     assertThat(fromOther.requested).isEqualTo(1);
   }
 
-  /** Nothing overtakes, even if the congestion is over before the driver gets to what waits. */
+  /**
+   * The order is kept even if the congestion ends before the driver handles the deferred batches.
+   */
   @Test
-  void doesNotOvertakeWhatWaits() {
+  void aNewBatchDoesNotOvertakeDeferredOnes() {
     congest();
     receive(sender, 1);
     toSlow.room = QUEUE;
@@ -148,9 +152,12 @@ class PeerNetworkTest {
     assertThat(listener.handled).containsExactly(1L, 2L);
   }
 
-  /** Peers do not make entries, and what they tell relieves others. */
+  /**
+   * Batches of other receivers are never deferred, because they cause no forwarding and their
+   * acknowledgments can relieve congestion.
+   */
   @Test
-  void onlySendersWait() {
+  void defersOnlyBatchesOfSenders() {
     congest();
 
     Message ack = new Message.Acknowledge(new Ack(0, 0, new long[0]));
@@ -160,7 +167,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void waitsForOnePeerWithinUNoLongerThanPatienceLasts() {
+  void waitsForUpToUPeersOnlyUntilTheTimeout() {
     congest();
     receive(sender, 1);
     network.flush(START);
@@ -176,7 +183,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void waitsForMoreThanUPeersHoweverLong() {
+  void waitsForMoreThanUPeersIndefinitely() {
     congest();
     fill(FAST);
     receive(sender, 1);
@@ -188,7 +195,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void isDroppedIfItsSenderIsGoneMeanwhile() {
+  void dropsADeferredBatchIfItsSenderDisconnects() {
     congest();
     receive(sender, 1);
     receive(other, 2);
@@ -213,7 +220,7 @@ class PeerNetworkTest {
     }
   }
 
-  /** A sender sends a batch; the number tells it from others. */
+  /** Receives a batch from a sender. The number identifies the batch. */
   private void receive(PeerSession from, long number) {
     network.received(from, inbound(new Message.Probe(number, number)), START);
   }

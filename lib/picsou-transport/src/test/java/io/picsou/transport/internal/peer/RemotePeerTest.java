@@ -17,12 +17,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How long an endpoint waits for a peer that is slow to take what is meant for it. */
+/** Checks how long an endpoint pauses for a peer that reads its messages slowly. */
 class RemotePeerTest {
   private static final long START = -77;
   private static final long END = START + Congestion.PATIENCE_NANOS;
 
-  /** A batch has one entry, the queue twice as many as a step. */
+  /** Each batch has one entry. The queue holds two entries for each step of {@link Congestion}. */
   private static final int PAYLOAD = 100;
 
   private static final int COST = PAYLOAD + 24 + BatchCodec.MESSAGE_OVERHEAD_BYTES;
@@ -47,7 +47,7 @@ class RemotePeerTest {
   }
 
   @Test
-  void nobodyWaitsForAPeerWithAShortQueue() {
+  void aShortQueueCausesNoPause() {
     add(HALF);
     remote.flush(START);
 
@@ -57,7 +57,7 @@ class RemotePeerTest {
   }
 
   @Test
-  void aPauseLastsUntilPatienceEnds() {
+  void aPauseEndsAtTheTimeout() {
     add(HALF + 1);
     assertThat(remote.warrantsPause(START)).as("congested since just now").isTrue();
 
@@ -66,11 +66,11 @@ class RemotePeerTest {
     assertThat(remote.deadlineNanos(START)).isEqualTo(END);
     assertThat(remote.warrantsPause(END - 1)).isTrue();
     assertThat(remote.warrantsPause(END)).isFalse();
-    assertThat(remote.congested()).as("and yet it is").isTrue();
+    assertThat(remote.congested()).as("still congested").isTrue();
   }
 
   @Test
-  void aPauseEndsWhenThePeerHasTakenEnough() {
+  void aPauseEndsWhenThePeerHasReadEnough() {
     add(HALF + 1);
     remote.flush(START);
 
@@ -80,9 +80,9 @@ class RemotePeerTest {
     assertThat(remote.warrantsPause(START + 1)).isFalse();
   }
 
-  /** One step is two entries here: after a single one, the old patience goes on. */
+  /** A step is two entries here, so reading one entry does not restart the timeout. */
   @Test
-  void smallStepsBringNoNewPatience() {
+  void lessThanAStepDoesNotRestartTheTimeout() {
     add(HALF + 1);
     remote.flush(START);
     take(1, START + 1);
@@ -94,7 +94,7 @@ class RemotePeerTest {
   }
 
   @Test
-  void aWholeStepBringsNewPatience() {
+  void aWholeStepRestartsTheTimeout() {
     add(HALF + 1);
     remote.flush(START);
     take(2, START + 1);
@@ -106,7 +106,7 @@ class RemotePeerTest {
   }
 
   @Test
-  void whoWasGivenUpIsWaitedForAgainOnlyAfterAStepTowardsAShortQueue() {
+  void aTimedOutPeerMustDrainItsQueueBeforeTheNextPause() {
     add(CAPACITY);
     remote.flush(START);
     take(2, END);
@@ -120,7 +120,7 @@ class RemotePeerTest {
   }
 
   @Test
-  void nothingWaitsForAPeerThatIsGone() {
+  void queuesNothingForADisconnectedPeer() {
     add(HALF + 1);
     remote.flush(START);
 
@@ -135,7 +135,7 @@ class RemotePeerTest {
   }
 
   @Test
-  void isBusyFromTheFirstMessageUntilNothingWaits() {
+  void isBusyUntilItsQueueIsEmpty() {
     stream.room = 0;
     assertThat(add()).as("from now on").isTrue();
     assertThat(add()).as("it was before").isFalse();
@@ -148,7 +148,7 @@ class RemotePeerTest {
   }
 
   @Test
-  void isNotBusyOnceItHasTakenWhatWasTooMuch() {
+  void isNotBusyAfterRecoveringFromCongestion() {
     add(HALF + 1);
     assertThat(remote.flush(START)).isTrue();
     stream.room = HALF + 1;
@@ -172,7 +172,7 @@ class RemotePeerTest {
     return remote.add(new Envelope(Peer.receiver(0), new Epochs(0, 0), message));
   }
 
-  /** The peer takes so many batches. */
+  /** Lets the peer read a number of batches. */
   private void take(int batches, long nowNanos) {
     stream.room = batches;
     remote.flush(nowNanos);
