@@ -178,7 +178,7 @@ final class PluginLoader {
     List<Map<String, String>> tasks = connector.taskConfigs(1);
     if (tasks.size() != 1) {
       throw new InvalidConfigurationException(
-          List.of(file.origin() + ": wants " + tasks.size() + " tasks instead of one"));
+          List.of(file.origin() + ": requests " + tasks.size() + " tasks instead of one"));
     }
     try {
       T task = type.cast(connector.taskClass().getDeclaredConstructor().newInstance());

@@ -126,7 +126,7 @@ public record PemFile(String setting, Path path) {
     try (InputStream in = Files.newInputStream(path)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
-        throw invalid("is larger than " + MAX_BYTES + " bytes, so it is no PEM file");
+        throw invalid("is larger than " + MAX_BYTES + " bytes, so it is not a PEM file");
       }
       return bytes;
     } catch (IOException e) {

@@ -6,19 +6,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * A block as a node stores it. The certificate is not part of the payload: nodes collect votes for
- * themselves, so they have different certificates for the same block.
- *
- * @param round the block's number
- * @param payload the bytes of the block alone
- * @param hash the hash of its header, by which the next block names it
- * @param previous the hash of the block before it; empty for the first block
- * @param certifiedRound the round that the certificate is for
- * @param certified the hash that the certificate is for; empty if it names none, as in a network
- *     without votes
- */
-// Instances are never compared with equals.
-/**
  * A block as a node stores it. The certificate is not part of the payload, because each node
  * collects its own votes and so has a different certificate for the same block.
  *
@@ -30,6 +17,7 @@ import java.util.Arrays;
  * @param certified the hash that the certificate is for; empty if it names none, as in a network
  *     without votes
  */
+// Instances are never compared with equals.
 @SuppressWarnings("ArrayRecordComponent")
 record Block(
     long round,

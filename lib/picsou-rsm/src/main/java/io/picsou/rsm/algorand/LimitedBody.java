@@ -11,7 +11,7 @@ import java.util.concurrent.Flow;
 
 /** Collects the body of an HTTP response, and fails if it exceeds a limit. */
 final class LimitedBody implements BodySubscriber<byte[]> {
-  /** A node has sent more than fits into an entry. */
+  /** Thrown if the body exceeds the limit. */
   static final class TooLargeException extends IOException {
     private static final long serialVersionUID = 1L;
 

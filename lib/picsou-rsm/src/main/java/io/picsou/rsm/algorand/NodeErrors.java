@@ -96,7 +96,7 @@ record NodeErrors(String node) {
         text.append(": ").append(cause.getMessage());
       }
       if (cause instanceof SSLException) {
-        remedy = " (" + AlgorandConfig.SSL_CA + " names whom to trust)";
+        remedy = " (" + AlgorandConfig.SSL_CA + " sets the trusted CA certificates)";
       }
     }
     return text + remedy;

@@ -73,7 +73,7 @@ final class LogDirectory {
     }
     if (!files.isEmpty()) {
       later.clear();
-      throw new IOException("the file that was read has gone from " + path);
+      throw new IOException("the current log file has disappeared from " + path);
     }
   }
 

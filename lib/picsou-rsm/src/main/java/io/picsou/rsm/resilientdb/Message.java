@@ -9,15 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * ResilientDB's {@code Request}, in which replicas send each other everything, with the fields that
- * matter here.
- *
- * @param type what it is for
- * @param data a batch, or a question
- * @param hash of the batch that it is about
- */
-// Instances are never compared with equals.
-/**
  * The relevant fields of ResilientDB's {@code Request}, the Protobuf message that replicas use for
  * all communication.
  *
@@ -25,6 +16,7 @@ import java.util.List;
  * @param data a batch or a query
  * @param hash the hash of the batch that the message refers to
  */
+// Instances are never compared with equals.
 @SuppressWarnings("ArrayRecordComponent")
 record Message(int type, byte[] data, long view, long sequence, byte[] hash, int sender) {
   static final int PROPOSAL = 3;

@@ -29,7 +29,7 @@ final class ReplicaQuery implements BatchSource {
    */
   private static final int LARGE_ANSWER = 4 << 20;
 
-  /** The largest answer that is accepted: one entry of the largest size always fits. */
+  /** The largest response that is accepted. One entry of the maximum size always fits. */
   private static final long MAX_ANSWER = EntryCodec.MAX_ENTRY_BYTES + 4096L;
 
   private final HostPort replica;
@@ -73,7 +73,7 @@ final class ReplicaQuery implements BatchSource {
     return !from(sequence + 1).isEmpty() && from(sequence).isEmpty();
   }
 
-  /** Returns null if the answer is too large. */
+  /** Sends one request on a new connection. Returns the response, or null if it is too large. */
   private byte[] send(byte[] request) throws IOException {
     long deadline = System.nanoTime() + timeout.toNanos();
     try (Socket socket = new Socket()) {

@@ -47,7 +47,7 @@ final class VouchCodec {
       runs.add(new Message.Run(run.getFirst(), run.getLast(), run.getDigest().toByteArray()));
     }
     if (runs.isEmpty()) {
-      throw new IllegalArgumentException("vouches for nothing");
+      throw new IllegalArgumentException("a vouch without runs");
     }
     return new Message.Vouch(runs);
   }

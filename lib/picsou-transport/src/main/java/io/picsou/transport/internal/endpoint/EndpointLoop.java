@@ -186,7 +186,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     evidence++;
     if (reported.add(found.peer() + " " + found.rule())) {
       LOG.warn(
-          "evidence against {}: {} ({}); more of the same is only counted",
+          "evidence against {}: {} ({}); further occurrences are only counted",
           found.peer(),
           found.rule(),
           detail);
@@ -212,7 +212,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     return network.congested(nowNanos);
   }
 
-  /** Whether enough receivers are connected for sending to be of use. */
+  /** Returns whether enough receivers are connected to start sending. */
   public boolean reachable() {
     return network.reachable();
   }

@@ -175,7 +175,8 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     boolean tracked = reported.containsKey(peer) || reported.size() < MAX_REPORTED;
     if (tracked && !reason.equals(reported.get(peer))) {
       reported.put(peer, reason);
-      LOG.warn("refused a connection from {}: {}; more of the same is only counted", peer, reason);
+      LOG.warn(
+          "refused a connection from {}: {}; further occurrences are only counted", peer, reason);
     }
     session.close(refusal);
   }

@@ -30,11 +30,6 @@ import org.slf4j.LoggerFactory;
  * gRPC's own backoff does not add to ours. Only the driver thread may use this class.
  */
 final class Dialer implements PeerSession.Owner {
-  /** Opens channels to an address. */
-  @FunctionalInterface
-  public interface Channels {
-    ManagedChannel open(String address);
-  }
 
   /** The maximum number of addresses that an error message lists. */
   private static final int MAX_LISTED_ADDRESSES = 12;
@@ -43,7 +38,7 @@ final class Dialer implements PeerSession.Owner {
 
   private final RemotePeer remote;
   private final PeerNetwork network;
-  private final Channels channels;
+  private final PeerNetwork.ChannelFactory channels;
   private final ConnectionOptions options;
 
   /** Null if the peer has only one possible address. */
@@ -69,7 +64,7 @@ final class Dialer implements PeerSession.Owner {
   Dialer(
       RemotePeer remote,
       PeerNetwork network,
-      Channels channels,
+      PeerNetwork.ChannelFactory channels,
       PeerAddressResolver resolver,
       long nowNanos) {
     this.remote = remote;
@@ -159,7 +154,7 @@ final class Dialer implements PeerSession.Owner {
   /** Waits until the connection's resources are released. */
   void awaitClosed(long nanos) throws InterruptedException {
     if (channel != null && !channel.awaitTermination(nanos, TimeUnit.NANOSECONDS)) {
-      LOG.warn("{}: the connection does not end", remote);
+      LOG.warn("{}: the connection did not close in time", remote);
     }
   }
 
@@ -216,6 +211,7 @@ final class Dialer implements PeerSession.Owner {
       fail(reason, refused, nowNanos);
       return;
     }
+    // A closed port fails fast. After a slow failure, the host's other ports would be slow too.
     if (nowNanos - dialledNanos > options.connectTimeout().toNanos() / 2) {
       rotation.skipCurrentHost();
     }

@@ -1,5 +1,6 @@
 package io.picsou.transport.internal.peer;
 
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
@@ -54,6 +55,12 @@ public final class PeerNetwork {
     void greeted(Peer peer, boolean vouches);
 
     void report(Evidence evidence, String detail);
+  }
+
+  /** Opens a new channel for each attempt to connect to an address. */
+  @FunctionalInterface
+  public interface ChannelFactory {
+    ManagedChannel open(String address);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
@@ -141,7 +148,7 @@ public final class PeerNetwork {
   }
 
   /** Creates a dialer for each peer that this endpoint must dial. */
-  public void dial(Dialer.Channels channels, long nowNanos) {
+  public void dial(ChannelFactory channels, long nowNanos) {
     Peer self = identity.self();
     PeerAddressResolver dnsResolver = new DnsAddressResolver(identity.options().places(), driver);
     for (RemotePeer remote : remotes.values()) {
@@ -189,7 +196,7 @@ public final class PeerNetwork {
   public void send(Envelope envelope) {
     RemotePeer remote = remotes.get(envelope.peer());
     if (remote == null) {
-      throw new IllegalStateException(identity.self() + " has no way to " + envelope.peer());
+      throw new IllegalStateException(identity.self() + " has no route to " + envelope.peer());
     }
     if (remote.add(envelope)) {
       busy.add(remote);
