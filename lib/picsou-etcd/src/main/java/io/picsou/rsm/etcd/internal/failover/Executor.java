@@ -1,38 +1,31 @@
 package io.picsou.rsm.etcd.internal.failover;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdRequests;
-import io.picsou.rsm.etcd.internal.failover.RoleStore.Contents;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
-import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Plan;
 import io.picsou.rsm.etcd.internal.planner.Planner;
-import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
-import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
-import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
-import io.picsou.rsm.etcd.internal.request.Requests;
-import io.picsou.rsm.etcd.keys.Page;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Observes two sites, asks the {@link Planner}, and runs its steps. Not thread-safe. */
+/**
+ * Observes two sites, asks the {@link Planner}, and dispatches its steps to {@link Seeder}, {@link
+ * CatchUp}, {@link Promoter} and the {@link Replication}. If a step finds that the sites have
+ * changed in the meantime, the request is planned again. Not thread-safe.
+ */
 public final class Executor {
   /** How often a request is planned again because the clusters have changed meanwhile. */
   private static final int ATTEMPTS = 20;
@@ -46,10 +39,11 @@ public final class Executor {
   private final Site target;
   private final Replication replication;
   private final Operator operator;
-  private final RescueFile rescue;
   private final RoleStore sourceStore;
   private final RoleStore targetStore;
   private final CatchUp catchUp;
+  private final Seeder seeder;
+  private final Promoter promoter;
   private final Explanations explanations;
 
   private Observation observed;
@@ -57,13 +51,7 @@ public final class Executor {
   private String outage;
   private boolean sourceIsDown;
   private boolean drained;
-  private boolean confirmed;
   private Replication.Link createdLink;
-
-  /** The observation is out of date, and the request must be planned again. */
-  private static final class StaleObservationException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-  }
 
   /**
    * Prepares to run requests.
@@ -83,10 +71,11 @@ public final class Executor {
     this.target = target;
     this.replication = replication;
     this.operator = operator;
-    this.rescue = rescue;
     this.sourceStore = source == null ? null : new RoleStore(source);
     this.targetStore = new RoleStore(target);
     this.catchUp = new CatchUp(source, target, replication, operator, timeout);
+    this.seeder = new Seeder(source, target, targetStore, replication, operator, rescue);
+    this.promoter = new Promoter(source, target, targetStore, operator);
     this.explanations = new Explanations(source, target, operator);
   }
 
@@ -141,7 +130,7 @@ public final class Executor {
     operator.say(Explanations.state(target, observed.target()));
     Checkpoint checkpoint = observed.target().checkpoint();
     if (checkpoint != null && !(request instanceof Request.Replicate)) {
-      handover(checkpoint.key(), checkpoint.position()).readiness().forEach(operator::say);
+      promoter.reportReadiness(request, checkpoint);
     }
     for (Step step : steps) {
       if (step instanceof Step.Validate validate) {
@@ -236,7 +225,7 @@ public final class Executor {
     if (step instanceof Step.Validate validate) {
       replication.validate(validate.reader());
     } else if (step instanceof Step.Confirm) {
-      confirm();
+      promoter.confirm(request, observed.target().checkpoint());
     } else if (step instanceof Step.WriteRecord write) {
       writeRecord(write);
     } else if (step instanceof Step.RemoveConnectors) {
@@ -244,7 +233,7 @@ public final class Executor {
     } else if (step instanceof Step.CreateConnectors) {
       createdLink = replication.createConnectors();
     } else if (step instanceof Step.Seed seed) {
-      seed(seed);
+      seeder.seed(seed, observed.target().checkpoint(), createdLink);
     } else if (step instanceof Step.ResumeConnectors) {
       replication.resumeConnectors();
     } else if (step instanceof Step.AwaitCopy) {
@@ -252,49 +241,32 @@ public final class Executor {
     } else if (step instanceof Step.AwaitLastWrites) {
       catchUp.awaitLastWrites();
     } else if (step instanceof Step.Fence fence) {
-      fence(fence);
+      promoter.fence(fence, reachableSource());
     } else if (step instanceof Step.VerifySource) {
       catchUp.verifySource();
     } else if (step instanceof Step.FinishPromotion) {
-      finishPromotion();
+      promoter.finish(request);
     } else {
       throw new IllegalStateException("unexpected step " + step);
     }
   }
 
-  private void confirm() {
-    if (confirmed) {
-      return;
-    }
-    Checkpoint checkpoint = observed.target().checkpoint();
-    if (request instanceof Request.Switch) {
-      operator.say("Stop all clients of %s now.".formatted(source.name()));
-    } else if (checkpoint != null) {
-      operator.say(
-          "%s: %s. Later writes to the old primary are missing."
-              .formatted(target.name(), Explanations.checkpoint(checkpoint)));
-    }
-    if (!operator.confirm("Promote %s?".formatted(target.name()))) {
-      throw RsmException.fatal(target.name() + " was not promoted.");
-    }
-    confirmed = true;
-  }
-
   private void writeRecord(Step.WriteRecord step) throws InterruptedException {
     RoleRecord record = step.record();
     if (step.side() == Side.TARGET) {
-      requireCurrent(targetStore.write(target.etcd(), record, List.of(), List.of()));
+      StaleObservationException.throwUnless(
+          targetStore.write(target.etcd(), record, List.of(), List.of()));
       if (record.role() == Role.PRIMARY) {
-        announcePrimary(record);
+        promoter.announcePrimary(record);
       }
       return;
     }
     List<RequestOp> fence =
         step.fence()
-            ? List.of(fenceOperation(observed.source().checkpoint().key(), record))
+            ? List.of(RoleStore.fenceOperation(observed.source().checkpoint().key(), record))
             : List.of();
     try (EtcdRequests etcd = new EtcdRequests(source.config(), SOURCE_WRITE_TIMEOUT)) {
-      requireCurrent(sourceStore.write(etcd, record, List.of(), fence));
+      StaleObservationException.throwUnless(sourceStore.write(etcd, record, List.of(), fence));
     } catch (RsmException e) {
       // A mirror or promotion needs no write access to its source. Connectors write there anyway.
       if (observed.forward().areManaged()) {
@@ -305,154 +277,10 @@ public final class Executor {
     }
   }
 
-  private static RequestOp fenceOperation(ByteString checkpointKey, RoleRecord record) {
-    String reason =
-        record.role() == Role.STANDBY
-            ? "other replication has taken over these keys"
-            : "this cluster became the primary in epoch " + record.epoch();
-    return Requests.put(checkpointKey, Fence.value(reason));
-  }
-
-  private static void requireCurrent(boolean written) {
-    if (!written) {
-      throw new StaleObservationException();
-    }
-  }
-
   private Differences compare(Side side, Baseline baseline) throws InterruptedException {
     KeyComparison comparison =
         side == Side.TARGET ? new KeyComparison(source, target) : new KeyComparison(target, source);
     ClusterState state = side == Side.TARGET ? observed.target() : observed.source();
     return comparison.classify(baseline, state.revision(), (verdict, key, item) -> {});
-  }
-
-  private void seed(Step.Seed step) throws InterruptedException {
-    fenceOtherWriters(step.record());
-    Contents contents = targetStore.read(source);
-    long savedRevision = contents.state().revision();
-    Checkpoint checkpoint = contents.state().checkpoint();
-    save(step, advance(step.baseline(), checkpoint), savedRevision);
-
-    RoleRecord record = step.record();
-    if (createdLink != null) {
-      record =
-          record.withUpstream(
-              record.upstream().withLink(createdLink.id(), createdLink.baseRevision()));
-    }
-    List<RequestOp> operations = new ArrayList<>(replication.emptyCheckpoint(savedRevision));
-    contents.records().stream()
-        .filter(each -> !each.key().equals(target.recordKey()))
-        .forEach(each -> operations.add(Requests.delete(each.key())));
-    Compare noWriter = Requests.notWrittenAfter(target.checkpointKey(), savedRevision);
-    requireCurrent(targetStore.write(target.etcd(), record, List.of(noWriter), operations));
-    operator.say("Copying %s to %s.".formatted(source.name(), target.name()));
-  }
-
-  private void fenceOtherWriters(RoleRecord standby) throws InterruptedException {
-    TxnRequest.Builder fences = TxnRequest.newBuilder();
-    targetStore.read(null).checkpoints().stream()
-        .map(Checkpoint::key)
-        .filter(key -> !key.equals(target.checkpointKey()))
-        .forEach(key -> fences.addSuccess(fenceOperation(key, standby)));
-    if (fences.getSuccessCount() > 0) {
-      target.etcd().call("fencing other replication", fences.build());
-    }
-  }
-
-  /** Moves a baseline by the entries that the target has applied since it was observed. */
-  private Baseline advance(Baseline baseline, Checkpoint now) {
-    Checkpoint before = observed.target().checkpoint();
-    if (baseline.primaryRevision() == 0 || now == null || !now.key().equals(before.key())) {
-      return baseline;
-    }
-    long revision = baseline.primaryRevision() + now.position() - before.position();
-    return new Baseline(Math.max(0, revision), null, false);
-  }
-
-  private void save(Step.Seed step, Baseline baseline, long revision) throws InterruptedException {
-    Differences found;
-    Path file;
-    try {
-      found = new KeyComparison(source, target).classify(baseline, revision, this::save);
-    } finally {
-      file = rescue.commit();
-    }
-    if (found.diverged() > 0 && !step.consented()) {
-      throw new RefusedException(Refusal.TARGET_DIVERGED, explanations.targetDiverged(found));
-    }
-    if (found.diverged() > 0) {
-      operator.say(
-          "%s has writes that %s never had, to %s."
-              .formatted(target.name(), source.name(), Explanations.keys(found)));
-    }
-    if (file != null) {
-      operator.say(
-          "Saved the keys that will be overwritten in %s to the rescue file %s"
-              .formatted(target.name(), file));
-    }
-  }
-
-  private void save(Verdict verdict, ByteString key, Page.Item item) {
-    RescueFile.Kind kind = RescueFile.Kind.DIVERGED;
-    if (verdict == Verdict.SUPERSEDED) {
-      kind = RescueFile.Kind.SUPERSEDED;
-    } else if (item != null && item.leased()) {
-      kind = RescueFile.Kind.LEASED;
-    }
-    rescue.add(new RescueFile.Entry(kind, key, item == null ? null : item.value()));
-  }
-
-  /**
-   * The branch point is exact, because the transaction holds only if the checkpoint is unchanged.
-   */
-  private void fence(Step.Fence step) throws InterruptedException {
-    RoleRecord record = step.record();
-    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      ClusterState state = targetStore.read(reachableSource()).state();
-      Checkpoint checkpoint = state.checkpoint();
-      requireCurrent(
-          !step.requiresComplete() || (checkpoint != null && !checkpoint.isIncomplete()));
-      ByteString key = checkpoint == null ? target.checkpointKey() : checkpoint.key();
-      long revision = checkpoint == null ? 0 : checkpoint.revision();
-      long position = checkpoint == null ? 0 : checkpoint.position();
-      if (targetStore.write(
-          target.etcd(),
-          record.withBranch(new Branch(revision, position, 0, record.branch().incomplete())),
-          List.of(Requests.notWrittenAfter(key, state.revision())),
-          List.of(fenceOperation(key, record)))) {
-        operator.say("Fenced replication to %s.".formatted(target.name()));
-        return;
-      }
-    }
-    throw new StaleObservationException();
-  }
-
-  private void finishPromotion() throws InterruptedException {
-    RoleRecord record = targetStore.read(null).state().record();
-    requireCurrent(record != null && record.role() == Role.PROMOTING);
-    Branch branch = record.branch();
-    handover(record.upstream().checkpoint(), branch.position()).run(operator::say);
-    long promotedAt = RoleStore.header(target).getRevision();
-    RoleRecord primary =
-        record
-            .withRole(Role.PRIMARY)
-            .withBranch(
-                new Branch(branch.revision(), branch.position(), promotedAt, branch.incomplete()));
-    requireCurrent(targetStore.write(target.etcd(), primary, List.of(), List.of()));
-    announcePrimary(primary);
-  }
-
-  private ClientHandover handover(ByteString checkpointKey, long position)
-      throws InterruptedException {
-    // A source that is given up may have been restored, so its revision would mislead.
-    boolean sourceCounts = request instanceof Request.Switch;
-    long sourceRevision = sourceCounts ? RoleStore.header(source).getRevision() : 0;
-    return new ClientHandover(target, checkpointKey, position, sourceRevision);
-  }
-
-  private void announcePrimary(RoleRecord record) {
-    operator.say(
-        "%s is the primary in epoch %d. Clients may write to %1$s now."
-            .formatted(target.name(), record.epoch()));
   }
 }

@@ -16,6 +16,7 @@ import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
@@ -220,5 +221,14 @@ final class RoleStore {
       observedRevision = answer.getHeader().getRevision();
     }
     return answer.getSucceeded();
+  }
+
+  /** Returns the operation that fences a checkpoint because its site gets this role record. */
+  static RequestOp fenceOperation(ByteString checkpointKey, RoleRecord record) {
+    String reason =
+        record.role() == Role.STANDBY
+            ? "other replication has taken over these keys"
+            : "this cluster became the primary in epoch " + record.epoch();
+    return Requests.put(checkpointKey, Fence.value(reason));
   }
 }

@@ -1,0 +1,121 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.promotion.Promotion;
+import io.picsou.rsm.etcd.internal.promotion.Standby;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import java.util.List;
+
+/** Runs the steps that turn the target from a standby into the primary. Not thread-safe. */
+final class Promoter {
+  /** How often fencing is attempted while a writer keeps moving the checkpoint. */
+  private static final int FENCE_ATTEMPTS = 20;
+
+  private final Site source;
+  private final Site target;
+  private final RoleStore targetStore;
+  private final Operator operator;
+  private boolean confirmed;
+
+  /** Creates a promoter. The source is null if the command does not name the old primary. */
+  Promoter(Site source, Site target, RoleStore targetStore, Operator operator) {
+    this.source = source;
+    this.target = target;
+    this.targetStore = targetStore;
+    this.operator = operator;
+  }
+
+  /** Prints how ready the target is for a promotion, for a dry run. */
+  void reportReadiness(Request request, Checkpoint checkpoint) throws InterruptedException {
+    Promotion.readiness(standby(request, checkpoint.key(), checkpoint.position()))
+        .forEach(operator::say);
+  }
+
+  /** Asks the operator for confirmation, only once even if the request is planned again. */
+  void confirm(Request request, Checkpoint checkpoint) {
+    if (confirmed) {
+      return;
+    }
+    if (request instanceof Request.Switch) {
+      operator.say("Stop all clients of %s now.".formatted(source.name()));
+    } else if (checkpoint != null) {
+      operator.say(
+          "%s: %s. Later writes to the old primary are missing."
+              .formatted(target.name(), Explanations.checkpoint(checkpoint)));
+    }
+    if (!operator.confirm("Promote %s?".formatted(target.name()))) {
+      throw RsmException.fatal(target.name() + " was not promoted.");
+    }
+    confirmed = true;
+  }
+
+  /**
+   * Fences the checkpoint, and records its position as the branch point. That point is exact,
+   * because the transaction succeeds only if the checkpoint is unchanged.
+   *
+   * @param reachableSource null if the source is down
+   */
+  void fence(Step.Fence step, Site reachableSource) throws InterruptedException {
+    RoleRecord record = step.record();
+    for (int attempt = 0; attempt < FENCE_ATTEMPTS; attempt++) {
+      ClusterState state = targetStore.read(reachableSource).state();
+      Checkpoint checkpoint = state.checkpoint();
+      StaleObservationException.throwUnless(
+          !step.requiresComplete() || (checkpoint != null && !checkpoint.isIncomplete()));
+      ByteString key = checkpoint == null ? target.checkpointKey() : checkpoint.key();
+      long revision = checkpoint == null ? 0 : checkpoint.revision();
+      long position = checkpoint == null ? 0 : checkpoint.position();
+      if (targetStore.write(
+          target.etcd(),
+          record.withBranch(new Branch(revision, position, 0, record.branch().incomplete())),
+          List.of(Requests.notWrittenAfter(key, state.revision())),
+          List.of(RoleStore.fenceOperation(key, record)))) {
+        operator.say("Fenced replication to %s.".formatted(target.name()));
+        return;
+      }
+    }
+    throw new StaleObservationException();
+  }
+
+  /** Prepares the fenced target for clients, and records it as the primary. It may be repeated. */
+  void finish(Request request) throws InterruptedException {
+    RoleRecord record = targetStore.read(null).state().record();
+    StaleObservationException.throwUnless(record != null && record.role() == Role.PROMOTING);
+    Branch branch = record.branch();
+    Promotion.prepareClients(
+        standby(request, record.upstream().checkpoint(), branch.position()), operator::say);
+    long promotedAt = RoleStore.header(target).getRevision();
+    RoleRecord primary =
+        record
+            .withRole(Role.PRIMARY)
+            .withBranch(
+                new Branch(branch.revision(), branch.position(), promotedAt, branch.incomplete()));
+    StaleObservationException.throwUnless(
+        targetStore.write(target.etcd(), primary, List.of(), List.of()));
+    announcePrimary(primary);
+  }
+
+  void announcePrimary(RoleRecord record) {
+    operator.say(
+        "%s is the primary in epoch %d. Clients may write to %1$s now."
+            .formatted(target.name(), record.epoch()));
+  }
+
+  private Standby standby(Request request, ByteString checkpointKey, long position)
+      throws InterruptedException {
+    // A source that is given up may have been restored, so its revision would mislead.
+    long sourceRevision =
+        request instanceof Request.Switch ? RoleStore.header(source).getRevision() : 0;
+    KeyIntervals keys = target.scope().keys().without(target.reserved().prefixes());
+    return new Standby(target.config(), checkpointKey, keys, position, sourceRevision);
+  }
+}

@@ -1,0 +1,117 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.etcd.internal.failover.RoleStore.Contents;
+import io.picsou.rsm.etcd.internal.planner.Baseline;
+import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.planner.Differences;
+import io.picsou.rsm.etcd.internal.planner.Refusal;
+import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.Page;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Prepares the target for a new copy of the source. It fences other replication, saves the keys
+ * that the copy will overwrite to the rescue file, and only then writes the standby's role record
+ * and an empty checkpoint. The copy itself is made by the mirror or the connectors.
+ */
+record Seeder(
+    Site source,
+    Site target,
+    RoleStore targetStore,
+    Replication replication,
+    Operator operator,
+    RescueFile rescue) {
+  /**
+   * Runs the step.
+   *
+   * @param observed the target's checkpoint when the step was planned; null if it had none
+   * @param createdLink the link that an earlier step has registered; null if there is none
+   */
+  void seed(Step.Seed step, Checkpoint observed, Replication.Link createdLink)
+      throws InterruptedException {
+    fenceOtherWriters(step.record());
+    Contents contents = targetStore.read(source);
+    long savedRevision = contents.state().revision();
+    Checkpoint checkpoint = contents.state().checkpoint();
+    save(step, advance(step.baseline(), observed, checkpoint), savedRevision);
+
+    RoleRecord record = step.record();
+    if (createdLink != null) {
+      record =
+          record.withUpstream(
+              record.upstream().withLink(createdLink.id(), createdLink.baseRevision()));
+    }
+    List<RequestOp> operations = new ArrayList<>(replication.emptyCheckpoint(savedRevision));
+    contents.records().stream()
+        .filter(each -> !each.key().equals(target.recordKey()))
+        .forEach(each -> operations.add(Requests.delete(each.key())));
+    Compare noWriter = Requests.notWrittenAfter(target.checkpointKey(), savedRevision);
+    StaleObservationException.throwUnless(
+        targetStore.write(target.etcd(), record, List.of(noWriter), operations));
+    operator.say("Copying %s to %s.".formatted(source.name(), target.name()));
+  }
+
+  private void fenceOtherWriters(RoleRecord standby) throws InterruptedException {
+    TxnRequest.Builder fences = TxnRequest.newBuilder();
+    targetStore.read(null).checkpoints().stream()
+        .map(Checkpoint::key)
+        .filter(key -> !key.equals(target.checkpointKey()))
+        .forEach(key -> fences.addSuccess(RoleStore.fenceOperation(key, standby)));
+    if (fences.getSuccessCount() > 0) {
+      target.etcd().call("fencing other replication", fences.build());
+    }
+  }
+
+  /** Moves a baseline by the entries that the target has applied since it was observed. */
+  private static Baseline advance(Baseline baseline, Checkpoint before, Checkpoint now) {
+    if (baseline.primaryRevision() == 0 || now == null || !now.key().equals(before.key())) {
+      return baseline;
+    }
+    long revision = baseline.primaryRevision() + now.position() - before.position();
+    return new Baseline(Math.max(0, revision), null, false);
+  }
+
+  private void save(Step.Seed step, Baseline baseline, long revision) throws InterruptedException {
+    Differences found;
+    Path file;
+    try {
+      found = new KeyComparison(source, target).classify(baseline, revision, this::save);
+    } finally {
+      file = rescue.commit();
+    }
+    if (found.diverged() > 0 && !step.consented()) {
+      throw new RefusedException(
+          Refusal.TARGET_DIVERGED,
+          new Explanations(source, target, operator).targetDiverged(found));
+    }
+    if (found.diverged() > 0) {
+      operator.say(
+          "%s has writes that %s never had, to %s."
+              .formatted(target.name(), source.name(), Explanations.keys(found)));
+    }
+    if (file != null) {
+      operator.say(
+          "Saved the keys that will be overwritten in %s to the rescue file %s"
+              .formatted(target.name(), file));
+    }
+  }
+
+  private void save(Verdict verdict, ByteString key, Page.Item item) {
+    RescueFile.Kind kind = RescueFile.Kind.DIVERGED;
+    if (verdict == Verdict.SUPERSEDED) {
+      kind = RescueFile.Kind.SUPERSEDED;
+    } else if (item != null && item.leased()) {
+      kind = RescueFile.Kind.LEASED;
+    }
+    rescue.add(new RescueFile.Entry(kind, key, item == null ? null : item.value()));
+  }
+}
