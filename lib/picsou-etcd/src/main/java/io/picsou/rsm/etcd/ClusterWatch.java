@@ -12,47 +12,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the revisions of a cluster by any of its members: by the same one while it answers, by the
- * next one after a failure. One thread uses it; {@link #close} may come from any thread.
+ * Watches all keys of a cluster, with failover. It uses one member for as long as that member
+ * responds, and switches to the next after a failure. One thread uses it, but any thread may call
+ * {@link #close}.
  */
 public final class ClusterWatch implements RevisionWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
 
   /**
-   * Behind so many revisions, a reader does better to compare all keys. For a watch that is far
-   * behind, etcd loads all events from there to now, again and again, while writes wait.
+   * A reader that lags by more revisions than this should compare all keys instead. For a watch
+   * that is far behind, etcd repeatedly loads all newer events, and blocks writes while it does so.
    */
   public static final long LONG_WAY = 50_000;
 
   private final List<MemberWatch> members;
-  private final Backoff retry;
+  private final Backoff backoff;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private int current;
+  private int currentMember;
   private volatile String outage;
 
   /**
-   * Prepares watches of all members that the settings name. {@code etcd.unreachable.timeout.ms} is
-   * the time that one member gets before the next one is tried.
+   * Creates lazy watches for all members in the settings. {@code etcd.unreachable.timeout.ms} is
+   * how long one member is retried before the next one is used.
    *
-   * @param clusterId the id of the cluster in hexadecimal; null if any will do
+   * @param clusterId the expected cluster ID in hexadecimal, or null to accept any
    */
   public ClusterWatch(EtcdConfig config, String clusterId) {
     this.members =
         config.endpoints().stream()
             .map(each -> new MemberWatch(config, new EtcdMember(config, each, true), clusterId))
             .toList();
-    this.retry = config.backoff();
+    this.backoff = config.backoff();
   }
 
-  /** The next complete revisions, of the whole key space. */
   @Override
   public List<RevisionEvents> next(LastRevision last, Duration timeout)
       throws InterruptedException {
     try {
-      List<RevisionEvents> revisions = members.get(current).next(last, timeout);
-      if (revisions != null || members.get(current).outage() == null) {
+      List<RevisionEvents> revisions = members.get(currentMember).next(last, timeout);
+      if (revisions != null || members.get(currentMember).outage() == null) {
         outage = null;
-        retry.succeeded();
+        backoff.succeeded();
       }
       return revisions;
     } catch (RsmException e) {
@@ -61,20 +61,20 @@ public final class ClusterWatch implements RevisionWatch {
       }
       LOG.info("{}; trying the next member", e.getMessage());
       outage = e.getMessage();
-      current = (current + 1) % members.size();
-      closed.await(retry.failed(System.nanoTime()), TimeUnit.NANOSECONDS);
+      currentMember = (currentMember + 1) % members.size();
+      closed.await(backoff.failed(System.nanoTime()), TimeUnit.NANOSECONDS);
       return null;
     }
   }
 
-  /** Why no member answers at present; null if one does. */
+  /** Returns why no member responds at present, or null if one does. */
   public String outage() {
     return outage;
   }
 
   @Override
   public LastRevision joinedAt() {
-    return members.get(current).joinedAt();
+    return members.get(currentMember).joinedAt();
   }
 
   @Override

@@ -18,22 +18,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lease requests. A lease without keys shows that a process is alive, and creates no revision. Not
- * thread-safe, but for {@link #close}.
+ * Sends lease requests to a cluster. A lease without keys can show that a process is alive without
+ * creating revisions. Not thread-safe, except for {@link #close}.
  */
 public final class EtcdLease implements AutoCloseable {
   private final EtcdRequests requests;
 
   /**
-   * Prepares connections to all members that the settings name.
+   * Creates lazy connections to all members in the settings.
    *
-   * @param patience how long one call waits for an answer
+   * @param timeout how long one call waits for a response
    */
-  public EtcdLease(EtcdConfig config, Duration patience) {
-    this(new EtcdRequests(config, patience));
+  public EtcdLease(EtcdConfig config, Duration timeout) {
+    this(new EtcdRequests(config, timeout));
   }
 
-  /** Uses connections that are there already. */
+  /** Uses existing connections, which {@link #close} closes. */
   public EtcdLease(EtcdRequests requests) {
     this.requests = requests;
   }
@@ -46,7 +46,10 @@ public final class EtcdLease implements AutoCloseable {
         .getID();
   }
 
-  /** Creates leases with given IDs and TTLs in seconds, all at once. Existing ones stay. */
+  /**
+   * Creates leases concurrently, from their IDs and TTLs in seconds. Leases that already exist are
+   * left unchanged.
+   */
   public void grant(Map<Long, Long> ttls) throws InterruptedException {
     List<LeaseGrantRequest> grants =
         ttls.entrySet().stream()
@@ -66,7 +69,7 @@ public final class EtcdLease implements AutoCloseable {
         member.leaseAsync().leaseGrant(request),
         StatusRuntimeException.class,
         failure -> {
-          if (EtcdErrors.says(failure.getStatus(), "lease already exists")) {
+          if (EtcdErrors.contains(failure.getStatus(), "lease already exists")) {
             return LeaseGrantResponse.getDefaultInstance();
           }
           throw failure;
@@ -74,29 +77,32 @@ public final class EtcdLease implements AutoCloseable {
         MoreExecutors.directExecutor());
   }
 
-  /** The TTLs in seconds with which leases were granted, asked all at once; 0 if one has ended. */
+  /**
+   * Returns the granted TTL of each lease in seconds, or 0 if it has expired. The requests are sent
+   * concurrently.
+   */
   public Map<Long, Long> grantedTtls(List<Long> ids) throws InterruptedException {
-    List<LeaseTimeToLiveRequest> questions =
+    List<LeaseTimeToLiveRequest> lookups =
         ids.stream().map(id -> LeaseTimeToLiveRequest.newBuilder().setID(id).build()).toList();
-    List<LeaseTimeToLiveResponse> answers =
+    List<LeaseTimeToLiveResponse> responses =
         requests.callAll(
             "reading the TTLs of leases",
-            questions,
+            lookups,
             (member, each) -> member.leaseAsync().leaseTimeToLive(each));
     Map<Long, Long> ttls = new LinkedHashMap<>();
     for (int i = 0; i < ids.size(); i++) {
-      ttls.put(ids.get(i), answers.get(i).getGrantedTTL());
+      ttls.put(ids.get(i), responses.get(i).getGrantedTTL());
     }
     return ttls;
   }
 
-  /** Renews a lease; false if it has ended. */
+  /** Renews a lease. Returns false if it has expired. */
   public boolean renew(long id) throws InterruptedException {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
     return requests.call("renewing a lease", request, member -> member.keepAlive(id)).getTTL() > 0;
   }
 
-  /** Whether a lease has not ended. */
+  /** Returns whether a lease exists and has not expired. */
   public boolean lives(long id) throws InterruptedException {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).build();
     return requests
@@ -106,7 +112,7 @@ public final class EtcdLease implements AutoCloseable {
         > 0;
   }
 
-  /** Ends a lease. */
+  /** Revokes a lease. */
   public void revoke(long id) throws InterruptedException {
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
     requests.call("ending a lease", request, member -> member.leaseAsync().leaseRevoke(request));

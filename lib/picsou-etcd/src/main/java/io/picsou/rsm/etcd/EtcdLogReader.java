@@ -26,36 +26,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the committed log of an etcd cluster at one of its members: one revision is one entry, its
- * payload an {@link EtcdRevision}, or a {@link SnapshotPart} where a replica has written a marker.
- * Revisions are dense over the whole key space, so the whole key space is watched, and filtered
- * here: every member gives the same sequence with and without a filter, and a missing revision is
- * seen.
+ * Reads the committed log of an etcd cluster from one of its members.
  *
- * <p>If revisions that it needs are gone, the reader goes on at the start of a snapshot, or fails,
- * as {@code etcd.on.compaction} says.
+ * <p>Each revision becomes one entry. Its payload is an {@link EtcdRevision}, or a {@link
+ * SnapshotPart} if the revision wrote a snapshot marker. Revisions are contiguous only over the
+ * whole key space, so the reader watches all keys and filters them itself. All members therefore
+ * produce the same sequence numbers, and a missing revision is detected.
  *
- * <p>Connecting, and connecting again after any trouble, happens within {@link #read}, which
- * returns null meanwhile. A member that is cut off from its cluster just has nothing new.
+ * <p>If revisions that it needs are gone, the reader either resumes at the start of a snapshot or
+ * fails, depending on {@code etcd.on.compaction}.
+ *
+ * <p>{@link #read} connects and reconnects as needed, and returns null in the meantime. A member
+ * that is partitioned from its cluster simply has no new entries.
  */
 public final class EtcdLogReader implements CommittedLogReader {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdLogReader.class);
 
-  /** How often to look for a snapshot while there is none to start from. */
-  private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
+  /** How often to poll for a snapshot while there is none to start from. */
+  private static final long SNAPSHOT_POLL_NANOS = Duration.ofMillis(200).toNanos();
 
   /**
-   * How long to wait for the member's marks before anything else is asked. To begin with a long
-   * history would hold up its clients.
+   * How long the watch is delayed for the startup check of the snapshot marker. That check may
+   * choose a snapshot over a long history, whose replay would slow down the member's clients.
    */
-  private static final long FIRST_ANSWER_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long STARTUP_CHECK_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final long openedNanos = System.nanoTime();
   private final MemberWatch watch;
-  private final RevisionSequencer log;
+  private final RevisionSequencer sequencer;
 
   /** Null for a log without a name. */
-  private final ReverseLinkProbe.Responder answers;
+  private final ReverseLinkProbe.Responder probeResponder;
 
   /** Null for a log without a name, which has no snapshots. */
   private final SnapshotCoordinator snapshots;
@@ -63,51 +64,59 @@ public final class EtcdLogReader implements CommittedLogReader {
   /** Null for a log without a name, which has no leases. */
   private final LeaseReplicator leases;
 
-  private final boolean startsAnew;
+  private final boolean snapshotsEnabled;
   private final boolean copiesAllKeys;
   private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** Revisions that the watch has returned, and that have not become entries yet. */
   private final Deque<RevisionEvents> unread = new ArrayDeque<>();
+
   private final EntryBuffer ready = new EntryBuffer();
-  private List<EtcdPlace> returned = List.of();
-  private RsmException trouble;
 
-  /** Whether the next entry has to be the start of a snapshot that is still to be found. */
-  private boolean lost;
+  /** The offsets of the entries in the last frame. */
+  private List<EtcdPlace> returnedOffsets = List.of();
 
-  /** Whether it was asked if a snapshot stands still. */
-  private boolean resumed;
+  /** A failure that is thrown once the entries before it have been read. */
+  private RsmException failure;
 
-  private volatile String lostOutage;
+  /** Whether history was lost, so that the next entry must be the start of a snapshot. */
+  private boolean needsSnapshotStart;
+
+  /** Whether {@link SnapshotCoordinator#resume} has succeeded. */
+  private boolean startupChecked;
+
+  private volatile String snapshotOutage;
   private volatile long lastRevision;
 
   private EtcdLogReader(EtcdConfig config, String rsmId, EtcdPlace after) {
     EtcdMember member = new EtcdMember(config, config.endpoints().get(0));
-    this.answers =
+    this.probeResponder =
         rsmId == null
             ? null
             : new ReverseLinkProbe.Responder(member, config.appliedPrefix(), rsmId);
     this.watch = new MemberWatch(config, member, after.clusterId());
-    this.log = new RevisionSequencer(config, rsmId, after);
-    this.lastRevision = log.last().revision();
+    this.sequencer = new RevisionSequencer(config, rsmId, after);
+    this.lastRevision = sequencer.last().revision();
     boolean resumes = after.sequence() > 0;
     this.snapshots = rsmId == null ? null : new SnapshotCoordinator(config, rsmId, resumes);
     this.leases = rsmId == null ? null : new LeaseReplicator(config, rsmId, resumes);
     // A log that begins after a base revision is meant to leave out the keys before it.
     this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
-    this.startsAnew = snapshots != null && config.snapshotsEnabled();
+    this.snapshotsEnabled = snapshots != null && config.snapshotsEnabled();
   }
 
-  /** As the other {@code open}, for a caller that has not kept a digest. */
+  /** Like {@link #open(EtcdConfig, long, String, String)}, without a digest. */
   public static EtcdLogReader open(EtcdConfig config, long afterSequence, String clusterId) {
     return open(config, afterSequence, clusterId, null);
   }
 
   /**
-   * Opens a reader of a log without snapshots; etcd need not be there yet.
+   * Opens a reader of a log without snapshots. It does not contact etcd yet.
    *
-   * @param afterSequence the last sequence that was read before, 0 to start at the beginning
-   * @param clusterId what {@link #clusterId} gave when that was read; null if not known
-   * @param digest what {@link #digest} gave for that sequence; null if not known
+   * @param afterSequence the last sequence number that was read before, or 0 to start at the
+   *     beginning
+   * @param clusterId the {@link #clusterId} at that time, or null if it is unknown
+   * @param digest the {@link #digest} of that entry, or null if it is unknown
    * @throws ConfigException if the configuration names more than one member
    */
   public static EtcdLogReader open(
@@ -116,10 +125,10 @@ public final class EtcdLogReader implements CommittedLogReader {
   }
 
   /**
-   * Opens a reader; etcd need not be there yet.
+   * Opens a reader. It does not contact etcd yet.
    *
-   * @param rsmId the name of the log, under which its replicas agree on snapshots
-   * @param after what {@link #place} gave for the last entry that was read
+   * @param rsmId the name of the log, under which its replicas coordinate snapshots
+   * @param after the {@link #place} of the last entry that was read before
    * @throws ConfigException if the configuration names more than one member
    */
   public static EtcdLogReader open(EtcdConfig config, String rsmId, EtcdPlace after) {
@@ -131,30 +140,31 @@ public final class EtcdLogReader implements CommittedLogReader {
   }
 
   /**
-   * The id of the cluster that is read, in hexadecimal as etcdctl shows it; null before the first
-   * entry. Keep it with the sequence: another cluster at the same address is then refused.
+   * Returns the cluster ID in hexadecimal, as etcdctl shows it, or null before the first entry.
+   * Store it with the sequence number, so that a later reader detects a different cluster at the
+   * same address.
    */
   public String clusterId() {
     return watch.clusterId();
   }
 
   /**
-   * A short text by which a later reader knows the history again, in which an entry was read. Keep
-   * it with the sequence: a cluster that was restored or wiped is then refused.
+   * Returns the digest of an entry's revision. Store it with the sequence number, so that a later
+   * reader detects that the cluster was restored or wiped.
    *
-   * @param sequence an entry of the run that {@link #read} gave last
+   * @param sequence an entry of the last frame that {@link #read} returned
    */
   public String digest(long sequence) {
     return place(sequence).digest();
   }
 
   /**
-   * Where a later reader goes on behind an entry.
+   * Returns the offset from which a later reader resumes after an entry.
    *
-   * @param sequence an entry of the run that {@link #read} gave last
+   * @param sequence an entry of the last frame that {@link #read} returned
    */
   public EtcdPlace place(long sequence) {
-    return returned.get((int) (sequence - returned.get(0).sequence()));
+    return returnedOffsets.get((int) (sequence - returnedOffsets.get(0).sequence()));
   }
 
   /** Whether a text has the form of a {@link #digest}. */
@@ -163,14 +173,16 @@ public final class EtcdLogReader implements CommittedLogReader {
   }
 
   /**
-   * The revision of the last entry that {@link #read} gave, or of the one before it. Any thread.
+   * Returns the revision of the last entry that {@link #read} returned, or initially the revision
+   * of the starting offset. Any thread may call it.
    */
   public long lastRevision() {
     return lastRevision;
   }
 
   /**
-   * The newest revision of the member that it has told of; 0 before the first answer. Any thread.
+   * Returns the member's revision in its last response, or 0 before the first one. Any thread may
+   * call it.
    */
   public long newestRevision() {
     return watch.newestRevision();
@@ -178,57 +190,61 @@ public final class EtcdLogReader implements CommittedLogReader {
 
   @Override
   public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
-    if (answers != null) {
-      answers.listen();
+    if (probeResponder != null) {
+      probeResponder.listen();
     }
-    if (ready.isEmpty() && trouble == null) {
+    if (ready.isEmpty() && failure == null) {
       fetch(timeout);
     }
-    while (ready.bytes() < maxBytes && trouble == null && fetch(Duration.ZERO)) {
-      // As many as are there.
+    while (ready.bytes() < maxBytes && failure == null && fetch(Duration.ZERO)) {
+      // Fetch everything that has already arrived.
     }
-    List<EntryBuffer.Item> run = ready.take(maxBytes);
-    if (run.isEmpty() && trouble != null) {
-      RsmException reported = trouble;
-      trouble = reported.retriable() ? null : reported;
+    List<EntryBuffer.Item> batch = ready.take(maxBytes);
+    if (batch.isEmpty() && failure != null) {
+      RsmException reported = failure;
+      failure = reported.retriable() ? null : reported;
       throw reported;
     }
-    if (!run.isEmpty()) {
-      lastRevision = run.get(run.size() - 1).revision();
+    if (!batch.isEmpty()) {
+      lastRevision = batch.get(batch.size() - 1).revision();
     }
-    returned = run.stream().map(EntryBuffer.Item::place).toList();
-    return run.isEmpty() ? null : Frame.of(run.stream().map(EntryBuffer.Item::entry).toList());
+    returnedOffsets = batch.stream().map(EntryBuffer.Item::place).toList();
+    return batch.isEmpty() ? null : Frame.of(batch.stream().map(EntryBuffer.Item::entry).toList());
   }
 
   @Override
   public String outage() {
-    return lostOutage == null ? watch.outage() : lostOutage;
+    return snapshotOutage == null ? watch.outage() : snapshotOutage;
   }
 
-  /** Fetches what is there; trouble is kept until what came before it has been read. */
+  /**
+   * Turns the available revisions into entries, and returns whether more may be available. A
+   * failure is stored, and not thrown.
+   */
   private boolean fetch(Duration timeout) throws InterruptedException {
     try {
-      if (lost && !findPlace(timeout)) {
+      if (needsSnapshotStart && !seekToSnapshot(timeout)) {
         return false;
       }
       if (unread.isEmpty()) {
-        if (startsAnew) {
-          resumed = resumed || snapshots.resume(log.last().revision(), log.shift());
-          if (!resumed && System.nanoTime() - openedNanos < FIRST_ANSWER_NANOS) {
+        if (snapshotsEnabled) {
+          startupChecked =
+              startupChecked || snapshots.resume(sequencer.last().revision(), sequencer.shift());
+          if (!startupChecked && System.nanoTime() - openedNanos < STARTUP_CHECK_TIMEOUT_NANOS) {
             return false;
           }
-          snapshots.name().writeIfRequested();
-          snapshots.goOn(log.shift());
+          snapshots.registration().writeIfRequested();
+          snapshots.writeNextMarker(sequencer.shift());
           leases.retry();
         }
-        List<RevisionEvents> revisions = watch.next(log.last(), timeout);
+        List<RevisionEvents> revisions = watch.next(sequencer.last(), timeout);
         if (revisions == null) {
           return false;
         }
         unread.addAll(revisions);
         readAhead(revisions);
-        if (startsAnew) {
-          snapshots.name().write();
+        if (snapshotsEnabled) {
+          snapshots.registration().write();
         }
       }
       while (!unread.isEmpty() && accept(unread.getFirst())) {
@@ -236,17 +252,19 @@ public final class EtcdLogReader implements CommittedLogReader {
       }
       return unread.isEmpty();
     } catch (LostPlaceException e) {
-      losePlace(e);
+      onHistoryLost(e);
       return false;
     } catch (RsmException e) {
-      trouble = e;
+      failure = e;
       return false;
     }
   }
 
-  /** Has one note of TTLs cover all revisions that are arriving. */
+  /** Collects the revisions that are arriving, so that one write of TTLs covers all of them. */
   private void readAhead(List<RevisionEvents> first) throws InterruptedException {
-    if (!startsAnew || !leases.isOn() || first.stream().noneMatch(LeaseReplicator::hasLease)) {
+    if (!snapshotsEnabled
+        || !leases.isOn()
+        || first.stream().noneMatch(LeaseReplicator::hasLease)) {
       return;
     }
     ReadAhead limit = new ReadAhead();
@@ -260,82 +278,86 @@ public final class EtcdLogReader implements CommittedLogReader {
     }
   }
 
-  private void losePlace(LostPlaceException e) throws InterruptedException {
-    if (!startsAnew || !(e.isSameCluster() || snapshots.knowsCluster())) {
-      trouble = e;
+  private void onHistoryLost(LostPlaceException e) throws InterruptedException {
+    if (!snapshotsEnabled || !(e.isSameCluster() || snapshots.knowsCluster())) {
+      failure = e;
       return;
     }
-    if (log.lastSequence() == 0) {
+    if (sequencer.lastSequence() == 0) {
       LOG.info("{}. The log begins with a snapshot", e.reason());
     } else {
       LOG.warn("{}. The log resumes with a snapshot", e.reason());
     }
-    lost = true;
-    snapshots.name().lostHistory(leases.isOn());
+    needsSnapshotStart = true;
+    snapshots.registration().onHistoryLost(leases.isOn());
     unread.clear();
-    watch.moveOn();
+    watch.reset();
     if (!e.isSameCluster()) {
       watch.trustCluster();
     }
   }
 
-  /** Looks for a snapshot to start from. */
-  private boolean findPlace(Duration timeout) throws InterruptedException {
+  /** Positions the reader at the start of a snapshot. Returns false if there is none yet. */
+  private boolean seekToSnapshot(Duration timeout) throws InterruptedException {
     long revision = 0;
     try {
-      snapshots.name().write();
-      revision = snapshots.find(log.lastSequence());
-      lostOutage = revision == 0 ? snapshots.outage() : null;
+      snapshots.registration().write();
+      revision = snapshots.findStart(sequencer.lastSequence());
+      snapshotOutage = revision == 0 ? snapshots.outage() : null;
     } catch (RsmException e) {
       if (!e.retriable()) {
         throw e;
       }
-      lostOutage = e.getMessage();
+      snapshotOutage = e.getMessage();
     }
     if (revision == 0) {
-      closed.await(Math.min(timeout.toNanos(), PAUSE_NANOS), TimeUnit.NANOSECONDS);
+      closed.await(Math.min(timeout.toNanos(), SNAPSHOT_POLL_NANOS), TimeUnit.NANOSECONDS);
       return false;
     }
-    log.skipTo(revision);
+    sequencer.skipTo(revision);
     leases.skip();
-    lost = false;
+    needsSnapshotStart = false;
     return true;
   }
 
-  /** Makes a revision an entry; false if the member has not answered what that takes. */
+  /**
+   * Turns a revision into an entry. Returns false if that needs a response from the member, and
+   * must be retried.
+   */
   private boolean accept(RevisionEvents revision) throws InterruptedException {
     Entry entry;
     try {
-      entry = snapshots == null ? log.next(revision) : entryOfNamedLog(revision);
+      entry = snapshots == null ? sequencer.next(revision) : entryOfNamedLog(revision);
     } catch (RsmException e) {
       if (e.retriable()) {
         return false;
       }
       throw e;
     }
-    ready.add(new EntryBuffer.Item(entry, log.place(watch.clusterId()), revision.revision()));
+    ready.add(
+        new EntryBuffer.Item(entry, sequencer.offset(watch.clusterId()), revision.revision()));
     return true;
   }
 
   private Entry entryOfNamedLog(RevisionEvents revision) throws InterruptedException {
-    Marker marker = snapshots.in(revision);
+    Marker marker = snapshots.markerIn(revision);
     leases.advance(revision);
     if (marker != null) {
-      SnapshotPart part = snapshots.part(revision.revision(), marker, leases.isOn());
-      leases.note(revision.revision(), part);
-      Entry entry = log.next(revision, marker, part, leases.isOn());
-      snapshots.passed(revision.revision(), marker, part);
+      SnapshotPart chunk = snapshots.readChunk(revision.revision(), marker, leases.isOn());
+      leases.publishTtls(revision.revision(), chunk);
+      Entry entry = sequencer.next(revision, marker, chunk, leases.isOn());
+      snapshots.onMarkerRead(revision.revision(), marker, chunk);
       return entry;
     }
-    if (startsAnew
+    if (snapshotsEnabled
         && copiesAllKeys
         && leases.needsSnapshot(revision)
         && !snapshots.requestAfter(revision.revision())) {
       throw new UnansweredException(
           "a snapshot for the leases of existing keys is still to be requested");
     }
-    leases.note(unread, snapshots::isControl);
-    return log.next(revision, leases.headers(revision));
+    leases.publishTtls(unread, snapshots::isControl);
+    return sequencer.next(revision, leases.headers(revision));
   }
 
   @Override

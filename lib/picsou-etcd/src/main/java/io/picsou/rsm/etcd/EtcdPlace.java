@@ -1,13 +1,15 @@
 package io.picsou.rsm.etcd;
 
 /**
- * How far the log of an etcd cluster was read. A source keeps it to go on from there. Immutable.
+ * The offset of a reader in the log of an etcd cluster. A source stores it in order to resume from
+ * there. Immutable.
  *
- * @param sequence of the last entry; 0 to start at the beginning
- * @param shift the entry's sequence less its revision, if {@code etcd.base.revision} does not tell;
- *     else null
- * @param clusterId the id of the cluster in hexadecimal, as etcdctl shows it; null if not known
- * @param digest by which a later reader knows the history again; null if not known
+ * @param sequence the sequence number of the last entry, or 0 to start at the beginning
+ * @param shift the entry's sequence number minus its revision, or null if that follows from {@code
+ *     etcd.base.revision}
+ * @param clusterId the cluster ID in hexadecimal, as etcdctl shows it, or null if it is unknown
+ * @param digest identifies the entry's revision, so that a later reader detects a rewritten
+ *     history; null if it is unknown
  */
 public record EtcdPlace(long sequence, Long shift, String clusterId, String digest) {
   /** The beginning of any log. */

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What one etcd revision changed: the payload of its entry. The same bytes come out at every member
- * of a cluster, because nothing is in them that only one member knows.
+ * The changes of one etcd revision, which are the payload of its entry. The encoding contains
+ * nothing that is specific to a member, so all members of a cluster produce the same bytes.
  *
  * <pre>
  *   byte 1                                     the format's version
@@ -21,10 +21,9 @@ import java.util.Objects;
  *     byte 2 (delete), key
  * </pre>
  *
- * Keys and values are a protobuf varint (their length) and that many bytes. Immutable and
- * thread-safe.
+ * Each key and value is preceded by its length as a protobuf varint. Immutable and thread-safe.
  *
- * @param operations empty if the revision touched no key that the reader's filter lets through
+ * @param operations empty if the revision changed no key that the reader's filter selects
  */
 public record EtcdRevision(List<Operation> operations) {
   private static final int VERSION = 1;
@@ -60,6 +59,7 @@ public record EtcdRevision(List<Operation> operations) {
       return value == null;
     }
 
+    /** Returns the size of the key and the value. */
     public int bytes() {
       return key.size() + (deletes() ? 0 : value.size());
     }

@@ -12,13 +12,13 @@ import java.util.zip.CRC32C;
 
 /**
  * The last revision that was read, with a digest of its events. A cluster that was restored or
- * wiped uses revisions again: then its events at this revision differ.
+ * wiped reuses revision numbers, which is detected because its events at this revision differ.
  *
- * @param digest the checksum of the puts in the upper half, that of the deletes in the lower; 0 if
- *     the events are not known
+ * @param digest the checksum of the puts in the upper 32 bits, and that of the deletes in the lower
+ *     32 bits; 0 if the events are unknown
  */
 public record LastRevision(long revision, long digest) {
-  private static final Pattern FORM = Pattern.compile("([1-9][0-9]{0,18}):([0-9a-f]{16})");
+  private static final Pattern FORMAT = Pattern.compile("([1-9][0-9]{0,18}):([0-9a-f]{16})");
 
   /** The revision that was read, with its digest. */
   public static LastRevision of(RevisionEvents read) {
@@ -26,26 +26,26 @@ public record LastRevision(long revision, long digest) {
   }
 
   /**
-   * The revision with the digest that {@link #toString} gave for it.
+   * Restores a revision from a stored offset.
    *
-   * @param text may be null, or belong to another revision after a user altered the offset: then
-   *     the events are not known
+   * @param text the result of {@link #toString}. If it is null, or belongs to another revision
+   *     because a user altered the offset, the digest is unknown.
    */
   public static LastRevision stored(long revision, String text) {
-    Matcher form = FORM.matcher(text == null ? "" : text);
-    boolean known = form.matches() && form.group(1).equals(Long.toString(revision));
-    return new LastRevision(revision, known ? HexFormat.fromHexDigitsToLong(form.group(2)) : 0);
+    Matcher matcher = FORMAT.matcher(text == null ? "" : text);
+    boolean known = matcher.matches() && matcher.group(1).equals(Long.toString(revision));
+    return new LastRevision(revision, known ? HexFormat.fromHexDigitsToLong(matcher.group(2)) : 0);
   }
 
-  /** Whether a text has the form that {@link #toString} gives. */
+  /** Returns whether a text has the form that {@link #toString} returns. */
   public static boolean isText(String text) {
-    return FORM.matcher(text).matches();
+    return FORMAT.matcher(text).matches();
   }
 
   /**
-   * Whether a watch shows the history in which this revision was read.
+   * Returns whether a new watch continues the history in which this revision was read.
    *
-   * @param seen the first revisions of the watch, which begins here or earlier
+   * @param seen the first revisions of the watch, which starts at this revision or earlier
    */
   public boolean continuedBy(List<RevisionEvents> seen) {
     for (RevisionEvents each : seen) {
@@ -56,7 +56,9 @@ public record LastRevision(long revision, long digest) {
     return true;
   }
 
-  /** Also true if all deletes are missing: etcd may drop those of the compacted revision. */
+  /**
+   * Also matches if all deletes are missing, because etcd may drop those of the compacted revision.
+   */
   private boolean isDigestOf(List<Event> events) {
     long actual = digest(events);
     boolean samePuts = actual >>> 32 == digest >>> 32;
@@ -72,7 +74,7 @@ public record LastRevision(long revision, long digest) {
     return puts.getValue() << 32 | deletes.getValue();
   }
 
-  /** Takes the fields that all members and versions of etcd report alike. */
+  /** Uses only the fields that all members and versions of etcd report identically. */
   private static void add(CRC32C checksum, KeyValue kv) {
     ByteString key = kv.getKey();
     ByteBuffer numbers = ByteBuffer.allocate(4 * Long.BYTES);

@@ -3,13 +3,14 @@ package io.picsou.rsm.etcd;
 import io.picsou.rsm.RsmException;
 
 /**
- * Reading cannot go on behind the last revision that was read: what follows was compacted, or the
- * history has changed because the cluster was restored, wiped or replaced.
+ * Thrown when a revision cannot be read: it was compacted, or the history has changed because the
+ * cluster was restored, wiped or replaced. A reader cannot resume from its offset, and needs a
+ * snapshot.
  */
 public final class LostPlaceException extends RsmException {
   private static final long serialVersionUID = 1L;
 
-  /** How the reason ends if the history was rewritten. */
+  /** The ending of a {@link #reason} that indicates a rewritten history. */
   public static final String REWRITTEN = "restored or wiped";
 
   private final String reason;
@@ -25,12 +26,15 @@ public final class LostPlaceException extends RsmException {
     this.sameCluster = sameCluster;
   }
 
-  /** Whether a snapshot of the same cluster can take the place of what is missing. */
+  /**
+   * Returns whether the cluster is still the same one, so that a snapshot of it can replace the
+   * missing history.
+   */
   boolean isSameCluster() {
     return sameCluster;
   }
 
-  /** Whether the revision that was asked for is still to come, as far as the member knows. */
+  /** Returns whether the member has not reached the requested revision yet. */
   public boolean isAhead() {
     return reason.contains("future revision");
   }

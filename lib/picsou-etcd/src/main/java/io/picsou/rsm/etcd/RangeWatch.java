@@ -15,45 +15,56 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives the changes of some keys, for users who may read no others. Their revisions have gaps, so
- * nothing tells whether some are missing after an interruption. Then the place is lost, and the
- * reader compares all keys. In between etcd says how far it has got, as a revision without events.
+ * Watches one key range, for etcd users that may not read the whole key space.
+ *
+ * <p>The revisions of a range have gaps, so a lost revision cannot be detected. Any interruption
+ * therefore throws a {@link LostPlaceException}, after which the reader must compare all keys.
+ * While the range is idle, etcd's progress notifications are returned as revisions without events.
  */
 public final class RangeWatch implements RevisionWatch {
-  /** How often to ask how far etcd has got. */
-  private static final long ASK_NANOS = Duration.ofSeconds(1).toNanos();
+  /** How often to request a progress notification. */
+  private static final long PROGRESS_REQUEST_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** After so much silence the watch is given up, if etcd has answered such a question before. */
+  /**
+   * The watch fails after this much silence, provided that etcd has sent progress notifications
+   * before.
+   */
   private static final long SILENCE_NANOS = Duration.ofSeconds(20).toNanos();
 
-  /** An expired token is "permission denied" before etcd 3.4.22 and 3.5.6. */
-  private static final int PROOF = 4;
+  /**
+   * How often etcd must refuse the watch before that counts as permanent. Before etcd 3.4.22 and
+   * 3.5.6, an expired token is reported as "permission denied".
+   */
+  private static final int MAX_REFUSALS = 4;
 
   private final List<EtcdMember> members;
   private final WatchErrors errors;
-  private final Backoff retry;
+  private final Backoff backoff;
   private final KeyInterval keys;
   private final String clusterId;
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile WatchStream stream;
-  private int current;
+  private int currentMember;
 
-  /** Behind which revision the stream began. */
-  private long after;
+  /** The revision after which the stream started. */
+  private long startAfter;
 
   private int refusals;
-  private long heardNanos;
-  private long askedNanos;
+  private long lastResponseNanos;
+  private long lastProgressRequestNanos;
 
-  /** Up to here there are no more events, unless one comes before the next answer; 0 if unknown. */
-  private long quietUpTo;
+  /**
+   * The revision of the last progress notification, or 0. It counts only if no event arrives before
+   * the next one.
+   */
+  private long unconfirmedProgress;
 
-  /** Prepares a watch by any of the members that the settings name. */
+  /** Creates a lazy watch that may use any member in the settings. */
   public RangeWatch(EtcdConfig config, String clusterId, KeyInterval keys) {
     this.members =
         config.endpoints().stream().map(each -> new EtcdMember(config, each, true)).toList();
     this.errors = new WatchErrors(config, members.get(0));
-    this.retry = config.backoff();
+    this.backoff = config.backoff();
     this.clusterId = clusterId;
     this.keys = keys;
   }
@@ -62,36 +73,36 @@ public final class RangeWatch implements RevisionWatch {
   public List<RevisionEvents> next(LastRevision last, Duration timeout)
       throws InterruptedException {
     if (stream == null) {
-      after = last.revision();
-      stream = new WatchStream(members.get(current), after + 1, keys);
-      heardNanos = System.nanoTime();
-      askedNanos = heardNanos;
+      startAfter = last.revision();
+      stream = new WatchStream(members.get(currentMember), startAfter + 1, keys);
+      lastResponseNanos = System.nanoTime();
+      lastProgressRequestNanos = lastResponseNanos;
     }
     WatchStream.Signal signal = stream.poll(timeout);
     long now = System.nanoTime();
     if (signal == null) {
-      ask(now);
+      checkProgress(now);
       return null;
     }
-    heardNanos = now;
+    lastResponseNanos = now;
     if (signal.end() != null) {
-      ended(signal.end());
+      onStreamEnded(signal.end());
       return null;
     }
-    return received(signal.response(), last.revision());
+    return onResponse(signal.response(), last.revision());
   }
 
-  private void ask(long now) {
-    if (quietUpTo > 0 && now - heardNanos > SILENCE_NANOS) {
+  private void checkProgress(long now) {
+    if (unconfirmedProgress > 0 && now - lastResponseNanos > SILENCE_NANOS) {
       throw lost("the watch is silent");
     }
-    if (stream.created() && now - askedNanos > ASK_NANOS) {
-      stream.askProgress();
-      askedNanos = now;
+    if (stream.created() && now - lastProgressRequestNanos > PROGRESS_REQUEST_NANOS) {
+      stream.requestProgress();
+      lastProgressRequestNanos = now;
     }
   }
 
-  private List<RevisionEvents> received(WatchResponse response, long last)
+  private List<RevisionEvents> onResponse(WatchResponse response, long last)
       throws InterruptedException {
     String actual = Long.toHexString(response.getHeader().getClusterId());
     if (!actual.equals(clusterId)) {
@@ -101,35 +112,40 @@ public final class RangeWatch implements RevisionWatch {
       throw errors.compacted(last + 1, response.getCompactRevision());
     }
     if (response.getCanceled()) {
-      ended(WatchErrors.cancelled(response));
+      onStreamEnded(WatchErrors.cancelled(response));
       return null;
     }
     refusals = 0;
     if (response.getEventsCount() > 0) {
-      quietUpTo = 0;
-      return stream.complete(response).stream().filter(each -> each.revision() > after).toList();
+      unconfirmedProgress = 0;
+      return stream.assemble(response).stream()
+          .filter(each -> each.revision() > startAfter)
+          .toList();
     }
-    // etcd before 3.4.25 and 3.5.8 may answer before events that are older: so the next one counts.
-    long quiet = response.getCreated() ? 0 : quietUpTo;
-    quietUpTo = response.getCreated() ? 0 : response.getHeader().getRevision();
-    return quiet > last ? List.of(new RevisionEvents(quiet, List.of())) : null;
+    // etcd before 3.4.25 and 3.5.8 may send a progress notification ahead of older events, so each
+    // one is trusted only when the next one arrives.
+    long confirmedProgress = response.getCreated() ? 0 : unconfirmedProgress;
+    unconfirmedProgress = response.getCreated() ? 0 : response.getHeader().getRevision();
+    return confirmedProgress > last
+        ? List.of(new RevisionEvents(confirmedProgress, List.of()))
+        : null;
   }
 
-  private void ended(Status status) throws InterruptedException {
+  private void onStreamEnded(Status status) throws InterruptedException {
     if (closed.getCount() == 0) {
       return;
     }
-    if (EtcdErrors.hopeless(status) && ++refusals >= PROOF) {
-      throw EtcdErrors.refused("the watch", "member " + members.get(current), status);
+    if (EtcdErrors.hopeless(status) && ++refusals >= MAX_REFUSALS) {
+      throw EtcdErrors.refused("the watch", "member " + members.get(currentMember), status);
     }
     if (stream.created()) {
       throw lost(EtcdErrors.text(status));
     }
     stream.close();
     stream = null;
-    members.get(current).reconnect(status);
-    current = (current + 1) % members.size();
-    closed.await(retry.failed(System.nanoTime()), TimeUnit.NANOSECONDS);
+    members.get(currentMember).reconnect(status);
+    currentMember = (currentMember + 1) % members.size();
+    closed.await(backoff.failed(System.nanoTime()), TimeUnit.NANOSECONDS);
   }
 
   private static RsmException lost(String reason) {
@@ -137,7 +153,7 @@ public final class RangeWatch implements RevisionWatch {
         "its watch was interrupted (" + reason + ")", "a watch was interrupted: " + reason);
   }
 
-  /** Its revisions have no digests by which to know the history again. */
+  /** Always returns null, because the events of a range cannot identify the history. */
   @Override
   public LastRevision joinedAt() {
     return null;

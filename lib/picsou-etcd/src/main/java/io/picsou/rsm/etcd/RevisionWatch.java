@@ -4,21 +4,21 @@ import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.List;
 
-/** Gives the revisions of a cluster in order. One thread uses it; any may close it. */
+/** Returns the revisions of a cluster in order. One thread uses it, but any thread may close it. */
 public interface RevisionWatch extends AutoCloseable {
   /**
-   * The next complete revisions.
+   * Returns the next complete revisions.
    *
    * @param last the last revision that was read
-   * @return null if there are none within the timeout, no member answers, or this was closed
-   * @throws LostPlaceException if the revisions behind the last one cannot be read any more
-   * @throws RsmException if the cluster refuses to be read
+   * @return null if none arrives within the timeout, no member responds, or the watch is closed
+   * @throws LostPlaceException if the revisions after the last one cannot be read any more
+   * @throws RsmException if the cluster refuses the watch
    */
   List<RevisionEvents> next(LastRevision last, Duration timeout) throws InterruptedException;
 
   /**
-   * The last revision that was read when a watch was opened, with its digest; null if no watch has
-   * shown it.
+   * Returns the revision at which the latest watch overlapped what had been read before, with its
+   * digest. Returns null if no watch has delivered that revision.
    */
   LastRevision joinedAt();
 

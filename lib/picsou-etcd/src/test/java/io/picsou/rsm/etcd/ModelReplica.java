@@ -152,7 +152,7 @@ final class ModelReplica {
       nextBehind = revision.revision();
     }
     log.add(entry);
-    place = revisions.place("c");
+    place = revisions.offset("c");
   }
 
   private SnapshotPart cut(long revision, Marker marker) {

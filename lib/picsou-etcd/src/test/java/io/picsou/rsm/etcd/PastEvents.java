@@ -29,7 +29,9 @@ final class PastEvents implements StreamObserver<WatchResponse> {
     WatchCreateRequest.Builder create =
         WatchCreateRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).setStartRevision(after + 1);
     requests.onNext(
-        WatchRequest.newBuilder().setCreateRequest(RevisionAssembler.request(create)).build());
+        WatchRequest.newBuilder()
+            .setCreateRequest(RevisionAssembler.withFragments(create))
+            .build());
     long next = after;
     boolean more = true;
     while (next < last || more) {
@@ -38,7 +40,7 @@ final class PastEvents implements StreamObserver<WatchResponse> {
         next = event.getKv().getModRevision();
         taker.accept(event);
       }
-      more = RevisionAssembler.continues(answer);
+      more = RevisionAssembler.isFragment(answer);
     }
     // Just completing it would leave the watch open.
     requests.onError(Status.CANCELLED.asException());

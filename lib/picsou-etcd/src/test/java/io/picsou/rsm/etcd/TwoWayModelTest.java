@@ -86,7 +86,7 @@ class TwoWayModelTest {
         return false;
       }
       long revision = found.getModRevision();
-      boolean repeats = Echo.givesWay(id, author) && ours.contains(revision);
+      boolean repeats = Echo.losesConflictsTo(id, author) && ours.contains(revision);
       boolean unknown =
           (revision < last && revision <= to.compacted())
               || (repeats && !change.deletes() && isForgotten(change.key(), revision));

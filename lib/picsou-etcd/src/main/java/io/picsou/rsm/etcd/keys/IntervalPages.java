@@ -5,35 +5,35 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 
-/** Reads one interval after the other, as if they were one range. Not thread-safe. */
+/** Reads several intervals in sequence, as if they were one range. Not thread-safe. */
 public final class IntervalPages implements Page.Reader {
-  private final Deque<KeyInterval> left;
+  private final Deque<KeyInterval> remaining;
   private final Function<KeyInterval, Page.Reader> open;
   private Page.Reader current;
 
   /**
-   * Prepares to read; nothing is asked for yet.
+   * Creates a reader without sending a request.
    *
-   * @param open gives a reader of an interval
+   * @param open opens a reader for one interval
    */
   public IntervalPages(KeyIntervals keys, Function<KeyInterval, Page.Reader> open) {
-    this.left = new ArrayDeque<>(keys.intervals());
+    this.remaining = new ArrayDeque<>(keys.intervals());
     this.open = open;
   }
 
   @Override
   public Page next() throws InterruptedException {
-    if (left.isEmpty()) {
+    if (remaining.isEmpty()) {
       return new Page(List.of(), true);
     }
     if (current == null) {
-      current = open.apply(left.getFirst());
+      current = open.apply(remaining.getFirst());
     }
     Page page = current.next();
     if (page.last()) {
-      left.removeFirst();
+      remaining.removeFirst();
       current = null;
     }
-    return new Page(page.items(), left.isEmpty());
+    return new Page(page.items(), remaining.isEmpty());
   }
 }

@@ -6,11 +6,16 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * At which depth the latest keys differed from those before them, and in which bytes. That tells
- * about how many keys lie behind a change there. Not thread-safe.
+ * Estimates which key lies a given number of keys ahead, so that a range request can have a nearby
+ * end.
+ *
+ * <p>For each byte position, or <em>depth</em>, it counts how often consecutive keys first differ
+ * there, and records the byte values that occur. If keys differ at a depth once in n keys, raising
+ * that byte to its next value skips about n keys. A wrong estimate only costs time. Not
+ * thread-safe.
  */
 final class KeyDensityEstimator {
-  /** Older keys count half. */
+  /** All counts are halved whenever they cover this many keys, so that recent keys weigh more. */
   private static final int WINDOW = 4_000;
 
   private static final int CONTROL = 0x20;
@@ -26,23 +31,23 @@ final class KeyDensityEstimator {
   private ByteString last = ByteString.EMPTY;
   private double keys;
 
-  /** Keys are of another shape here. */
-  void forget() {
+  /** Discards the counts, because the keys ahead follow a different pattern. */
+  void resetCounts() {
     depths.forEach(each -> each.changes = 0);
     keys = 0;
   }
 
   /** Learns from the next key. */
   void add(ByteString key) {
-    int same = KeyInterval.common(last, key);
-    if (same < Math.min(last.size(), key.size())) {
-      while (depths.size() <= same) {
+    int commonLength = KeyInterval.common(last, key);
+    if (commonLength < Math.min(last.size(), key.size())) {
+      while (depths.size() <= commonLength) {
         depths.add(new Depth());
       }
-      Depth depth = depths.get(same);
+      Depth depth = depths.get(commonLength);
       depth.changes++;
-      depth.bytes.set(value(last, same));
-      depth.bytes.set(value(key, same));
+      depth.bytes.set(value(last, commonLength));
+      depth.bytes.set(value(key, commonLength));
     }
     last = key;
     if (++keys > WINDOW) {
@@ -51,61 +56,71 @@ final class KeyDensityEstimator {
     }
   }
 
-  /** The least depth, from another one on, at which keys change once among so many. */
-  int depth(int least, int wanted) {
+  /**
+   * Returns the smallest depth, from {@code minDepth} on, up to which keys differ at least once in
+   * {@code wantedKeys} keys.
+   */
+  int depth(int minDepth, int wantedKeys) {
     double changes = 0;
-    for (int i = least; i < depths.size(); i++) {
+    for (int i = minDepth; i < depths.size(); i++) {
       changes += depths.get(i).changes;
-      if (changes * wanted >= keys) {
+      if (changes * wantedKeys >= keys) {
         return i;
       }
     }
-    return Math.max(least, last.size() - 1);
-  }
-
-  /** How often keys change among so many, between two depths. */
-  int steps(int least, int depth, int wanted) {
-    double changes = 0;
-    for (int i = least; i <= depth && i < depths.size(); i++) {
-      changes += depths.get(i).changes;
-    }
-    return (int) Math.max(1, Math.min(Math.round(changes * wanted / Math.max(1, keys)), BYTES));
+    return Math.max(minDepth, last.size() - 1);
   }
 
   /**
-   * A key between others, some steps behind the first one.
-   *
-   * @param depth which byte to raise, if it can be
+   * Returns how often keys differ between the two depths within {@code wantedKeys} keys, but at
+   * least 1.
    */
-  ByteString raise(KeyInterval keys, int depth, int steps) {
-    int least = KeyInterval.common(keys.first(), keys.end());
-    for (boolean guess : new boolean[] {false, true}) {
-      int left = steps;
-      for (int at = depth; at >= least; at--) {
-        int raised = raised(keys.first(), at, left, guess);
-        if (raised < limit(keys, at, least)) {
-          return with(keys.first(), at, raised);
-        }
-        left = 1;
-      }
+  int steps(int minDepth, int depth, int wantedKeys) {
+    double changes = 0;
+    for (int i = minDepth; i <= depth && i < depths.size(); i++) {
+      changes += depths.get(i).changes;
     }
-    return between(keys, least);
+    return (int) Math.max(1, Math.min(Math.round(changes * wantedKeys / Math.max(1, keys)), BYTES));
   }
 
-  /** In the middle of what bytes may be, as none is likely. */
-  private ByteString between(KeyInterval keys, int least) {
-    int at = least;
-    while (at < keys.first().size() && limit(keys, at, least) - value(keys.first(), at) < 2) {
+  /**
+   * Returns a key inside the interval, by raising one byte of its first key by a number of steps.
+   * It first tries the byte values that it has seen, and then guesses.
+   *
+   * @param depth the byte to raise. If that would leave the interval, an earlier byte is raised
+   *     instead.
+   */
+  ByteString raise(KeyInterval keys, int depth, int steps) {
+    int minDepth = KeyInterval.common(keys.first(), keys.end());
+    for (boolean guess : new boolean[] {false, true}) {
+      int remainingSteps = steps;
+      for (int at = depth; at >= minDepth; at--) {
+        int raised = raised(keys.first(), at, remainingSteps, guess);
+        if (raised < limit(keys, at, minDepth)) {
+          return keyWith(keys.first(), at, raised);
+        }
+        remainingSteps = 1;
+      }
+    }
+    return between(keys, minDepth);
+  }
+
+  /** The fallback if no byte value is likely: it bisects the possible values. */
+  private ByteString between(KeyInterval keys, int minDepth) {
+    int at = minDepth;
+    while (at < keys.first().size() && limit(keys, at, minDepth) - value(keys.first(), at) < 2) {
       at++;
     }
     int value = at < keys.first().size() ? value(keys.first(), at) : 0;
-    return with(keys.first(), at, (value + limit(keys, at, least)) / 2);
+    return keyWith(keys.first(), at, (value + limit(keys, at, minDepth)) / 2);
   }
 
-  /** What a byte must be below, for a key before the end. */
-  private static int limit(KeyInterval keys, int at, int least) {
+  /**
+   * Returns the exclusive upper bound for a byte, so that the key stays below the interval's end.
+   */
+  private static int limit(KeyInterval keys, int at, int minDepth) {
     ByteString end = keys.end();
-    if (at > least || end.isEmpty()) {
+    if (at > minDepth || end.isEmpty()) {
       return BYTES;
     }
     return end.size() > at + 1 ? value(end, at) + 1 : value(end, at);
@@ -120,7 +135,7 @@ final class KeyDensityEstimator {
     BitSet bytes = at < depths.size() ? depths.get(at).bytes : new BitSet(BYTES);
     if (guess) {
       bytes = (BitSet) bytes.clone();
-      likely(bytes, raised);
+      addLikelyBytes(bytes, raised);
     }
     for (int i = 0; i < steps && raised >= 0; i++) {
       raised = bytes.nextSetBit(raised + 1);
@@ -135,7 +150,7 @@ final class KeyDensityEstimator {
     return at < last.size() ? value(last, at) : '0';
   }
 
-  private ByteString with(ByteString from, int at, int value) {
+  private ByteString keyWith(ByteString from, int at, int value) {
     byte[] key = new byte[at + 1];
     for (int i = 0; i < at; i++) {
       key[i] = i < from.size() ? from.byteAt(i) : (byte) lowest(i);
@@ -144,16 +159,16 @@ final class KeyDensityEstimator {
     return ByteString.copyFrom(key);
   }
 
-  /** A digit, or a letter, makes all of them likely. */
-  private static void likely(BitSet bytes, int value) {
-    setAround(bytes, value, '0', '9');
-    setAround(bytes, value, 'A', 'Z');
-    setAround(bytes, value, 'a', 'z');
-    setAround(bytes, value, 0, CONTROL - 1);
-    setAround(bytes, value, HIGH, BYTES - 1);
+  /** Adds the whole class of a byte value, such as all digits or all lowercase letters. */
+  private static void addLikelyBytes(BitSet bytes, int value) {
+    setIfWithin(bytes, value, '0', '9');
+    setIfWithin(bytes, value, 'A', 'Z');
+    setIfWithin(bytes, value, 'a', 'z');
+    setIfWithin(bytes, value, 0, CONTROL - 1);
+    setIfWithin(bytes, value, HIGH, BYTES - 1);
   }
 
-  private static void setAround(BitSet bytes, int value, int from, int to) {
+  private static void setIfWithin(BitSet bytes, int value, int from, int to) {
     if (from <= value && value <= to) {
       bytes.set(from, to + 1);
     }

@@ -5,16 +5,19 @@ import io.etcd.jetcd.api.RangeRequest;
 import java.util.Comparator;
 
 /**
- * Neighbouring keys. Immutable.
+ * A half-open interval of keys. Immutable.
  *
- * @param first the first key; empty to begin with the first one there is
- * @param end the key behind the last one; empty if there is no end
+ * @param first the first key, inclusive; empty for no lower bound
+ * @param end the end, exclusive; empty for no upper bound
  */
 public record KeyInterval(ByteString first, ByteString end) {
   /** The order in which etcd keeps keys. */
   public static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-  /** As a key in requests: the first one. As an end: behind the last one. */
+  /**
+   * In a request, a single zero byte is the lowest possible key, or as a range end means no upper
+   * bound.
+   */
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   /** The keys that begin with a prefix. */
@@ -34,7 +37,7 @@ public record KeyInterval(ByteString first, ByteString end) {
     return key.concat(ALL);
   }
 
-  /** How many bytes two keys have in common at their beginning. */
+  /** Returns the length of the common prefix of two keys. */
   public static int common(ByteString one, ByteString other) {
     int same = one.asReadOnlyByteBuffer().mismatch(other.asReadOnlyByteBuffer());
     return same < 0 ? one.size() : same;
@@ -45,7 +48,7 @@ public record KeyInterval(ByteString first, ByteString end) {
     return ORDER.compare(first, key) <= 0 && (end.isEmpty() || ORDER.compare(key, end) < 0);
   }
 
-  /** What this and another one have in common; null if that is nothing. */
+  /** Returns the intersection with another interval, or null if it is empty. */
   public KeyInterval with(KeyInterval other) {
     ByteString from = ORDER.compare(first, other.first) >= 0 ? first : other.first;
     boolean otherEnds =
@@ -54,12 +57,12 @@ public record KeyInterval(ByteString first, ByteString end) {
     return to.isEmpty() || ORDER.compare(from, to) < 0 ? new KeyInterval(from, to) : null;
   }
 
-  /** The first key as a request wants it. */
+  /** Returns the first key in the form that etcd's requests use. */
   public ByteString requestKey() {
     return first.isEmpty() ? ALL : first;
   }
 
-  /** The end as a request wants it. */
+  /** Returns the end in the form that etcd's requests use. */
   public ByteString requestEnd() {
     return end.isEmpty() ? ALL : end;
   }
@@ -69,7 +72,7 @@ public record KeyInterval(ByteString first, ByteString end) {
     return request.getRangeEnd().equals(ALL) ? ByteString.EMPTY : request.getRangeEnd();
   }
 
-  /** Asks for these keys. */
+  /** Returns a range request for these keys. */
   public RangeRequest.Builder request() {
     return RangeRequest.newBuilder().setKey(requestKey()).setRangeEnd(requestEnd());
   }

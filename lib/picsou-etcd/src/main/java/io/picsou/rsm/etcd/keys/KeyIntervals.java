@@ -9,9 +9,9 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * A set of keys as intervals that do not overlap, in order. Immutable.
+ * A set of keys, as sorted intervals that do not overlap. Immutable.
  *
- * @param intervals may be none
+ * @param intervals empty for the empty set
  */
 public record KeyIntervals(List<KeyInterval> intervals) {
   /** All keys. */
@@ -33,37 +33,37 @@ public record KeyIntervals(List<KeyInterval> intervals) {
     return new KeyIntervals(outer.stream().map(KeyInterval::ofPrefix).toList());
   }
 
-  /** These keys but for those that begin with any of some prefixes. */
+  /** Returns this set without the keys that have any of the prefixes. */
   public KeyIntervals without(List<ByteString> prefixes) {
-    KeyIntervals left = this;
+    KeyIntervals remaining = this;
     for (ByteString each : prefixes) {
-      left = left.without(each);
+      remaining = remaining.without(each);
     }
-    return left;
+    return remaining;
   }
 
-  /** As the other {@code without}, for one prefix. */
+  /** Returns this set without the keys that have the prefix. */
   public KeyIntervals without(ByteString prefix) {
-    KeyInterval gone = KeyInterval.ofPrefix(prefix);
-    List<KeyInterval> left = new ArrayList<>();
+    KeyInterval excluded = KeyInterval.ofPrefix(prefix);
+    List<KeyInterval> remaining = new ArrayList<>();
     for (KeyInterval each : intervals) {
-      if (!gone.first().isEmpty()) {
-        left.add(each.with(new KeyInterval(ByteString.EMPTY, gone.first())));
+      if (!excluded.first().isEmpty()) {
+        remaining.add(each.with(new KeyInterval(ByteString.EMPTY, excluded.first())));
       }
-      if (!gone.end().isEmpty()) {
-        left.add(each.with(new KeyInterval(gone.end(), ByteString.EMPTY)));
+      if (!excluded.end().isEmpty()) {
+        remaining.add(each.with(new KeyInterval(excluded.end(), ByteString.EMPTY)));
       }
     }
-    return new KeyIntervals(left.stream().filter(Objects::nonNull).toList());
+    return new KeyIntervals(remaining.stream().filter(Objects::nonNull).toList());
   }
 
-  /** Those of these keys that are in an interval. */
+  /** Returns the intersection with an interval. */
   public KeyIntervals within(KeyInterval limits) {
     return new KeyIntervals(
         intervals.stream().map(each -> each.with(limits)).filter(Objects::nonNull).toList());
   }
 
-  /** Eight hexadecimal digits by which to notice that two sets differ. */
+  /** Returns a checksum of the set as eight hexadecimal digits, to detect that two sets differ. */
   public String digest() {
     CRC32C checksum = new CRC32C();
     for (KeyInterval each : intervals) {

@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.stream.Collectors;
 
 /**
- * Keys as one word of ASCII: a percent sign, a blank and what is no visible ASCII become {@code
- * %XX}. Stateless.
+ * Escapes keys into a single word of ASCII. Percent signs, spaces and all bytes that are not
+ * visible ASCII become {@code %XX}. Stateless.
  */
 public final class KeyText {
   private static final int FIRST_VISIBLE = '!';
@@ -29,15 +29,15 @@ public final class KeyText {
     return text.toString();
   }
 
-  /** The first ones of some keys, for errors. */
+  /** Returns the first few keys, for error messages. */
   public static String someOf(Collection<ByteString> keys) {
     return keys.stream().limit(EXAMPLES).map(KeyText::of).collect(Collectors.joining(", "));
   }
 
   /**
-   * The key that a text stands for.
+   * Reverses {@link #of}.
    *
-   * @throws IllegalArgumentException if it is not a text that {@link #of} gives
+   * @throws IllegalArgumentException if {@link #of} cannot have produced the text
    */
   public static ByteString parse(String text) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());

@@ -4,17 +4,17 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /**
- * Some keys of a range, in order.
+ * Consecutive keys of a range, in key order.
  *
- * @param last whether the range has no more
+ * @param last whether this is the last page of the range
  */
 public record Page(List<Item> items, boolean last) {
   /**
    * One key.
    *
-   * @param rest of the key, behind the prefix of its range
-   * @param value empty if only keys were asked for
-   * @param revision in which the key was written last
+   * @param rest the key without the prefix that the reader strips, if any
+   * @param value empty if only keys were requested
+   * @param revision the key's mod revision
    * @param lease the ID of its lease; 0 if it has none
    * @param created its create revision if it has a lease, otherwise 0
    */
@@ -37,7 +37,7 @@ public record Page(List<Item> items, boolean last) {
 
   /** Reads a range, one page after the other. */
   public interface Reader {
-    /** The next page; not to be called after the last one. */
+    /** Returns the next page. It must not be called after the last page. */
     Page next() throws InterruptedException;
   }
 }

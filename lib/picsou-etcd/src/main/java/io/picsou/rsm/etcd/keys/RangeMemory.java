@@ -7,133 +7,141 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Remembers what a reader has learned about a range: how many keys fit into a page, and how far one
- * may reach. It is of use to the next one who reads there, also at another revision.
+ * Chooses the limit and the end of each range request of a scan, from what earlier responses have
+ * shown. A later scan can reuse it, even at another revision.
  *
- * <p>etcd walks over all keys of the asked range, whatever the limit, and says how many they are.
- * So this keeps ends within ends, with the keys left before each. If too many are left, it makes a
- * nearer end from the next key: one byte is raised, at the depth where keys have changed as often
- * as a near end needs. Not thread-safe.
+ * <p>etcd walks over all keys in the requested range to count them, whatever the limit is.
+ * Requesting the whole remaining range for each page would therefore take quadratic time. This
+ * class keeps a stack of nested upper bounds, each with the number of keys that remain below it. If
+ * the innermost one has too many, it adds a nearer bound, which {@link KeyDensityEstimator}
+ * estimates. Not thread-safe.
  */
 public final class RangeMemory {
   private static final int PAGE_BYTES = 1 << 20;
-  private static final int FIRST_COUNT = 16;
+  private static final int INITIAL_LIMIT = 16;
 
-  /** With values of any size, etcd gets through so many. */
-  private static final int MOST_COUNT = 1_000;
+  /** The highest limit. etcd copes with this many keys, whatever the size of their values. */
+  private static final int MAX_LIMIT = 1_000;
 
-  /** So many keys cost etcd little. */
-  private static final long FEW = 4_000;
+  /** A range with up to this many keys is cheap for etcd, and needs no nearer bound. */
+  private static final long MAX_CHEAP_KEYS = 4_000;
 
-  /** So many should be left before a new end. */
-  private static final int WANTED = 2_000;
+  /** The number of keys that a new bound should have below it. */
+  private static final int TARGET_KEYS = 2_000;
 
-  /** After so many new ends without keys, those that should be left may have been deleted. */
-  private static final int MOST_POOR = 50;
+  /**
+   * After this many consecutive bounds with hardly any keys, the expected keys have probably been
+   * deleted, so the enclosing bound is used.
+   */
+  private static final int MAX_SPARSE_BOUNDS = 50;
 
-  /** The keys that are left up to an end. */
-  private static final class Stretch {
+  /** An upper bound, and how many keys remain below it. The number is -1 until it is known. */
+  private static final class Bound {
     private final ByteString end;
-    private long left = -1;
+    private long remainingKeys = -1;
 
-    private Stretch(ByteString end) {
+    private Bound(ByteString end) {
       this.end = end;
     }
   }
 
   private final int pageBytes;
-  private int count = FIRST_COUNT;
-  private volatile long left = -1;
+  private int nextLimit = INITIAL_LIMIT;
+  private volatile long remainingKeys = -1;
 
   /** The innermost first, the whole range last. */
-  private final Deque<Stretch> stretches = new ArrayDeque<>();
+  private final Deque<Bound> bounds = new ArrayDeque<>();
 
-  private final KeyDensityEstimator changes = new KeyDensityEstimator();
+  private final KeyDensityEstimator density = new KeyDensityEstimator();
 
-  /** How many new ends in a row had hardly any keys before them. */
-  private int poor;
+  /** How many consecutive new bounds had hardly any keys below them. */
+  private int sparseBounds;
 
-  private boolean isNew;
+  private boolean isNewBound;
 
-  /** For pages of the usual size. */
+  /** Aims at pages of 1 MiB. */
   public RangeMemory() {
     this(PAGE_BYTES);
   }
 
-  /**
-   * @param pageBytes how large a page should be, about
-   */
+  /** Aims at pages of about this many bytes. */
   public RangeMemory(int pageBytes) {
     this.pageBytes = pageBytes;
   }
 
-  /** About how many keys were left behind the last answer; -1 before the first. Any thread. */
+  /**
+   * Returns an estimate of the keys that remain after the last response, or -1 before the first
+   * one. Any thread may call it.
+   */
   public long keysLeft() {
-    return left;
+    return remainingKeys;
   }
 
   /**
-   * The end up to which to ask.
+   * Returns the range end for the next request.
    *
-   * @param from the first key that is wanted
+   * @param from the first key to read
    * @param last the end of the whole range; empty if there is none
    */
   ByteString end(ByteString from, ByteString last) {
-    if (stretches.isEmpty() || !stretches.getLast().end.equals(last)) {
-      stretches.clear();
-      stretches.add(new Stretch(last));
+    if (bounds.isEmpty() || !bounds.getLast().end.equals(last)) {
+      bounds.clear();
+      bounds.add(new Bound(last));
     }
-    while (stretches.size() > 1 && isPassed(stretches.getFirst(), from)) {
-      stretches.removeFirst();
+    while (bounds.size() > 1 && isPassed(bounds.getFirst(), from)) {
+      bounds.removeFirst();
     }
-    Stretch inner = stretches.getFirst();
-    isNew = inner.left > FEW && poor < MOST_POOR;
-    if (isNew) {
-      stretches.addFirst(new Stretch(nearer(from, inner.end)));
+    Bound inner = bounds.getFirst();
+    isNewBound = inner.remainingKeys > MAX_CHEAP_KEYS && sparseBounds < MAX_SPARSE_BOUNDS;
+    if (isNewBound) {
+      bounds.addFirst(new Bound(nearerEnd(from, inner.end)));
     }
-    return stretches.getFirst().end;
+    return bounds.getFirst().end;
   }
 
-  private static boolean isPassed(Stretch stretch, ByteString from) {
-    return stretch.left == 0 || KeyInterval.ORDER.compare(stretch.end, from) <= 0;
+  private static boolean isPassed(Bound bound, ByteString from) {
+    return bound.remainingKeys == 0 || KeyInterval.ORDER.compare(bound.end, from) <= 0;
   }
 
-  private ByteString nearer(ByteString from, ByteString end) {
+  private ByteString nearerEnd(ByteString from, ByteString end) {
     int least = KeyInterval.common(from, end);
-    int wider = Math.max(0, poor - 1);
-    int depth = Math.max(least, changes.depth(least, WANTED) - wider);
-    int steps = Math.max(changes.steps(least, depth, WANTED), wider);
-    ByteString cut = changes.raise(new KeyInterval(from, end), depth, steps);
+    int wider = Math.max(0, sparseBounds - 1);
+    int depth = Math.max(least, density.depth(least, TARGET_KEYS) - wider);
+    int steps = Math.max(density.steps(least, depth, TARGET_KEYS), wider);
+    ByteString cut = density.raise(new KeyInterval(from, end), depth, steps);
     return new KeyInterval(from, end).contains(cut) ? cut : end;
   }
 
-  /** How many keys to ask for: fewer each time, in case that the answer was too large. */
-  int count() {
-    int next = count;
-    count = Math.max(1, count / 4);
+  /**
+   * Returns the limit for the next request. It shrinks with each call until a response arrives, in
+   * case the response was too large.
+   */
+  int takeLimit() {
+    int next = nextLimit;
+    nextLimit = Math.max(1, nextLimit / 4);
     return next;
   }
 
-  /** Learns from an answer to a request for so many keys up to {@link #end}. */
-  void answered(RangeResponse answer, int limit) {
-    int got = answer.getKvsCount();
-    long there = answer.getCount();
-    Stretch asked = stretches.getFirst();
-    long more = asked.left < 0 ? 0 : there - asked.left;
-    asked.left = there - more;
-    for (Stretch each : stretches) {
-      each.left = Math.max(0, each.left + more - got);
+  /** Learns from the response to a request that had this limit and the last {@link #end}. */
+  void onResponse(RangeResponse response, int limit) {
+    int received = response.getKvsCount();
+    long inRange = response.getCount();
+    Bound requested = bounds.getFirst();
+    long countChange = requested.remainingKeys < 0 ? 0 : inRange - requested.remainingKeys;
+    requested.remainingKeys = inRange - countChange;
+    for (Bound each : bounds) {
+      each.remainingKeys = Math.max(0, each.remainingKeys + countChange - received);
     }
-    left = stretches.getLast().left;
-    if (isNew && there > FEW) {
-      changes.forget();
+    remainingKeys = bounds.getLast().remainingKeys;
+    if (isNewBound && inRange > MAX_CHEAP_KEYS) {
+      density.resetCounts();
     }
-    for (KeyValue each : answer.getKvsList()) {
-      changes.add(each.getKey());
+    for (KeyValue each : response.getKvsList()) {
+      density.add(each.getKey());
     }
-    poor = isNew && there < limit / 4 ? poor + 1 : 0;
-    long fitting = (long) pageBytes * got / Math.max(1, answer.getSerializedSize());
-    long next = got == 0 ? limit : Math.min(fitting, 4L * limit);
-    count = (int) Math.max(1, Math.min(next, MOST_COUNT));
+    sparseBounds = isNewBound && inRange < limit / 4 ? sparseBounds + 1 : 0;
+    long fitting = (long) pageBytes * received / Math.max(1, response.getSerializedSize());
+    long next = received == 0 ? limit : Math.min(fitting, 4L * limit);
+    nextLimit = (int) Math.max(1, Math.min(next, MAX_LIMIT));
   }
 }

@@ -10,91 +10,93 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Reads a range of keys. etcd limits an answer by its number of keys only, so that number follows
- * the size of the last answer. After an exception the same page may be asked for again. Not
- * thread-safe.
+ * Reads one range of keys in pages. etcd can limit a response only by its number of keys, so the
+ * limit adapts to the size of the previous response. After an exception, the next call requests the
+ * same page again. Not thread-safe.
  */
 public final class RangePages implements Page.Reader {
   private final Asker asker;
   private final int prefixBytes;
-  private final Predicate<ByteString> carried;
+  private final Predicate<ByteString> filter;
   private final RangeRequest range;
   private final ByteString end;
   private final RangeMemory memory;
   private ByteString from;
-  private RangeRequest asked;
+  private RangeRequest lastRequest;
 
-  /** Whoever has the answers. */
+  /** Sends the range requests of a reader. */
   @FunctionalInterface
   public interface Asker {
     /**
-     * Waits for an answer.
+     * Sends a request and waits for its response.
      *
-     * @param next gives another request after a failure, which may have been due to the request
+     * @param next supplies the request. Call it again after a failure to get a smaller one, because
+     *     the size of the response may have been the cause.
      */
     RangeResponse ask(Supplier<RangeRequest> next) throws InterruptedException;
   }
 
   /** As the other constructor, for a range that was not read before. */
   public RangePages(
-      Asker asker, int prefixBytes, Predicate<ByteString> carried, RangeRequest range) {
-    this(asker, prefixBytes, carried, range, new RangeMemory());
+      Asker asker, int prefixBytes, Predicate<ByteString> filter, RangeRequest range) {
+    this(asker, prefixBytes, filter, range, new RangeMemory());
   }
 
   /**
-   * Prepares to read; nothing is asked for yet.
+   * Creates a reader without sending a request.
    *
-   * @param prefixBytes what all keys begin with, which is left out of their rests
-   * @param carried leaves out keys by their rest
-   * @param range with revision and the like
-   * @param memory what an earlier reader has learned, and a later one may want to know
+   * @param prefixBytes the length of the prefix to strip from all keys
+   * @param filter selects keys by what follows the prefix
+   * @param range the whole range, with its revision and other options
+   * @param memory shared with earlier and later readers of the range
    */
   public RangePages(
       Asker asker,
       int prefixBytes,
-      Predicate<ByteString> carried,
+      Predicate<ByteString> filter,
       RangeRequest range,
       RangeMemory memory) {
     this.asker = asker;
     this.prefixBytes = prefixBytes;
-    this.carried = carried;
+    this.filter = filter;
     this.range = range;
     this.end = KeyInterval.endOf(range);
     this.memory = memory;
     this.from = range.getKey();
   }
 
-  /** Some may have no items though more follow. */
+  /** Returns the next page, which can be empty even if more pages follow. */
   @Override
   public Page next() throws InterruptedException {
-    RangeResponse answer = asker.ask(this::request);
-    memory.answered(answer, (int) asked.getLimit());
-    List<Page.Item> items = new ArrayList<>(answer.getKvsCount());
-    for (KeyValue each : answer.getKvsList()) {
-      ByteString rest = each.getKey().substring(prefixBytes);
-      if (carried.test(rest)) {
+    RangeResponse response = asker.ask(this::request);
+    memory.onResponse(response, (int) lastRequest.getLimit());
+    List<Page.Item> items = new ArrayList<>(response.getKvsCount());
+    for (KeyValue each : response.getKvsList()) {
+      ByteString suffix = each.getKey().substring(prefixBytes);
+      if (filter.test(suffix)) {
         long created = each.getLease() == 0 ? 0 : each.getCreateRevision();
         items.add(
-            new Page.Item(rest, each.getValue(), each.getModRevision(), each.getLease(), created));
+            new Page.Item(
+                suffix, each.getValue(), each.getModRevision(), each.getLease(), created));
       }
     }
-    ByteString askedEnd = KeyInterval.endOf(asked);
-    if (answer.getMore()) {
-      from = KeyInterval.after(answer.getKvs(answer.getKvsCount() - 1).getKey());
+    ByteString requestedEnd = KeyInterval.endOf(lastRequest);
+    if (response.getMore()) {
+      from = KeyInterval.after(response.getKvs(response.getKvsCount() - 1).getKey());
     } else {
-      from = askedEnd;
+      from = requestedEnd;
     }
-    return new Page(items, !answer.getMore() && askedEnd.equals(end));
+    return new Page(items, !response.getMore() && requestedEnd.equals(end));
   }
 
   private RangeRequest request() {
     KeyInterval next = new KeyInterval(from, memory.end(from, end));
-    asked =
+    lastRequest =
         range.toBuilder()
             .setKey(next.requestKey())
             .setRangeEnd(next.requestEnd())
-            .setLimit(memory.count())
+            .setLimit(memory.takeLimit())
             .build();
-    return asked;
+    return lastRequest;
   }
 }

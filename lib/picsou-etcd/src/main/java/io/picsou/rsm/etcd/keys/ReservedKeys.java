@@ -4,33 +4,37 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /**
- * Keys that are never copied: marks of mirrors, and what sources and sinks of logs keep. Immutable.
+ * The keys that are never replicated, because mirrors and connectors keep their state in them.
+ * Immutable.
  *
- * @param logs what those of logs begin with
+ * @param logs the prefix of the connectors' keys, which is {@code etcd.applied.prefix}
  */
 public record ReservedKeys(ByteString logs) {
-  /** What marks of mirrors begin with. */
+  /** The prefix of the mirrors' keys. */
   public static final ByteString MIRRORS = ByteString.copyFromUtf8("picsou/mirror/");
 
-  /** Between {@link #logs} and the name of a log in the key of its snapshots' marker. */
+  /** The part of a snapshot marker's key between {@link #logs} and the name of the log. */
   public static final String MARKERS = "snapshot/";
 
-  /** Whether a value has the form of the mark in which a sink keeps the last sequence. */
+  /**
+   * Returns whether a value has the form of a sink's checkpoint, which is a decimal sequence
+   * number.
+   */
   public static boolean isSequence(ByteString value) {
     return value.toStringUtf8().matches("0|[1-9][0-9]{0,18}");
   }
 
-  /** Those of a cluster with an {@code etcd.applied.prefix}. */
+  /** Returns the reserved keys for a value of {@code etcd.applied.prefix}. */
   public static ReservedKeys of(String appliedPrefix) {
     return new ReservedKeys(ByteString.copyFromUtf8(appliedPrefix));
   }
 
-  /** What they begin with. */
+  /** Returns the prefixes of the reserved keys. */
   public List<ByteString> prefixes() {
     return List.of(logs, MIRRORS);
   }
 
-  /** Whether a key is one of them. */
+  /** Returns whether a key is reserved. */
   public boolean contains(ByteString key) {
     return key.startsWith(logs) || key.startsWith(MIRRORS);
   }

@@ -5,13 +5,16 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Goes through the keys of two ranges together, in order. Not thread-safe. */
+/**
+ * A cursor over the keys of a source and a target, merged in key order, for comparing the two. Not
+ * thread-safe.
+ */
 public final class SideBySide {
-  private static final int MOST_KEYS = 5_000;
+  private static final int MAX_KEYS_PER_CALL = 5_000;
 
   private final Side source;
   private final Side target;
-  private ByteString rest;
+  private ByteString suffix;
   private Page.Item atSource;
   private Page.Item atTarget;
   private long count;
@@ -27,7 +30,7 @@ public final class SideBySide {
       this.reader = reader;
     }
 
-    /** The next item, which stays the next one; null at the end. */
+    /** Returns the next item without consuming it, or null at the end. */
     private Page.Item peek() throws InterruptedException {
       while (next == null && (items.hasNext() || !lastPage)) {
         if (items.hasNext()) {
@@ -41,8 +44,8 @@ public final class SideBySide {
       return next;
     }
 
-    private Page.Item take(ByteString rest) {
-      if (next == null || !next.rest().equals(rest)) {
+    private Page.Item take(ByteString suffix) {
+      if (next == null || !next.rest().equals(suffix)) {
         return null;
       }
       Page.Item taken = next;
@@ -56,56 +59,60 @@ public final class SideBySide {
     this.target = new Side(target);
   }
 
-  /** Goes to the next key that is on one side at least; false at the end. */
+  /** Moves to the next key that exists on at least one side. Returns false at the end. */
   public boolean advance() throws InterruptedException {
-    Page.Item a = source.peek();
-    Page.Item b = target.peek();
-    if (a == null && b == null) {
+    Page.Item nextSource = source.peek();
+    Page.Item nextTarget = target.peek();
+    if (nextSource == null && nextTarget == null) {
       return false;
     }
     boolean sourceFirst =
-        b == null || (a != null && KeyInterval.ORDER.compare(a.rest(), b.rest()) <= 0);
-    rest = sourceFirst ? a.rest() : b.rest();
-    atSource = source.take(rest);
+        nextTarget == null
+            || (nextSource != null
+                && KeyInterval.ORDER.compare(nextSource.rest(), nextTarget.rest()) <= 0);
+    suffix = sourceFirst ? nextSource.rest() : nextTarget.rest();
+    atSource = source.take(suffix);
     count += atSource == null ? 0 : 1;
-    atTarget = target.take(rest);
+    atTarget = target.take(suffix);
     return true;
   }
 
   /**
-   * Goes on until enough differs. After many keys it ends as well, so that others get their turn.
+   * Compares keys until the caller's batch is full. It also returns after a fixed number of keys,
+   * so that the caller can do other work.
    *
-   * @param enough asked before each key
-   * @param difference called at each key that is to be made equal
-   * @return the key behind the last one that was compared; null if there are no more
+   * @param isFull is checked before each key
+   * @param onDifferent is called at each key that must be written or deleted in the target
+   * @return the key at which the comparison continues, or null if there are no more keys
    */
-  public ByteString compare(BooleanSupplier enough, Runnable difference)
+  public ByteString compare(BooleanSupplier isFull, Runnable onDifferent)
       throws InterruptedException {
-    return compare(enough, difference, () -> {});
+    return compare(isFull, onDifferent, () -> {});
   }
 
   /**
-   * As the other {@code compare}.
+   * Like {@link #compare(BooleanSupplier, Runnable)}.
    *
-   * @param equal called at each key that is equal already
+   * @param onEqual is called at each key that is already equal
    */
-  public ByteString compare(BooleanSupplier enough, Runnable difference, Runnable equal)
+  public ByteString compare(BooleanSupplier isFull, Runnable onDifferent, Runnable onEqual)
       throws InterruptedException {
-    for (int i = 0; i < MOST_KEYS && !enough.getAsBoolean(); i++) {
+    for (int i = 0; i < MAX_KEYS_PER_CALL && !isFull.getAsBoolean(); i++) {
       if (!advance()) {
         return null;
       }
-      // Nobody renews the leases that a backup has brought along.
+      // A leased key in the target comes from a backup. Nobody renews its lease there, so the key
+      // must be written again without it.
       if (!same() || (atTarget != null && atTarget.leased())) {
-        difference.run();
+        onDifferent.run();
       } else {
-        equal.run();
+        onEqual.run();
       }
     }
-    return KeyInterval.after(rest);
+    return KeyInterval.after(suffix);
   }
 
-  /** How many keys the source had since this was asked last. */
+  /** Returns the number of source keys since the last call. */
   public long takeCount() {
     long taken = count;
     count = 0;
@@ -117,9 +124,9 @@ public final class SideBySide {
     return target.peek() != null;
   }
 
-  /** The rest of the key. */
+  /** Returns the current key, without the prefix that the readers strip. */
   public ByteString rest() {
-    return rest;
+    return suffix;
   }
 
   /** The key at the source; null if it is not there. */
@@ -142,7 +149,7 @@ public final class SideBySide {
     return atTarget == null ? null : atTarget.value();
   }
 
-  /** When the target's key was written last; to be asked only if it is there. */
+  /** Returns the mod revision of the current key in the target, where it must exist. */
   public long targetRevision() {
     return atTarget.revision();
   }

@@ -3,7 +3,11 @@ package io.picsou.rsm.etcd.keys;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Says how long reading keys still takes, from how fast it went so far. Not thread-safe. */
+/**
+ * Estimates the remaining time of a scan from its rate so far. Not thread-safe.
+ *
+ * <p>This class is an implementation detail, and is public only for compatibility.
+ */
 public final class TimeLeft {
   private final long beginNanos;
   private long done;
@@ -12,16 +16,16 @@ public final class TimeLeft {
     this.beginNanos = nowNanos;
   }
 
-  /** So many keys more are done. */
+  /** Records that this many more keys have been read. */
   public void done(long keys) {
     done += keys;
   }
 
   /**
-   * A few words for users.
+   * Describes the estimate for users.
    *
-   * @param left how many keys are left; negative if that is not known
-   * @return null if nothing can be said yet
+   * @param left how many keys remain; negative if that is unknown
+   * @return null if there is no estimate yet
    */
   public String text(long left, long nowNanos) {
     if (left < 0 || done == 0) {

@@ -1,9 +1,9 @@
 package io.picsou.rsm.etcd.mirror;
 
 /**
- * A key that is not the same in both clusters.
+ * A key that differs between the two clusters.
  *
- * @param key at the target, with {@code %XX} for what is no visible ASCII
+ * @param key the key in the target, with {@code %XX} for each byte that is not visible ASCII
  */
 public record Difference(String key, Kind kind) {
   /** How it differs. */

@@ -3,8 +3,8 @@ package io.picsou.rsm.etcd.mirror;
 import io.picsou.rsm.RsmException;
 
 /**
- * The mirrored range of the target has keys that may not be the mirror's. It goes on only if it is
- * told to replace them.
+ * Thrown when the mirrored range of the target has keys that the mirror may not have written. The
+ * mirror continues only if it is allowed to replace them.
  */
 public final class ForeignKeysException extends RsmException {
   private static final long serialVersionUID = 1L;

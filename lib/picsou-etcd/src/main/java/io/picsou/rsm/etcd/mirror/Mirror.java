@@ -12,9 +12,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Keeps the keys of one etcd cluster equal to those of another: first it copies what exists, then
- * it follows. Its place is kept in the target, so it can be killed at any time. Of several
- * instances one is active. One thread runs it; {@link #progress} may be asked by others.
+ * Keeps the keys of one etcd cluster equal to those of another. It first copies the existing keys,
+ * and then follows the changes. Its checkpoint is stored in the target, so it can be killed at any
+ * time. If several instances run, one is active and the others stand by. One thread runs it, but
+ * any thread may call {@link #progress}.
  */
 public final class Mirror implements AutoCloseable {
   private static final long STANDBY_MILLIS = 500;
@@ -26,22 +27,22 @@ public final class Mirror implements AutoCloseable {
           + " the target equal to the source, add --replace";
 
   private final MirrorSettings settings;
-  private final MirrorContext control;
+  private final MirrorContext context;
   private final ClusterClient source;
   private final ClusterClient target;
-  private final ClusterClient clock;
+  private final ClusterClient revisionPoller;
   private final ScheduledExecutorService timer;
-  private final LeaderLease turn;
+  private final LeaderLease leaderLease;
   private final MirrorRoles roles;
 
-  /** Why the planner is asked the next time. */
+  /** The reason that is given to the planner when the mirror next starts replicating. */
   private Trigger trigger = Trigger.START;
 
   /**
-   * Prepares a mirror.
+   * Creates a mirror.
    *
-   * @param stop asked often; once it is true, {@link #run} ends soon
-   * @param log takes what an operator may want to read
+   * @param stop is polled often. Once it returns true, {@link #run} returns soon.
+   * @param log receives the messages for the operator
    * @throws org.apache.kafka.common.config.ConfigException naming the setting that is wrong
    */
   public Mirror(MirrorSettings settings, BooleanSupplier stop, Consumer<String> log) {
@@ -53,32 +54,36 @@ public final class Mirror implements AutoCloseable {
       MirrorSettings settings, MirrorOptions options, BooleanSupplier stop, Consumer<String> log) {
     settings.check();
     this.settings = settings;
-    this.control = new MirrorContext(stop, log);
-    this.source = new ClusterClient(settings.source(), control, settings.range().prefix());
-    this.target = new ClusterClient(settings.target(), control, settings.range().toPrefix());
-    this.clock = new ClusterClient(settings.source(), control, settings.range().prefix());
+    this.context = new MirrorContext(stop, log);
+    this.source = new ClusterClient(settings.source(), context, settings.range().prefix());
+    this.target = new ClusterClient(settings.target(), context, settings.range().toPrefix());
+    this.revisionPoller = new ClusterClient(settings.source(), context, settings.range().prefix());
     this.timer =
         Executors.newSingleThreadScheduledExecutor(MirrorContext.daemonThreads("mirror-clock"));
-    var unused = timer.scheduleWithFixedDelay(this::noteRevision, 0, 1, TimeUnit.SECONDS);
-    this.turn = new LeaderLease(settings.target().config());
-    this.roles = new MirrorRoles(settings, options, control, source, target, turn);
+    var unused = timer.scheduleWithFixedDelay(this::pollSourceRevision, 0, 1, TimeUnit.SECONDS);
+    this.leaderLease = new LeaderLease(settings.target().config());
+    this.roles = new MirrorRoles(settings, options, context, source, target, leaderLease);
   }
 
-  /** Runs every second, for the lag. A failure counts as an outage until the next answer. */
-  private void noteRevision() {
+  /**
+   * Polls the source's revision for the lag metrics. A failure counts as an outage until the next
+   * response.
+   */
+  private void pollSourceRevision() {
     try {
-      control.updateSourceRevision(clock.header().getRevision());
+      context.updateSourceRevision(revisionPoller.header().getRevision());
     } catch (RsmException e) {
-      control.setOutage(clock, e.getMessage());
+      context.setOutage(revisionPoller, e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   /**
-   * Runs until it is told to stop.
+   * Runs until it is stopped.
    *
-   * @param untilSynced whether to return once the target has all that the source had at the start
+   * @param untilSynced whether to return as soon as the target has everything that the source had
+   *     at the start
    * @throws RsmException if the mirror cannot continue by itself, or is stopped before it is synced
    */
   public void run(boolean untilSynced) throws InterruptedException {
@@ -94,7 +99,7 @@ public final class Mirror implements AutoCloseable {
         }
       }
     } catch (CancellationException e) {
-      if (!control.stopped()) {
+      if (!context.stopped()) {
         throw e;
       }
       if (untilSynced) {
@@ -111,56 +116,56 @@ public final class Mirror implements AutoCloseable {
   public void dryRun() throws InterruptedException {
     TopologyChecks.checkOneCluster(settings.source());
     TopologyChecks.checkOneCluster(settings.target());
-    while (turn.id() == 0) {
-      control.checkStopped();
-      if (turn.failure() != null) {
-        throw RsmException.fatal(turn.failure());
+    while (leaderLease.id() == 0) {
+      context.checkStopped();
+      if (leaderLease.failure() != null) {
+        throw RsmException.fatal(leaderLease.failure());
       }
       Thread.sleep(STANDBY_MILLIS / 10);
     }
-    TopologyChecks.refuseCircles(settings, source, target, turn);
+    TopologyChecks.checkNoLoop(settings, source, target, leaderLease);
     if (!roles.dryRun()) {
-      control.log("Would resume from the checkpoint.");
+      context.log("Would resume from the checkpoint.");
     }
   }
 
   /** Returns true if the goal is reached, and false if the mirror must begin again. */
   private boolean runOnce(long goal) throws InterruptedException {
     try (MirrorWriter writer =
-        new MirrorWriter(target, settings.target(), settings.range(), control)) {
-      if (!awaitTurn(writer, goal)) {
+        new MirrorWriter(target, settings.target(), settings.range(), context)) {
+      if (!awaitLeadership(writer, goal)) {
         return isSynced(goal, false);
       }
-      TopologyChecks.refuseCircles(settings, source, target, turn);
+      TopologyChecks.checkNoLoop(settings, source, target, leaderLease);
       roles.prepare(trigger);
       trigger = Trigger.START;
-      MirrorCheckpoint mark = writer.readCheckpoint();
-      if (mark == null || isHeld(mark)) {
+      MirrorCheckpoint checkpoint = writer.readCheckpoint();
+      if (checkpoint == null || isHeldByAnotherInstance(checkpoint)) {
         return false;
       }
       return replicate(writer, goal);
     } catch (MirrorWriter.TakenOverException e) {
-      control.log(
+      context.log(
           "the checkpoint has changed: another instance is active, or the target was promoted or restored");
       return false;
     }
   }
 
   private boolean replicate(MirrorWriter writer, long goal) throws InterruptedException {
-    try (ActiveMirror active = new ActiveMirror(settings, control, source, writer, turn)) {
+    try (ActiveMirror active = new ActiveMirror(settings, context, source, writer, leaderLease)) {
       active.run(goal);
       if (active.hasComparedAllKeys()) {
         return true;
       }
     } catch (ActiveMirror.SourceRestoredException e) {
-      control.log("source: " + e.getMessage() + "; comparing all keys");
+      context.log("source: " + e.getMessage() + "; comparing all keys");
       trigger = Trigger.SOURCE_RESTORED;
       return false;
     } catch (ForeignKeysException e) {
       if (!settings.replace()) {
         throw new ForeignKeysException(e.getMessage() + REPLACE_ADVICE);
       }
-      control.log(e.getMessage() + "; replacing them");
+      context.log(e.getMessage() + "; replacing them");
       trigger = Trigger.NEW_COPY;
       return false;
     }
@@ -188,45 +193,57 @@ public final class Mirror implements AutoCloseable {
   }
 
   /** Waits until no other instance is active. Returns false if one has reached the goal first. */
-  private boolean awaitTurn(MirrorWriter writer, long goal) throws InterruptedException {
+  private boolean awaitLeadership(MirrorWriter writer, long goal) throws InterruptedException {
     String reported = null;
-    while (isHeld(writer.readCheckpoint()) || turn.id() == 0) {
-      control.checkStopped();
-      MirrorCheckpoint mark = writer.checkpoint();
-      if (isHeld(mark) && mark.complete() && mark.revision().revision() >= goal) {
+    while (isHeldByAnotherInstance(writer.readCheckpoint()) || leaderLease.id() == 0) {
+      context.checkStopped();
+      MirrorCheckpoint checkpoint = writer.checkpoint();
+      if (isHeldByAnotherInstance(checkpoint)
+          && checkpoint.complete()
+          && checkpoint.revision().revision() >= goal) {
         return false;
       }
-      String why = turn.id() == 0 ? turn.failure() : mark == null ? null : STANDBY;
-      if (turn.id() == 0 && why != null) {
-        control.setOutage(turn, why);
+      String why = waitReason(checkpoint);
+      if (leaderLease.id() == 0 && why != null) {
+        context.setOutage(leaderLease, why);
       } else {
-        control.clearOutage(turn);
+        context.clearOutage(leaderLease);
       }
       if (why != null && reported == null) {
-        control.log(why);
-        control.setPhase(MirrorProgress.Phase.WAITING);
+        context.log(why);
+        context.setPhase(MirrorProgress.Phase.WAITING);
         reported = why;
       }
       Thread.sleep(reported == null ? 10 : STANDBY_MILLIS);
     }
-    control.clearOutage(turn);
+    context.clearOutage(leaderLease);
     return true;
   }
 
-  private boolean isHeld(MirrorCheckpoint mark) throws InterruptedException {
-    return mark != null && mark.lease() != turn.id() && target.isLeaseAlive(mark::lease);
+  /** Returns why this instance cannot become active yet, or null if there is nothing to report. */
+  private String waitReason(MirrorCheckpoint checkpoint) {
+    if (leaderLease.id() == 0) {
+      return leaderLease.failure();
+    }
+    return checkpoint == null ? null : STANDBY;
   }
 
-  /** How far it has got. */
+  private boolean isHeldByAnotherInstance(MirrorCheckpoint checkpoint) throws InterruptedException {
+    return checkpoint != null
+        && checkpoint.lease() != leaderLease.id()
+        && target.isLeaseAlive(checkpoint::lease);
+  }
+
+  /** Returns the current progress. */
   public MirrorProgress progress() {
-    return control.progress();
+    return context.progress();
   }
 
   @Override
   public void close() {
-    turn.close();
+    leaderLease.close();
     timer.shutdownNow();
-    clock.close();
+    revisionPoller.close();
     source.close();
     target.close();
   }

@@ -21,72 +21,74 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Compares both clusters key by key. The mark says which revision of the source the target shows,
- * so the answer is true while the mirror runs, and includes what others wrote to the target. Not
- * thread-safe.
+ * Compares both clusters key by key. It reads the source at the revision in the target's
+ * checkpoint, so the result is exact even while the mirror runs. It also finds what other clients
+ * have written to the target. Not thread-safe.
  */
 public final class MirrorCheck implements AutoCloseable {
-  /** How long to wait for a newer mark if the source has compacted the revision of this one. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  /** How long to wait for a newer checkpoint if the current one cannot be compared. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private static final ByteString MARKS =
+  private static final ByteString APPLIED_PREFIX =
       ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX);
   private static final ByteString MARKERS =
-      MARKS.concat(ByteString.copyFromUtf8(ReservedKeys.MARKERS));
+      APPLIED_PREFIX.concat(ByteString.copyFromUtf8(ReservedKeys.MARKERS));
 
-  /** Of a log that never had a snapshot, entry 1 is revision 2. */
+  /** In a log that never had a snapshot, entry 1 is revision 2. */
   private static final long FIRST_SHIFT = -1;
 
   private static final long PAUSE_MILLIS = 200;
-  private static final long NOTE_KEYS = 1_000;
+  private static final long PROGRESS_INTERVAL_KEYS = 1_000;
 
   private final KeyRange range;
-  private final MirrorContext control;
+  private final MirrorContext context;
   private final ClusterClient source;
   private final ClusterClient target;
 
-  /** Of the source, as the target shows it. */
+  /** The source revision that the target has reached. */
   private volatile long revision;
 
   private long targetRevision;
-  private ByteString compared = ByteString.EMPTY;
+  private ByteString nextSuffix = ByteString.EMPTY;
   private long keys;
 
   /**
-   * Prepares a comparison.
+   * Creates a comparison.
    *
-   * @param stop asked often; once it is true, {@link #run} fails soon
+   * @param stop is polled often. Once it returns true, {@link #run} fails soon.
    */
   public MirrorCheck(MirrorSettings settings, BooleanSupplier stop) {
     settings.check();
     this.range = settings.range();
-    this.control = new MirrorContext(stop, line -> {});
-    this.source = new ClusterClient(settings.source(), control, range.prefix());
-    this.target = new ClusterClient(settings.target(), control, range.toPrefix());
+    this.context = new MirrorContext(stop, line -> {});
+    this.source = new ClusterClient(settings.source(), context, range.prefix());
+    this.target = new ClusterClient(settings.target(), context, range.toPrefix());
   }
 
   /**
    * Compares all keys.
    *
-   * @param differences takes each key that is not the same, in order
-   * @throws RsmException if there is no true answer at present, with the reason
-   * @throws CancellationException if it was told to stop
+   * @param differences receives each key that differs, in key order
+   * @throws RsmException if an exact comparison is impossible at present
+   * @throws CancellationException if it was stopped
    */
   public void run(Consumer<Difference> differences) throws InterruptedException {
-    readPlace();
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    awaitRevisions();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       long before = keys;
       try {
         compare(differences);
         return;
       } catch (LostPlaceException e) {
-        deadline = keys > before ? System.nanoTime() + PATIENCE.toNanos() : deadline;
+        if (keys > before) {
+          deadline = System.nanoTime() + TIMEOUT.toNanos();
+        }
         pause(
             deadline,
             "revision %d of the source, which the target shows, is compacted, and no mirror is running"
                 .formatted(revision()));
-        readPlace();
+        awaitRevisions();
       }
     }
   }
@@ -101,37 +103,41 @@ public final class MirrorCheck implements AutoCloseable {
     return revision;
   }
 
-  /** How many keys and how much time are left, in words; null if that is not known. */
+  /** Describes how many keys and how much time remain. Returns null if that is unknown. */
   public String left() {
-    return control.remainingText();
+    return context.remainingText();
   }
 
-  private void readPlace() throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    for (String why = findPlace(); why != null; why = findPlace()) {
+  private void awaitRevisions() throws InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    for (String why = readRevisions(); why != null; why = readRevisions()) {
       pause(deadline, why);
     }
   }
 
-  /** Finds which revision of the source the target shows. Returns why it shows none; else null. */
-  private String findPlace() throws InterruptedException {
+  /**
+   * Reads the pair of revisions at which both clusters should be equal. Returns null on success, or
+   * else why there is no such pair at present.
+   */
+  private String readRevisions() throws InterruptedException {
     RangeRequest key = RangeRequest.newBuilder().setKey(range.checkpointKey()).build();
-    RangeResponse answer = target.range("reading the checkpoint", key);
-    targetRevision = answer.getHeader().getRevision();
-    KeyValue stored = answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
-    MirrorCheckpoint mark = MirrorWriter.parse(stored, range);
+    RangeResponse response = target.range("reading the checkpoint", key);
+    targetRevision = response.getHeader().getRevision();
+    KeyValue stored =
+        response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
+    MirrorCheckpoint checkpoint = MirrorWriter.parse(stored, range);
     List<KeyValue> sinks =
         Standbys.sinkCheckpoints(target, EtcdConfig.DEFAULT_APPLIED_PREFIX, targetRevision);
-    if (mark == null || hasTakenOver(sinks, stored)) {
-      revision = shownBySink(sinks);
+    if (checkpoint == null || hasTakenOver(sinks, stored)) {
+      revision = appliedBySink(sinks);
       return revision > 0 ? null : "the sink is still applying a snapshot";
     }
-    if (!mark.complete()) {
+    if (!checkpoint.complete()) {
       throw RsmException.fatal(
           "the mirror is still copying: wait for it, or run it with --until-synced");
     }
-    revision = mark.revision().revision();
-    return mark.partial()
+    revision = checkpoint.revision().revision();
+    return checkpoint.partial()
         ? "the target has only a part of a large transaction, and no mirror is running"
         : null;
   }
@@ -143,15 +149,15 @@ public final class MirrorCheck implements AutoCloseable {
   }
 
   /** The source revision that a sink has replicated; 0 while it applies a snapshot. */
-  private long shownBySink(List<KeyValue> marks) throws InterruptedException {
-    if (marks.size() != 1) {
+  private long appliedBySink(List<KeyValue> checkpoints) throws InterruptedException {
+    if (checkpoints.size() != 1) {
       throw RsmException.fatal(
-          marks.isEmpty()
+          checkpoints.isEmpty()
               ? "there is no mirror in these keys of the target, and no sink writes to it: it is not a standby"
               : "several sinks write to the target, but only a single log can be compared");
     }
-    long sequence = Long.parseLong(marks.get(0).getValue().toStringUtf8());
-    ByteString log = marks.get(0).getKey().substring(MARKS.size());
+    long sequence = Long.parseLong(checkpoints.get(0).getValue().toStringUtf8());
+    ByteString log = checkpoints.get(0).getKey().substring(APPLIED_PREFIX.size());
     KeyValue found = source.get("reading the snapshot marker", MARKERS.concat(log), 0);
     if (found.getVersion() == 0) {
       return sequence - FIRST_SHIFT;
@@ -160,39 +166,39 @@ public final class MirrorCheck implements AutoCloseable {
       return 0;
     }
     Marker marker = Marker.parse(found.getValue());
-    long shown = sequence - marker.shift();
-    return marker.isEnd() && shown >= found.getModRevision() ? shown : 0;
+    long applied = sequence - marker.shift();
+    return marker.isEnd() && applied >= found.getModRevision() ? applied : 0;
   }
 
-  /** Goes on behind the last key that was compared. */
+  /** Continues after the last key that was compared. */
   private void compare(Consumer<Difference> differences) throws InterruptedException {
-    SideBySide both =
+    SideBySide comparison =
         new SideBySide(
-            source.pages(revision, compared, range::containsSuffix),
-            target.pages(targetRevision, compared, range::containsSuffix));
-    while (both.advance()) {
-      control.checkStopped();
-      if (!both.same()) {
-        String key = KeyText.of(range.targetKey(both.rest()));
-        differences.accept(new Difference(key, kind(both)));
+            source.pages(revision, nextSuffix, range::containsSuffix),
+            target.pages(targetRevision, nextSuffix, range::containsSuffix));
+    while (comparison.advance()) {
+      context.checkStopped();
+      if (!comparison.same()) {
+        String key = KeyText.of(range.targetKey(comparison.rest()));
+        differences.accept(new Difference(key, kind(comparison)));
       }
       keys++;
-      if (keys % NOTE_KEYS == 0) {
-        control.recordCompared(NOTE_KEYS, source.keysLeft());
+      if (keys % PROGRESS_INTERVAL_KEYS == 0) {
+        context.recordCompared(PROGRESS_INTERVAL_KEYS, source.keysLeft());
       }
-      compared = KeyInterval.after(both.rest());
+      nextSuffix = KeyInterval.after(comparison.rest());
     }
   }
 
-  private static Difference.Kind kind(SideBySide both) {
-    if (both.targetValue() == null) {
+  private static Difference.Kind kind(SideBySide comparison) {
+    if (comparison.targetValue() == null) {
       return Difference.Kind.MISSING;
     }
-    return both.sourceValue() == null ? Difference.Kind.EXTRA : Difference.Kind.OTHER_VALUE;
+    return comparison.sourceValue() == null ? Difference.Kind.EXTRA : Difference.Kind.OTHER_VALUE;
   }
 
   private void pause(long deadline, String reason) throws InterruptedException {
-    control.checkStopped();
+    context.checkStopped();
     if (System.nanoTime() - deadline > 0) {
       throw RsmException.fatal("cannot compare: " + reason);
     }

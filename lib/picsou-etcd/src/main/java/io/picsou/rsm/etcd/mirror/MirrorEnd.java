@@ -10,17 +10,18 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * How to reach one of the two clusters. Immutable.
+ * The connection settings for one of the two clusters of a mirror. Immutable.
  *
  * @param settings connection settings of {@link EtcdConfig}
- * @param names what the user calls these settings, for errors; those that are missing stay
+ * @param names maps settings to the names that the user knows, such as command-line flags. Error
+ *     messages use them.
  */
 public record MirrorEnd(Map<String, String> settings, Map<String, String> names) {
   /** Just below the default of {@code --max-request-bytes}, because the target may be far away. */
   private static final int MAX_BATCH_BYTES = 1500 << 10;
 
   /**
-   * Checks the settings.
+   * Parses and validates the settings.
    *
    * @throws ConfigException naming the setting that is wrong
    */
@@ -35,7 +36,7 @@ public record MirrorEnd(Map<String, String> settings, Map<String, String> names)
     }
   }
 
-  /** The same failure with the names that the user knows. */
+  /** Returns the same failure with the settings in its message replaced by their {@link #names}. */
   public RsmException inWordsOfUser(RsmException failure) {
     return new RsmException(
         inWordsOfUser(failure.getMessage()), failure.retriable(), failure.getCause());

@@ -1,16 +1,17 @@
 package io.picsou.rsm.etcd.mirror;
 
 /**
- * How far a mirror has got.
+ * The progress of a mirror.
  *
- * @param phase what it does now
- * @param compared keys of the source that the present copy has read
- * @param written keys that were put or deleted in the target since the start
- * @param revision of the source that the target shows; in a copy, for the keys copied so far
+ * @param phase what it is doing
+ * @param compared how many source keys the current copy has read
+ * @param written how many keys were put or deleted in the target since the start
+ * @param revision the source revision that the target has reached. During a copy, it applies to the
+ *     keys copied so far.
  * @param lagRevisions by how many revisions the source is ahead
  * @param lagSeconds for how long the source has been ahead
- * @param outage why it does not get on; null if it does
- * @param left how many keys and how much time a copy still takes, in words; null if not known
+ * @param outage why it cannot make progress, or null
+ * @param left describes how many keys and how much time a copy still needs; null if unknown
  * @param revisionGap by how many revisions the source is ahead of the target's own revision
  * @param targetDatabaseBytes bytes in use in the target's database; 0 if unknown
  * @param sourceDatabaseBytes size of the source's database, at least 16 MiB; 0 if unknown
@@ -40,7 +41,7 @@ public record MirrorProgress(
     this(phase, compared, written, revision, lagRevisions, lagSeconds, outage, left, 0, 0, 0);
   }
 
-  /** Without words on what is left. */
+  /** Without the estimate of what remains. */
   public MirrorProgress(
       Phase phase,
       long compared,
@@ -60,7 +61,7 @@ public record MirrorProgress(
     WAITING,
     /** Makes existing keys equal. */
     COPYING,
-    /** Carries new changes. */
+    /** Replicates new changes. */
     FOLLOWING
   }
 }

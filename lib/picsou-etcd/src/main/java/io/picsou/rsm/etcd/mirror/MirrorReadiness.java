@@ -7,14 +7,14 @@ import java.time.Duration;
 
 /** Feeds a mirror's readiness metrics and warnings. It never waits for etcd. Not thread-safe. */
 final class MirrorReadiness implements AutoCloseable {
-  private final MirrorContext control;
+  private final MirrorContext context;
   private final EtcdRequests source;
   private final EtcdRequests target;
   private final StatusPoller sourceStatus;
   private final StatusPoller targetStatus;
 
-  MirrorReadiness(MirrorSettings settings, MirrorContext control) {
-    this.control = control;
+  MirrorReadiness(MirrorSettings settings, MirrorContext context) {
+    this.context = context;
     this.source = new EtcdRequests(settings.source().config(), Duration.ZERO);
     this.target = new EtcdRequests(settings.target().config(), Duration.ZERO);
     this.sourceStatus = new StatusPoller(source::status);
@@ -24,7 +24,7 @@ final class MirrorReadiness implements AutoCloseable {
   void update(RevisionGap gap) throws InterruptedException {
     long sourceBytes = sourceStatus.poll().getDbSize();
     long targetBytes = targetStatus.poll().getDbSizeInUse();
-    control.monitor().update(gap, sourceBytes, targetBytes, System.nanoTime());
+    context.monitor().update(gap, sourceBytes, targetBytes, System.nanoTime());
   }
 
   @Override

@@ -5,9 +5,9 @@ import com.google.protobuf.ByteString;
 /**
  * What to mirror, and where to. Immutable.
  *
- * @param prefix of the keys to mirror; empty for all
- * @param toPrefix of their copies
- * @param replace whether to overwrite and delete keys in the target that are not the mirror's
+ * @param prefix the prefix of the keys to mirror, which is empty for all keys
+ * @param toPrefix the prefix that replaces it in the target
+ * @param replace whether to overwrite and delete foreign keys in the target
  */
 public record MirrorSettings(
     MirrorEnd source, MirrorEnd target, String prefix, String toPrefix, boolean replace) {

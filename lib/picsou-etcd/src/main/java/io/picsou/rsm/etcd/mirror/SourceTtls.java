@@ -12,23 +12,26 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 
 /**
- * Asks the source for the granted TTLs of leases, which are in neither events nor keys. One thread
- * uses it; {@link #close} may come from any thread.
+ * Queries the source for the granted TTLs of leases, which neither events nor keys contain. One
+ * thread uses it, but any thread may call {@link #close}.
  */
 final class SourceTtls implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(500);
 
   private final EtcdLease leases;
-  private final MirrorContext control;
+  private final MirrorContext context;
   private boolean refused;
   private volatile boolean closed;
 
-  SourceTtls(MirrorEnd source, MirrorContext control) {
+  SourceTtls(MirrorEnd source, MirrorContext context) {
     this.leases = new EtcdLease(source.config(), POLL);
-    this.control = control;
+    this.context = context;
   }
 
-  /** The TTLs in seconds; 0 for a lease that has ended. Waits until the source answers. */
+  /**
+   * Returns the TTLs in seconds, with 0 for an expired lease. It waits until the source responds,
+   * and leaves out the leases that the source refuses to report.
+   */
   Map<Long, Long> of(Collection<Long> ids) throws InterruptedException {
     Map<Long, Long> ttls = new HashMap<>();
     for (List<Long> window : Iterables.partition(ids, EtcdRequests.MAX_IN_FLIGHT)) {
@@ -38,13 +41,13 @@ final class SourceTtls implements AutoCloseable {
   }
 
   private Map<Long, Long> await(List<Long> ids) throws InterruptedException {
-    while (!closed && !control.stopped()) {
+    while (!closed && !context.stopped()) {
       try {
         return leases.grantedTtls(ids);
       } catch (RsmException e) {
         if (!e.retriable()) {
           if (!refused) {
-            control.log("source: " + e.getMessage() + ". Promotion will have to estimate TTLs");
+            context.log("source: " + e.getMessage() + ". Promotion will have to estimate TTLs");
           }
           refused = true;
           return Map.of();

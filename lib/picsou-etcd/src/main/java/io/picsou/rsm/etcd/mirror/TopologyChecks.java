@@ -16,13 +16,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds addresses that do not belong together, and mirrors that feed each other. Stateless. */
+/**
+ * Detects endpoints that belong to different clusters, and mirrors that would form a loop.
+ * Stateless.
+ */
 final class TopologyChecks {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private TopologyChecks() {}
 
-  /** Makes sure that all addresses belong to one cluster, as far as members answer. */
+  /** Verifies that all endpoints that respond belong to the same cluster. */
   static void checkOneCluster(MirrorEnd end) throws InterruptedException {
     Map<String, String> clusters = new TreeMap<>();
     for (String address : end.settings().get(EtcdConfig.ENDPOINTS).split(",", -1)) {
@@ -42,11 +45,13 @@ final class TopologyChecks {
     }
   }
 
-  /** Null if the member does not answer soon, or does not tell this user. */
+  /**
+   * Returns the member's cluster ID, or null if it does not respond in time or denies the request.
+   */
   private static String clusterAt(MirrorEnd member) throws InterruptedException {
     RangeRequest anyKey =
         RangeRequest.newBuilder().setKey(ReservedKeys.MIRRORS).setSerializable(true).build();
-    try (EtcdRequests requests = new EtcdRequests(member.config(), PATIENCE)) {
+    try (EtcdRequests requests = new EtcdRequests(member.config(), TIMEOUT)) {
       return Long.toHexString(
           requests.range("asking for the cluster", anyKey).getHeader().getClusterId());
     } catch (RsmException e) {
@@ -58,25 +63,26 @@ final class TopologyChecks {
   }
 
   /**
-   * Makes sure that no copies come back to their source, and then go round for ever.
+   * Verifies that mirrored keys cannot return to their source, and loop forever.
    *
-   * @param turn has a lease at the target: only the same cluster knows it
-   * @throws RsmException if both are one cluster and the ranges overlap, or if a mirror runs the
-   *     other way
+   * @param leaderLease holds a lease in the target. If the source knows that lease, both are the
+   *     same cluster.
+   * @throws RsmException if both are the same cluster and the ranges overlap, or if another mirror
+   *     runs in the opposite direction
    */
-  static void refuseCircles(
-      MirrorSettings settings, ClusterClient source, ClusterClient target, LeaderLease turn)
+  static void checkNoLoop(
+      MirrorSettings settings, ClusterClient source, ClusterClient target, LeaderLease leaderLease)
       throws InterruptedException {
     String targetCluster = Long.toHexString(target.header().getClusterId());
     KeyRange range = settings.range();
-    if (overlap(range.prefix(), range.toPrefix()) && source.isLeaseAlive(turn::id)) {
+    if (overlap(range.prefix(), range.toPrefix()) && source.isLeaseAlive(leaderLease::id)) {
       throw RsmException.fatal(
           "source and target are the same cluster: mirror into another one, or to a prefix that"
               + " does not overlap with the mirrored one");
     }
     for (KeyValue each : Standbys.mirrorCheckpoints(source)) {
-      MirrorCheckpoint mark = comesBack(each, settings, targetCluster);
-      if (mark != null && source.isLeaseAlive(mark::lease)) {
+      MirrorCheckpoint checkpoint = reverseMirror(each, settings, targetCluster);
+      if (checkpoint != null && source.isLeaseAlive(checkpoint::lease)) {
         throw RsmException.fatal(
             "another mirror runs the other way, from the target to the source, with the same"
                 + " keys: stop it first");
@@ -84,22 +90,25 @@ final class TopologyChecks {
     }
   }
 
-  /** A mark at the source if it is that of a mirror of what this one would write; else null. */
-  private static MirrorCheckpoint comesBack(
+  /**
+   * Returns a checkpoint found in the source if its mirror reads what this mirror writes, and
+   * writes what this one reads. Otherwise returns null.
+   */
+  private static MirrorCheckpoint reverseMirror(
       KeyValue found, MirrorSettings settings, String targetCluster) {
-    MirrorCheckpoint mark;
+    MirrorCheckpoint checkpoint;
     try {
-      mark = MirrorCheckpoint.parse(found.getValue().toStringUtf8());
+      checkpoint = MirrorCheckpoint.parse(found.getValue().toStringUtf8());
     } catch (IllegalArgumentException e) {
       return null;
     }
-    ByteString copies = found.getKey().substring(ReservedKeys.MIRRORS.size());
-    return mark.cluster().equals(targetCluster)
-            && !Collections.disjoint(mark.from(), settings.target().addresses())
-            && overlap(copies, settings.range().prefix())
-            && overlap(mark.prefix(), settings.range().toPrefix())
-        ? mark
-        : null;
+    ByteString toPrefix = found.getKey().substring(ReservedKeys.MIRRORS.size());
+    boolean reversed =
+        checkpoint.cluster().equals(targetCluster)
+            && !Collections.disjoint(checkpoint.from(), settings.target().addresses())
+            && overlap(toPrefix, settings.range().prefix())
+            && overlap(checkpoint.prefix(), settings.range().toPrefix());
+    return reversed ? checkpoint : null;
   }
 
   private static boolean overlap(ByteString prefix, ByteString other) {

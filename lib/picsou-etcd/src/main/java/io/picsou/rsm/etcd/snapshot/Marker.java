@@ -9,9 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a replica writes into the source to say: the entry of this revision has the next part of a
- * snapshot. All replicas read the marker in the same revision, and so make the same entry. As a
- * value in etcd it is ASCII up to {@code from=}, and the bytes of a key:
+ * A snapshot marker. A replica writes it to the source cluster to declare that the entry for this
+ * revision is the next chunk of a snapshot. All replicas see the marker at the same revision, and
+ * therefore produce the same entry. The stored form is ASCII, except for the raw key after {@code
+ * from=}:
  *
  * <pre>
  *   v1 start=812 shift=-1 bytes=262144 keys=5d0c1f3a from=/shop/
@@ -21,10 +22,10 @@ import java.util.regex.Pattern;
  * Immutable.
  *
  * @param start the revision of the snapshot's first marker; 0 in that marker itself
- * @param shift what to add to a revision to get its sequence, from this marker on
- * @param partBytes how large a part may be; one key always fits
- * @param keys a digest of the keys that the log carries
- * @param from where the part begins; null behind the last part
+ * @param shift the difference between a sequence number and its revision, from this marker on
+ * @param partBytes the maximum size of a chunk. A single larger key gets a chunk of its own.
+ * @param keys a digest of the log's key filter
+ * @param from the first key of the chunk; null in the marker that ends the snapshot
  */
 public record Marker(long start, long shift, int partBytes, String keys, ByteString from) {
   /** How the markers of all versions begin. */
@@ -32,14 +33,15 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
 
   private static final int START_BYTES = 20;
   private static final String FROM = " from=";
-  private static final Pattern FORM =
+  private static final Pattern FORMAT =
       Pattern.compile(
           "v1 start=(?<start>[0-9]{1,19}) shift=(?<shift>-?[0-9]{1,19}) bytes=(?<bytes>[0-9]{1,9})"
               + " keys=(?<keys>[0-9a-f]{8})(?<end> end)?");
 
   /**
-   * Requests the snapshot that brings leases into an existing log. Releases without leases take it
-   * for a marker of a later version and stop, instead of making other entries than their peers.
+   * Requests the snapshot that adds leases to an existing log. Releases without leases mistake it
+   * for a marker of a later version and stop, instead of producing different entries than their
+   * peers.
    */
   public static final ByteString BEGIN_WITH_LEASES = ByteString.copyFromUtf8("v2 start=leases");
 
@@ -49,8 +51,8 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
   }
 
   /**
-   * Whether a value in a marker's place is one, of any version. By any other text there users ask
-   * for a snapshot to begin.
+   * Returns whether a value of the marker key is a marker of any version. Any other value is a
+   * request to start a snapshot.
    */
   public static boolean isMarker(ByteString value) {
     ByteString start = value.substring(0, Math.min(value.size(), START_BYTES));
@@ -58,22 +60,22 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
   }
 
   /**
-   * Reads a value in etcd.
+   * Parses the stored form.
    *
-   * @throws IllegalArgumentException if it is no marker
+   * @throws IllegalArgumentException if the value is not a version 1 marker
    */
   public static Marker parse(ByteString value) {
     int split = value.toString(ISO_8859_1).indexOf(FROM); // one character for each byte
     String text = value.substring(0, split < 0 ? value.size() : split).toStringUtf8();
-    Matcher form = FORM.matcher(text);
-    if (!form.matches() || (form.group("end") == null) != (split >= 0)) {
+    Matcher matcher = FORMAT.matcher(text);
+    if (!matcher.matches() || (matcher.group("end") == null) != (split >= 0)) {
       throw new IllegalArgumentException("'" + text + "' is not a version 1 snapshot marker");
     }
     return new Marker(
-        Long.parseLong(form.group("start")),
-        Long.parseLong(form.group("shift")),
-        Integer.parseInt(form.group("bytes")),
-        form.group("keys"),
+        Long.parseLong(matcher.group("start")),
+        Long.parseLong(matcher.group("shift")),
+        Integer.parseInt(matcher.group("bytes")),
+        matcher.group("keys"),
         split < 0 ? null : value.substring(split + FROM.length()));
   }
 
@@ -82,36 +84,37 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
     return start == 0;
   }
 
-  /** Whether the snapshot is complete, and this marker has no part. */
+  /** Returns whether this marker ends the snapshot, and thus has no chunk. */
   public boolean isEnd() {
     return from == null;
   }
 
-  /** The keys that this marker's part and all behind it are about. */
-  public KeyIntervals keysOf(KeyIntervals carried) {
-    return carried.within(new KeyInterval(from, ByteString.EMPTY));
+  /** Returns the keys that this marker's chunk and all later chunks cover. */
+  public KeyIntervals keysOf(KeyIntervals replicated) {
+    return replicated.within(new KeyInterval(from, ByteString.EMPTY));
   }
 
   /**
-   * The marker that goes on behind this one's part.
+   * Returns the marker that follows this one's chunk.
    *
-   * @param revision in which this one was written
+   * @param revision the revision in which this marker was written
    */
-  public Marker next(long revision, SnapshotPart part) {
-    ByteString behind = part.isLast() ? null : part.interval().end();
-    return new Marker(isFirst() ? revision : start, shift, partBytes, keys, behind);
+  public Marker next(long revision, SnapshotPart chunk) {
+    ByteString nextFrom = chunk.isLast() ? null : chunk.interval().end();
+    return new Marker(isFirst() ? revision : start, shift, partBytes, keys, nextFrom);
   }
 
   /**
-   * The marker that gives this one's part again, for a replica that does not know where it ended.
+   * Returns a marker that repeats this one's chunk, for a replica that does not know where the
+   * chunk ended.
    *
-   * @param revision in which this one was written
+   * @param revision the revision in which this marker was written
    */
   public Marker again(long revision) {
     return new Marker(isFirst() ? revision : start, shift, partBytes, keys, from);
   }
 
-  /** The value for etcd. */
+  /** Returns the stored form. */
   public ByteString value() {
     String text = "v1 start=%d shift=%d bytes=%d keys=%s".formatted(start, shift, partBytes, keys);
     return isEnd()

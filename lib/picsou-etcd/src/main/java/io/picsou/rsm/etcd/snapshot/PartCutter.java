@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Cuts a marker's part out of the source's keys at its revision. Where it ends depends on the keys
- * alone, not on the pages in which they come. Not thread-safe.
+ * Builds the snapshot chunk of a marker from the source's keys at the marker's revision. The end of
+ * the chunk depends only on the keys, and not on how they are paged, so all replicas build the same
+ * chunk. Not thread-safe.
  */
 public final class PartCutter {
-  private final KeyIntervals carried;
+  private final KeyIntervals replicated;
   private final Marker marker;
   private final int leaseBytes;
   private final Page.Reader keys;
@@ -21,50 +22,51 @@ public final class PartCutter {
   private long bytes;
 
   /**
-   * Prepares to read.
+   * Creates a cutter for a log without leases.
    *
-   * @param carried all keys that the log carries
-   * @param open reads these keys at the marker's revision
+   * @param replicated all keys that the log replicates
+   * @param open opens a reader for some of these keys at the marker's revision
    */
-  public PartCutter(KeyIntervals carried, Marker marker, Function<KeyIntervals, Page.Reader> open) {
-    this(carried, marker, 0, open);
+  public PartCutter(
+      KeyIntervals replicated, Marker marker, Function<KeyIntervals, Page.Reader> open) {
+    this(replicated, marker, 0, open);
   }
 
   /**
-   * As the other constructor.
+   * Creates a cutter for a log that may replicate leases.
    *
    * @param leaseBytes how much a lease adds to the size of its key
    */
   public PartCutter(
-      KeyIntervals carried,
+      KeyIntervals replicated,
       Marker marker,
       int leaseBytes,
       Function<KeyIntervals, Page.Reader> open) {
     this.leaseBytes = leaseBytes;
-    this.carried = carried;
+    this.replicated = replicated;
     this.marker = marker;
-    this.keys = open.apply(marker.keysOf(carried));
+    this.keys = open.apply(marker.keysOf(replicated));
   }
 
-  /** The part. If reading fails, a further call goes on where it was. */
+  /** Returns the chunk. If a read fails, the next call resumes where it stopped. */
   public SnapshotPart cut() throws InterruptedException {
     while (true) {
       Page page = keys.next();
       for (Page.Item each : page.items()) {
         int size = each.rest().size() + each.value().size() + (each.leased() ? leaseBytes : 0);
         if (!items.isEmpty() && bytes + size > marker.partBytes()) {
-          return part(KeyInterval.after(items.get(items.size() - 1).rest()));
+          return chunk(KeyInterval.after(items.get(items.size() - 1).rest()));
         }
         items.add(new Page.Item(each.rest(), each.value(), 0, each.lease(), each.created()));
         bytes += size;
       }
       if (page.last()) {
-        return part(ByteString.EMPTY);
+        return chunk(ByteString.EMPTY);
       }
     }
   }
 
-  private SnapshotPart part(ByteString end) {
-    return new SnapshotPart(carried, new KeyInterval(marker.from(), end), items);
+  private SnapshotPart chunk(ByteString end) {
+    return new SnapshotPart(replicated, new KeyInterval(marker.from(), end), items);
   }
 }

@@ -1,33 +1,35 @@
 package io.picsou.rsm.etcd.snapshot;
 
 /**
- * Decides where a replica goes on that has lost its place in the source's history: at the first
- * marker of the latest snapshot if that can still be read, else with a new snapshot. Not
- * thread-safe.
+ * Decides where a replica resumes after it has lost its offset in the source's history. It joins
+ * the latest snapshot if that can still be read from its first marker, and otherwise starts a new
+ * one. Not thread-safe.
  */
 public final class Rounds {
-  /** How long a snapshot under way may stand still before another one begins. */
-  static final long PATIENCE_MICROS = 5_000_000;
+  /** How long a snapshot in progress may stall before a new one is started. */
+  static final long STALL_TIMEOUT_MICROS = 5_000_000;
 
-  private final String keys;
-  private final int partBytes;
-  private long tried;
-  private long seen;
-  private long seenMicros;
+  private final String keysDigest;
+  private final int chunkBytes;
+  private long triedStart;
+  private long lastMarkerRevision;
+  private long lastProgressMicros;
 
   /**
-   * @param keys the digest of the keys that the log carries
-   * @param partBytes how large a part of a new snapshot may be
+   * Creates the state for one replica.
+   *
+   * @param keysDigest the digest of the log's key filter
+   * @param chunkBytes the maximum chunk size of a new snapshot
    */
-  public Rounds(String keys, int partBytes) {
-    this.keys = keys;
-    this.partBytes = partBytes;
+  public Rounds(String keysDigest, int chunkBytes) {
+    this.keysDigest = keysDigest;
+    this.chunkBytes = chunkBytes;
   }
 
   /**
-   * The marker in the source.
+   * The current marker in the source.
    *
-   * @param revision in which it was written
+   * @param revision the revision in which it was written
    */
   public record Found(Marker marker, long revision) {
     /** The revision of the snapshot's first marker. */
@@ -37,52 +39,53 @@ public final class Rounds {
   }
 
   /**
-   * What to do next. One of the two is given, or neither: then ask again later.
+   * What to do next. At most one of the two is set. If neither is, the caller waits and asks again.
    *
-   * @param join the revision of the first marker to read on from; 0 if none
-   * @param begin the marker to write if the source still has the one that was found; null if none
+   * @param join the revision of the first marker, at which to resume; 0 if there is none
+   * @param begin the marker to write, provided that the marker key is unchanged; null if there is
+   *     none
    */
   public record Step(long join, Marker begin) {
     private static final Step WAIT = new Step(0, null);
   }
 
   /**
-   * The next step towards a new place. To be asked again after each failure.
+   * Returns the next step. Call it again whenever a step has failed.
    *
    * @param found null if the source has no marker
-   * @param revision that the source has got to
-   * @param last the last sequence that this replica has given
+   * @param revision the current revision of the source
+   * @param last the last sequence number that this replica has produced
    */
   public Step next(Found found, long revision, long last, long nowMicros) {
     if (found == null) {
       return begin(Math.max(nowMicros, last), revision);
     }
     long start = found.start();
-    boolean same = found.marker().keys().equals(keys);
-    if (same && start != tried && start + found.marker().shift() > last) {
-      tried = start;
+    boolean sameKeys = found.marker().keys().equals(keysDigest);
+    if (sameKeys && start != triedStart && start + found.marker().shift() > last) {
+      triedStart = start;
       return new Step(start, null);
     }
-    if (same && !found.marker().isEnd() && movesOn(found.revision(), nowMicros)) {
+    if (sameKeys && !found.marker().isEnd() && isProgressing(found.revision(), nowMicros)) {
       return Step.WAIT;
     }
-    long used = Math.max(last, revision + found.marker().shift());
-    return begin(Math.max(nowMicros, used), revision);
+    long highestUsedSequence = Math.max(last, revision + found.marker().shift());
+    return begin(Math.max(nowMicros, highestUsedSequence), revision);
   }
 
-  private boolean movesOn(long revision, long nowMicros) {
-    if (revision != seen) {
-      seen = revision;
-      seenMicros = nowMicros;
+  private boolean isProgressing(long revision, long nowMicros) {
+    if (revision != lastMarkerRevision) {
+      lastMarkerRevision = revision;
+      lastProgressMicros = nowMicros;
     }
-    return nowMicros - seenMicros < PATIENCE_MICROS;
+    return nowMicros - lastProgressMicros < STALL_TIMEOUT_MICROS;
   }
 
   /**
-   * The new sequences are above the time in microseconds. No log gets there by counting, so no
-   * replica has used them, even if the source was restored.
+   * Starts a snapshot whose sequence numbers are above the current time in microseconds. No log
+   * gets that far by counting, so no replica has used them, even if the source was restored.
    */
-  private Step begin(long used, long revision) {
-    return new Step(0, Marker.first(used - revision, partBytes, keys));
+  private Step begin(long highestUsedSequence, long revision) {
+    return new Step(0, Marker.first(highestUsedSequence - revision, chunkBytes, keysDigest));
   }
 }

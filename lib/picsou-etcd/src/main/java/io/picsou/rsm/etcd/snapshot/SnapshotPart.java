@@ -13,22 +13,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A part of a snapshot, the payload of a marker's entry: of the keys that the log carries, exactly
- * these are in an interval.
+ * A snapshot chunk, which is the payload of a marker's entry. It lists all replicated keys in one
+ * interval, so a target must delete any other replicated key in that interval.
  *
  * <pre>
  *   byte 2                                     the format's version
- *   varint: number of intervals that the log carries; for each: first key, end
- *   first key and end of the part's interval
+ *   varint: number of replicated intervals; for each: first key, end
+ *   first key and end of the chunk's interval
  *   for every key in it, in order: key, value
  * </pre>
  *
- * Keys and values are a varint (their length) and that many bytes. An empty first key is the first
- * one there is, an empty end is none. Immutable.
+ * Each key and value is preceded by its length as a varint. An empty first key or end means that
+ * there is no bound. Immutable.
  *
- * @param carried all keys that the log carries
- * @param interval what this part is about
- * @param items the keys in both; revisions are not kept
+ * @param carried all keys that the log replicates
+ * @param interval the interval that this chunk covers
+ * @param items the replicated keys in the interval, without their revisions
  */
 public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page.Item> items) {
   private static final int VERSION = 2;
@@ -37,17 +37,17 @@ public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page
     items = List.copyOf(items);
   }
 
-  /** Whether a payload is a part of a snapshot, of this version at least. */
+  /** Returns whether a payload starts with the version byte of a snapshot chunk. */
   public static boolean isPart(byte[] payload) {
     return payload != null && payload.length > 0 && payload[0] == VERSION;
   }
 
-  /** Whether no part follows. */
+  /** Returns whether this is the last chunk of its snapshot. */
   public boolean isLast() {
     return interval.end().isEmpty();
   }
 
-  /** The keys that this part is about. */
+  /** Returns the replicated keys that this chunk covers. */
   public KeyIntervals keys() {
     return carried.within(interval);
   }
@@ -80,9 +80,9 @@ public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page
   }
 
   /**
-   * Reads an entry payload.
+   * Decodes an entry payload.
    *
-   * @throws IllegalArgumentException if the bytes are not an encoded part
+   * @throws IllegalArgumentException if the bytes are not an encoded chunk
    */
   public static SnapshotPart decode(byte[] payload) {
     if (!isPart(payload)) {

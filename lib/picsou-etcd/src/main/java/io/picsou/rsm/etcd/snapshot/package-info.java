@@ -1,6 +1,10 @@
 /**
- * Snapshots within the log of an etcd cluster (docs/etcd.md). A marker is a key of the source whose
- * write has a place in the log; there the log says which keys an interval holds. All of this is
- * free of clocks, threads and servers.
+ * The formats and decisions of snapshots inside the log of an etcd cluster (docs/etcd.md).
+ *
+ * <p>A source task writes a snapshot {@link Marker} to the source cluster. The entry for the
+ * revision of that write is a snapshot chunk, a {@link SnapshotPart}, which lists all keys of one
+ * interval at that revision. {@link PartCutter} decides where each chunk ends, and {@link Rounds}
+ * decides whether a reader joins an existing snapshot or starts a new one. Nothing here uses
+ * clocks, threads or servers.
  */
 package io.picsou.rsm.etcd.snapshot;

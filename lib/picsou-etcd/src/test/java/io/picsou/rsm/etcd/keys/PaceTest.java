@@ -20,7 +20,7 @@ class PaceTest {
   void neverStops() {
     Pace pace = new Pace();
     pace.rest(MILLIS);
-    assertThat(pace.rest(60_000 * MILLIS)).isEqualTo(Pace.MOST);
+    assertThat(pace.rest(60_000 * MILLIS)).isEqualTo(Pace.MAX_PAUSE);
   }
 
   @Test

@@ -31,11 +31,11 @@ public final class SinkReadiness implements AutoCloseable {
   }
 
   /**
-   * Takes new measurements.
+   * Updates the metrics.
    *
-   * @param leases null while another replica applies the log, which then has the metrics
+   * @param leases null while another replica applies the log, and thus reports the metrics
    * @param applied the last sequence number that was applied
-   * @param revision of the target
+   * @param revision the revision of the target
    */
   public void update(LeaseLedger leases, long applied, long revision) throws InterruptedException {
     if (leases == null) {
@@ -46,11 +46,11 @@ public final class SinkReadiness implements AutoCloseable {
     Long size = leases.fact(SourceFact.SIZE);
     // A log that has sent its shift also reports its size, unless the database is small.
     long unreported = shift == null ? 0 : StandbyHealth.MIN_SOURCE_BYTES;
-    StatusResponse now = status.poll();
+    StatusResponse response = status.poll();
     monitor.update(
         new RevisionGap(SourceFact.revisionOf(applied, shift), revision),
         size == null ? unreported : size,
-        now.getDbSizeInUse(),
+        response.getDbSizeInUse(),
         System.nanoTime());
   }
 

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Decides what a failed request to etcd means, and puts it into words. The codes and texts are
- * those of etcd's {@code rpctypes}; where releases give one text different codes, the text decides.
- * Stateless.
+ * Classifies failed etcd requests, and builds their error messages. The codes and texts are those
+ * of etcd's {@code rpctypes}. Where etcd releases use different codes for the same error, the text
+ * decides. Stateless.
  */
 public final class EtcdErrors {
   private static final String LOGIN_REFUSED = "login refused";
@@ -19,11 +19,11 @@ public final class EtcdErrors {
   private static final String LOG_IN =
       "set " + EtcdConfig.USER + " and " + EtcdConfig.PASSWORD + " to a user of that cluster";
   private static final String CHECK_TLS = "check https and etcd.ssl.*";
-  private static final String TAKE_LARGER = "raise --max-request-bytes of that cluster";
+  private static final String RAISE_REQUEST_LIMIT = "raise --max-request-bytes of that cluster";
 
   private record Advice(String words, String text) {}
 
-  /** What an operator can do: the first one whose words are in the error holds. */
+  /** Advice for operators. The first entry whose words occur in the error is used. */
   private static final List<Advice> ADVICE =
       List.of(
           new Advice(
@@ -44,8 +44,8 @@ public final class EtcdErrors {
           new Advice(
               "too many operations",
               "raise --max-txn-ops of that cluster, and " + EtcdConfig.TXN_OPS + " with it"),
-          new Advice("too large", TAKE_LARGER),
-          new Advice("larger than max", TAKE_LARGER),
+          new Advice("too large", RAISE_REQUEST_LIMIT),
+          new Advice("larger than max", RAISE_REQUEST_LIMIT),
           new Advice("user name is empty", LOG_IN),
           new Advice("login refused", LOG_IN),
           new Advice(
@@ -61,84 +61,91 @@ public final class EtcdErrors {
 
   private EtcdErrors() {}
 
-  /** A failed login as the status of the call that needed it; gRPC does not pass all codes on. */
-  static Status login(Status status) {
+  /**
+   * Converts a failed authentication into the status of the call that needed it, because gRPC does
+   * not let credentials pass on every status code.
+   */
+  static Status loginFailure(Status status) {
     return hopeless(status)
         ? Status.UNAUTHENTICATED.withDescription(LOGIN_REFUSED + ": " + text(status))
         : status;
   }
 
-  /** Whether a login was refused because the cluster asks nobody to log in. */
+  /** Returns whether a login failed because the cluster has authentication disabled. */
   static boolean authenticationIsOff(Status status) {
-    return says(status, "authentication is not enabled");
+    return contains(status, "authentication is not enabled");
   }
 
   /**
-   * Whether a new login may help a user who has a name: the member forgot the token, users or roles
-   * have changed, or authentication was switched on since.
+   * Returns whether authenticating again may fix the failure: the token has expired, users or roles
+   * have changed, or authentication has been enabled.
    */
   public static boolean needsLogin(Status status) {
-    return says(status, "invalid auth token")
-        || says(status, "auth store is old")
-        || says(status, "user name is empty");
+    return contains(status, "invalid auth token")
+        || contains(status, "auth store is old")
+        || contains(status, "user name is empty");
   }
 
-  /** The same, also for releases before 3.4.22 and 3.5.6, which deny a forgotten token watches. */
+  /**
+   * Like {@link #needsLogin}, but also covers etcd before 3.4.22 and 3.5.6, which reports an
+   * expired token on a watch as "permission denied".
+   */
   static boolean mayNeedLogin(Status status) {
     return needsLogin(status) || status.getCode() == Status.Code.PERMISSION_DENIED;
   }
 
   /**
-   * Whether no later attempt can succeed, because the request or the set-up is wrong. A failed
-   * precondition is none of these: a learner becomes a voter, a starting member gets ready.
+   * Returns whether a retry cannot succeed, because the request or the configuration is wrong. A
+   * failed precondition is not permanent: a learner can become a voter, and a starting member
+   * becomes ready.
    */
   public static boolean hopeless(Status status) {
     return switch (status.getCode()) {
       case UNIMPLEMENTED, OUT_OF_RANGE, PERMISSION_DENIED -> true;
-      case INVALID_ARGUMENT -> !says(status, "auth store is old");
-      case RESOURCE_EXHAUSTED -> says(status, "larger than max");
-      case NOT_FOUND -> says(status, "lease not found");
-      case UNAUTHENTICATED -> says(status, LOGIN_REFUSED);
+      case INVALID_ARGUMENT -> !contains(status, "auth store is old");
+      case RESOURCE_EXHAUSTED -> contains(status, "larger than max");
+      case NOT_FOUND -> contains(status, "lease not found");
+      case UNAUTHENTICATED -> contains(status, LOGIN_REFUSED);
       default -> false;
     };
   }
 
-  public static boolean says(Status status, String words) {
+  public static boolean contains(Status status, String words) {
     return text(status).toLowerCase(Locale.ROOT).contains(words);
   }
 
-  /** A reader gives up on its member for now. */
+  /** Returns the retriable error for a member that a reader has retried for too long. */
   public static RsmException unreachable(String who, Duration limit, Status last) {
-    String times = limit.toMillis() + " ms (" + EtcdConfig.UNREACHABLE_TIMEOUT + ")";
-    return trouble(who, times, last);
+    String duration = limit.toMillis() + " ms (" + EtcdConfig.UNREACHABLE_TIMEOUT + ")";
+    return outage(who, duration, last);
   }
 
-  /** Members fail, and a request waits for them. */
-  public static RsmException unanswered(String what, String who, Duration since, Status last) {
-    RsmException trouble = trouble(who, since.toMillis() + " ms", last);
+  /** Returns the retriable error for a request that is still pending while members keep failing. */
+  public static RsmException unanswered(String what, String who, Duration elapsed, Status last) {
+    RsmException failure = outage(who, elapsed.toMillis() + " ms", last);
     return new RsmException(
-        trouble.getMessage() + ". Meanwhile " + what + " waits; nothing is lost",
+        failure.getMessage() + ". Meanwhile " + what + " waits; nothing is lost",
         true,
-        trouble.getCause());
+        failure.getCause());
   }
 
-  private static RsmException trouble(String who, String times, Status last) {
+  private static RsmException outage(String who, String duration, Status last) {
     String message =
-        says(last, "etcdserver:")
+        contains(last, "etcdserver:")
             ? "%s has refused all requests for %s, last error: %s%s"
             : "%s has been unreachable for %s, last error: %s%s; check "
                 + EtcdConfig.ENDPOINTS
                 + " and that etcd runs";
     return new RsmException(
-        message.formatted(who, times, text(last), advice(last)), true, last.asException());
+        message.formatted(who, duration, text(last), advice(last)), true, last.asException());
   }
 
-  /** Whether a request was about a revision that cannot be read. */
+  /** Returns whether a request failed because its revision is compacted or in the future. */
   public static boolean isLost(Status status) {
-    return says(status, "has been compacted") || says(status, "is a future revision");
+    return contains(status, "has been compacted") || contains(status, "is a future revision");
   }
 
-  /** A request that etcd will never take, with what to do about it. */
+  /** Returns the fatal error for a request that etcd has rejected permanently. */
   public static RsmException refused(String what, String by, Status status) {
     if (isLost(status)) {
       return new LostPlaceException(
@@ -150,10 +157,10 @@ public final class EtcdErrors {
         status.asException());
   }
 
-  /** Begins with a semicolon; empty if there is nothing to add to the error. */
+  /** Returns the advice for an error with a leading semicolon, or an empty string. */
   private static String advice(Status status) {
     return ADVICE.stream()
-        .filter(advice -> says(status, advice.words()))
+        .filter(advice -> contains(status, advice.words()))
         .findFirst()
         .map(advice -> "; " + advice.text())
         .orElse("");

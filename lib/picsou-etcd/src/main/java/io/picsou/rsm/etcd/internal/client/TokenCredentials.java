@@ -17,9 +17,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Logs in with a user's name and password and sends the token along with every call. Members forget
- * tokens (after five idle minutes, and when they restart), so a refused caller uses {@link
- * #forget}. Where etcd's authentication is off, calls go without a token, as those of etcd's own
+ * Authenticates with a user name and password, and attaches the token to every call. Members drop
+ * tokens after five idle minutes and when they restart, so a caller whose token is rejected calls
+ * {@link #forget}. If authentication is disabled, calls are sent without a token, as etcd's own
  * clients do. Thread-safe.
  */
 final class TokenCredentials extends CallCredentials {
@@ -30,7 +30,7 @@ final class TokenCredentials extends CallCredentials {
   private final AuthenticateRequest login;
   private final Duration timeout;
 
-  /** An empty one where authentication is off. */
+  /** Null until a call needs it. The token is empty if authentication is disabled. */
   private ListenableFuture<String> token;
 
   TokenCredentials(Channel channel, AuthenticateRequest login, Duration timeout) {
@@ -39,6 +39,7 @@ final class TokenCredentials extends CallCredentials {
     this.timeout = timeout;
   }
 
+  /** Makes the next call authenticate again, unless an authentication is already in progress. */
   synchronized void forget() {
     if (token != null && token.isDone()) {
       token = null;
@@ -47,14 +48,14 @@ final class TokenCredentials extends CallCredentials {
 
   private synchronized ListenableFuture<String> token() {
     if (token == null) {
-      ListenableFuture<AuthenticateResponse> answer =
+      ListenableFuture<AuthenticateResponse> response =
           AuthGrpc.newFutureStub(channel)
               .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
               .authenticate(login);
       token =
           Futures.catching(
               Futures.transform(
-                  answer, AuthenticateResponse::getToken, MoreExecutors.directExecutor()),
+                  response, AuthenticateResponse::getToken, MoreExecutors.directExecutor()),
               StatusRuntimeException.class,
               TokenCredentials::noToken,
               MoreExecutors.directExecutor());
@@ -86,7 +87,7 @@ final class TokenCredentials extends CallCredentials {
           @Override
           public void onFailure(Throwable failure) {
             forget();
-            applier.fail(EtcdErrors.login(Status.fromThrowable(failure)));
+            applier.fail(EtcdErrors.loginFailure(Status.fromThrowable(failure)));
           }
         },
         MoreExecutors.directExecutor());

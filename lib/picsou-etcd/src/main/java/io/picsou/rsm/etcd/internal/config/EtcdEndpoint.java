@@ -6,9 +6,9 @@ import java.util.Locale;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Where one etcd member takes clients.
+ * The client URL of one etcd member.
  *
- * @param tls whether the address began with https
+ * @param tls whether the scheme is https
  */
 public record EtcdEndpoint(HostPort address, boolean tls) {
   private static final String AFTER_SCHEME = "://";

@@ -26,15 +26,18 @@ import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
-/** TLS to etcd members, with what the files that {@code etcd.ssl.*} name have at the time. */
+/**
+ * Builds the TLS contexts for etcd members from the files in {@code etcd.ssl.*}. New connections
+ * pick up renewed files.
+ */
 public final class EtcdTls {
   private final Renewed<Content> files;
 
   /**
-   * What the files say.
+   * The contents of the files.
    *
-   * @param authorities null to trust the authorities that Java trusts
-   * @param own null without a client certificate
+   * @param authorities null to use the JVM's trust store
+   * @param own null if there is no client certificate
    */
   private record Content(List<X509Certificate> authorities, OwnCertificate own) {
     static Content read(PemFile authorities, PemFile certificate, PemFile key) {
@@ -64,7 +67,7 @@ public final class EtcdTls {
     return path.isEmpty() ? null : new PemFile(key, Path.of(path));
   }
 
-  /** For connections to a member of this name, which its certificate has to have. */
+  /** Returns a context for connections to this host, whose name must be in its certificate. */
   public SslContext context(String host) {
     return new RenewedTls<>(files, content -> context(host, content));
   }
@@ -100,8 +103,8 @@ public final class EtcdTls {
   }
 
   /**
-   * Checks that a server's certificate is for a host whose name has an underscore. Java's own check
-   * refuses every such name; etcdctl takes them, and so do the certificates of container platforms.
+   * Verifies host names that contain an underscore. Java's own verification rejects all of them,
+   * but etcdctl accepts them, and container platforms put them into certificates.
    */
   private record UnderscoreNames(String host) implements SslSocketAndEnginePeerVerifier {
     private static final int DNS_NAME = 2;
@@ -135,7 +138,7 @@ public final class EtcdTls {
       }
     }
 
-    /** A star stands for the whole first label. */
+    /** A wildcard matches the whole first label. */
     private boolean matches(String name) {
       String wanted = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
       int dot = wanted.indexOf('.');

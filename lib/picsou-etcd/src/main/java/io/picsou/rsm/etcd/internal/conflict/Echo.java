@@ -12,67 +12,77 @@ import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.List;
 
 /**
- * What the applier of another log changed in the source. Where two clusters feed each other, they
- * send some of that back, so that {@link TwoWayConflictResolver} can put keys right that both have
- * changed.
+ * The format of echo entries, which two-way replication uses to resolve conflicts.
  *
- * <p>The entry has the header {@link #HEADER} with the other log's id. Its payload puts one key,
- * the other log's applied mark, and the value is what was changed, encoded as an {@link
- * EtcdRevision}. Appliers that do not know the header leave such keys out.
+ * <p>A source normally leaves out the changes that a sink has applied to its cluster. In two-way
+ * replication, it sends some of them back as an echo. The {@link TwoWayConflictResolver} on the
+ * other side uses the echo to repair keys that both clusters changed concurrently.
  *
- * <p>Values are only there to be recognized. Long ones do not travel once more: if there are any,
- * the header is {@link #HEADER_OF_DIGESTS}, and each value is the SHA-256 of the real one.
+ * <p>An echo has the header {@link #HEADER}, whose value names the <em>author</em>: the log whose
+ * changes are echoed. Its payload puts one key, the author's checkpoint key, with the changes
+ * encoded as an {@link EtcdRevision} in the value. Appliers that do not know the header ignore the
+ * entry, because that key is reserved.
+ *
+ * <p>The receiver only compares the values. If they are large, each is therefore replaced by its
+ * SHA-256 digest, and the header is {@link #HEADER_OF_DIGESTS}.
  */
 public final class Echo {
   static final String HEADER = "picsou.echo";
   static final String HEADER_OF_DIGESTS = "picsou.echo.digests";
 
-  /** How long all values may be that are sent as they are. */
-  private static final int MOST_BYTES = 1 << 10;
+  /** The maximum total size of changes that are sent without digests. */
+  private static final int MAX_PLAIN_BYTES = 1 << 10;
 
   private Echo() {}
 
   /**
-   * Whether a log's changes are given up for those that another log's cluster made at the same
-   * time.
+   * Returns whether the changes of a log lose against concurrent changes of the other log. The name
+   * that sorts last wins.
    */
-  public static boolean givesWay(String log, String other) {
+  public static boolean losesConflictsTo(String log, String other) {
     return log.compareTo(other) < 0;
   }
 
-  /** What a log sends back of another's changes: all if it gives way to them, else deletions. */
-  public static List<Operation> of(String log, String other, List<Operation> changes) {
+  /**
+   * Selects which of the other log's changes a log echoes: all of them if it loses conflicts to
+   * that log, and otherwise only the deletions.
+   */
+  public static List<Operation> select(String log, String other, List<Operation> changes) {
     if (other == null || log.equals(other)) {
       return List.of();
     }
-    return changes.stream().filter(each -> each.deletes() || givesWay(log, other)).toList();
+    return changes.stream().filter(each -> each.deletes() || losesConflictsTo(log, other)).toList();
   }
 
-  /** The log whose applier wrote a mark; null if the operation does something else. */
-  public static String author(Operation mark, ByteString marks) {
-    return mark.deletes() || !ReservedKeys.isSequence(mark.value())
+  /**
+   * Returns the name of the log whose checkpoint the operation writes, or null if it writes no
+   * checkpoint.
+   */
+  public static String author(Operation checkpoint, ByteString appliedPrefix) {
+    return checkpoint.deletes() || !ReservedKeys.isSequence(checkpoint.value())
         ? null
-        : mark.key().substring(marks.size()).toStringUtf8();
+        : checkpoint.key().substring(appliedPrefix.size()).toStringUtf8();
   }
 
-  private static boolean isLong(List<Operation> changes) {
-    return changes.stream().mapToLong(Operation::bytes).sum() > MOST_BYTES;
+  private static boolean needsDigests(List<Operation> changes) {
+    return changes.stream().mapToLong(Operation::bytes).sum() > MAX_PLAIN_BYTES;
   }
 
-  /** The headers of an entry that sends changes back. */
+  /** Returns the headers of an echo entry. */
   public static List<Header> headers(String author, List<Operation> changes) {
-    String name = isLong(changes) ? HEADER_OF_DIGESTS : HEADER;
+    String name = needsDigests(changes) ? HEADER_OF_DIGESTS : HEADER;
     return List.of(new Header(name, author.getBytes(UTF_8)));
   }
 
-  /** The payload of an entry that sends changes back. */
-  public static EtcdRevision wrap(ByteString mark, List<Operation> changes) {
-    List<Operation> sent = isLong(changes) ? changes.stream().map(Echo::digest).toList() : changes;
+  /** Returns the payload of an echo entry. */
+  public static EtcdRevision wrap(ByteString checkpoint, List<Operation> changes) {
+    List<Operation> sent =
+        needsDigests(changes) ? changes.stream().map(Echo::digest).toList() : changes;
     ByteString value = ByteString.copyFrom(new EtcdRevision(sent).encode());
-    return new EtcdRevision(List.of(Operation.put(mark, value)));
+    return new EtcdRevision(List.of(Operation.put(checkpoint, value)));
   }
 
-  /** The log whose applier made the changes that an entry sends back; null if it sends none. */
+  /** Returns the author of an echo entry, or null if the entry is not an echo. */
   public static String author(Entry entry) {
     for (Header header : entry.headers()) {
       if (header.name().startsWith(HEADER) && header.value() != null) {
@@ -90,13 +100,17 @@ public final class Echo {
     return ByteString.copyFrom(Hashing.sha256().hashBytes(value.asReadOnlyByteBuffer()).asBytes());
   }
 
-  /** Whether a change that was sent back puts a value. */
+  /** Returns whether an echoed change puts this value, which it may carry as a digest. */
   static boolean puts(Operation change, ByteString value) {
     return !change.deletes()
         && (change.value().equals(value) || change.value().equals(sha256(value)));
   }
 
-  /** The reverse of {@link #wrap}; refuses a payload of another form. */
+  /**
+   * Reverses {@link #wrap}.
+   *
+   * @throws IllegalArgumentException if the payload has any other form
+   */
   public static EtcdRevision unwrap(EtcdRevision payload) {
     List<Operation> operations = payload.operations();
     if (operations.size() != 1 || operations.get(0).deletes()) {

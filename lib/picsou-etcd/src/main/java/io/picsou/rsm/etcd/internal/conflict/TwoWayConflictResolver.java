@@ -20,140 +20,163 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Decides what an {@link Echo} means for the target, whose own clients made the changes in it. Each
- * key of it counts only if it is there, and this log's applier was the last to write it. Then both
- * clusters have changed the key at the same time:
+ * Makes two clusters converge after their clients have changed the same key concurrently.
+ *
+ * <p>An {@link Echo} lists changes that the target's own clients made, and that the source has
+ * since applied. If such a key exists in the target and this log's applier was the last to write
+ * it, the two changes have crossed in transit, and the clusters now differ:
  *
  * <ul>
- *   <li>If this log gives way, the target makes the change again.
- *   <li>If the other log gives way, the source has deleted a key that the target still has. The
- *       target puts its value once more, as a client does, and so the source gets it.
+ *   <li>If this log loses conflicts, the echoed change is applied to the target again.
+ *   <li>If this log wins, the echo is a deletion, so the source lacks a key that the target has.
+ *       The resolver <em>republishes</em> the key: it puts the current value again as a client
+ *       would, so that the other log carries it to the source.
  * </ul>
  *
- * <p>Nobody can tell who wrote a key if the target has compacted that. Then it puts the value once
- * more, too, so that no client's latest change is lost.
- *
- * <p>If a call throws a retriable exception, the same call goes on later. Not thread-safe.
+ * <p>If a compaction has made the last writer of a key unknown, the key is republished too, so that
+ * no client's latest change is lost. After a retriable exception, repeating the call resumes the
+ * work. Not thread-safe.
  */
 public final class TwoWayConflictResolver {
   private static final String WHAT = "looking for keys that two clusters have changed";
 
-  /** In place of a revision that nobody can tell any more. */
+  /** Stands for a revision that is unknown because of a compaction. */
   private static final long COMPACTED = -1;
 
   private final EtcdRequests target;
-  private final SinkCheckpoint mark;
+  private final SinkCheckpoint checkpoint;
   private final String log;
-  private final int txnOps;
-  private final int txnBytes;
-  private final Map<RangeRequest, Long> answers = new HashMap<>();
+  private final int maxTxnOps;
+  private final int maxTxnBytes;
 
-  /** The entry that the answers are for. */
-  private long asked;
+  /**
+   * The mod revisions that were read for the current entry, so that a repeated call does not read
+   * them again.
+   */
+  private final Map<RangeRequest, Long> cachedRevisions = new HashMap<>();
+
+  /** The sequence number of that entry. */
+  private long cachedSequence;
 
   public TwoWayConflictResolver(
-      EtcdRequests target, SinkCheckpoint mark, String log, int txnOps, int txnBytes) {
+      EtcdRequests target, SinkCheckpoint checkpoint, String log, int maxTxnOps, int maxTxnBytes) {
     this.target = target;
-    this.mark = mark;
+    this.checkpoint = checkpoint;
     this.log = log;
-    this.txnOps = txnOps;
-    this.txnBytes = txnBytes;
+    this.maxTxnOps = maxTxnOps;
+    this.maxTxnBytes = maxTxnBytes;
   }
 
-  /** The operations of an echo to make again. Its author is the log that brought them here. */
+  /**
+   * Resolves the conflicts that an echo reveals. It republishes keys itself, and returns the
+   * operations that the caller must apply.
+   *
+   * @param author the log that carried the echoed changes to the source
+   */
   public EtcdRevision toRepeat(long sequence, String author, EtcdRevision echo)
       throws InterruptedException {
-    if (sequence != asked) {
-      // The entry before was left to another applier.
-      answers.clear();
-      asked = sequence;
+    if (sequence != cachedSequence) {
+      // Another applier has finished the previous entry.
+      cachedRevisions.clear();
+      cachedSequence = sequence;
     }
-    boolean repeats = Echo.givesWay(log, author);
+    boolean logLoses = Echo.losesConflictsTo(log, author);
     Map<ByteString, Operation> last = new LinkedHashMap<>();
     echo.operations().forEach(each -> last.put(each.key(), each));
     List<Operation> all = List.copyOf(last.values());
-    List<Operation> repeated = new ArrayList<>();
-    // Each may need a nested transaction with two comparisons, which count as well.
-    int share = txnOps - 2;
-    for (int from = 0; from < all.size(); from += share) {
-      List<Operation> some = all.subList(from, Math.min(all.size(), from + share));
-      repeated.addAll(check(some, repeats));
+    List<Operation> reapply = new ArrayList<>();
+    // Each operation may need a nested transaction with two comparisons, which count against the
+    // limit.
+    int batchSize = maxTxnOps - 2;
+    for (int from = 0; from < all.size(); from += batchSize) {
+      List<Operation> batch = all.subList(from, Math.min(all.size(), from + batchSize));
+      reapply.addAll(check(batch, logLoses));
     }
-    answers.clear();
-    return new EtcdRevision(repeated);
+    cachedRevisions.clear();
+    return new EtcdRevision(reapply);
   }
 
-  private List<Operation> check(List<Operation> operations, boolean repeats)
+  private List<Operation> check(List<Operation> operations, boolean logLoses)
       throws InterruptedException {
     Stream<ByteString> keys =
-        Stream.concat(Stream.of(mark.key()), operations.stream().map(Operation::key));
-    List<Long> written = ask(keys.map(key -> question(key, 0)));
+        Stream.concat(Stream.of(checkpoint.key()), operations.stream().map(Operation::key));
+    List<Long> written = readModRevisions(keys.map(key -> modRevisionRequest(key, 0)));
     long last = written.get(0);
-    Map<Long, Long> marks = marksAt(written.stream().filter(revision -> revision < last));
-    marks.put(last, last);
-    List<Operation> repeated = new ArrayList<>();
-    Map<Operation, Long> kept = new LinkedHashMap<>();
-    Map<Operation, Long> replaced = new LinkedHashMap<>();
+    Map<Long, Long> checkpointRevisions =
+        checkpointRevisionsAt(written.stream().filter(revision -> revision < last));
+    checkpointRevisions.put(last, last);
+    List<Operation> reapply = new ArrayList<>();
+    Map<Operation, Long> republish = new LinkedHashMap<>();
+    Map<Operation, Long> overwritten = new LinkedHashMap<>();
     for (int i = 0; i < operations.size(); i++) {
       long revision = written.get(i + 1);
-      long marked = marks.getOrDefault(revision, 0L);
-      boolean isOurs = revision > 0 && marked == revision;
-      if (isOurs && repeats && operations.get(i).deletes()) {
-        repeated.add(operations.get(i));
-      } else if (isOurs && repeats) {
-        replaced.put(operations.get(i), revision);
-      } else if (isOurs || marked == COMPACTED) {
-        kept.put(operations.get(i), revision);
+      long checkpointRevision = checkpointRevisions.getOrDefault(revision, 0L);
+      boolean writtenByLog = revision > 0 && checkpointRevision == revision;
+      if (writtenByLog && logLoses && operations.get(i).deletes()) {
+        reapply.add(operations.get(i));
+      } else if (writtenByLog && logLoses) {
+        overwritten.put(operations.get(i), revision);
+      } else if (writtenByLog || checkpointRevision == COMPACTED) {
+        republish.put(operations.get(i), revision);
       }
     }
-    while (!replaced.isEmpty()) {
-      replaced = goBack(replaced, repeated, kept);
+    while (!overwritten.isEmpty()) {
+      overwritten = inspectPreviousVersions(overwritten, reapply, republish);
     }
-    if (!kept.isEmpty()) {
-      target.call(WHAT, TxnRequest.newBuilder().addAllSuccess(putOnceMore(kept)).build());
+    if (!republish.isEmpty()) {
+      target.call(
+          WHAT, TxnRequest.newBuilder().addAllSuccess(republishOperations(republish)).build());
     }
-    return repeated;
+    return reapply;
   }
 
-  /** When this log's applier had written last, at some revisions. */
-  private Map<Long, Long> marksAt(Stream<Long> revisions) throws InterruptedException {
+  /**
+   * Maps each revision to the mod revision that the checkpoint had then. They are equal exactly if
+   * this log wrote that revision.
+   */
+  private Map<Long, Long> checkpointRevisionsAt(Stream<Long> revisions)
+      throws InterruptedException {
     List<Long> all = revisions.filter(revision -> revision > 0).distinct().toList();
-    List<Long> marks = ask(all.stream().map(revision -> question(mark.key(), revision)));
+    List<Long> checkpointRevisions =
+        readModRevisions(
+            all.stream().map(revision -> modRevisionRequest(checkpoint.key(), revision)));
     Map<Long, Long> found = new HashMap<>();
     for (int i = 0; i < all.size(); i++) {
-      found.put(all.get(i), marks.get(i));
+      found.put(all.get(i), checkpointRevisions.get(i));
     }
     return found;
   }
 
   /**
-   * Looks at the values before some changes, in the target's own history, for only there a client
-   * has made them. In a chain of clusters the next one never had them.
+   * Goes back by one version of each key, to find the client's write that this log overwrote. An
+   * echoed put is applied again only if the target's own history has it. That excludes the next
+   * cluster of a chain, which never had the value.
    *
-   * @param changes with the revisions in which this log's applier has written their keys
-   * @param made takes those that were made here
-   * @param kept takes those of which nobody can tell any more
-   * @return those whose keys were this log's then, too
+   * @param changes the echoed puts, each with the revision in which this log wrote its key
+   * @param reapply receives the puts that a client made in the target
+   * @param republish receives the puts whose history is compacted
+   * @return the puts whose previous version was written by this log too, and that need another step
    */
-  private Map<Operation, Long> goBack(
-      Map<Operation, Long> changes, List<Operation> made, Map<Operation, Long> kept)
+  private Map<Operation, Long> inspectPreviousVersions(
+      Map<Operation, Long> changes, List<Operation> reapply, Map<Operation, Long> republish)
       throws InterruptedException {
     List<Operation> wanted = List.copyOf(changes.keySet());
     List<RangeResponse> before =
         target.ranges(
             WHAT, wanted.stream().map(each -> stateBefore(each.key(), changes.get(each))).toList());
-    Map<Long, Long> marks = marksAt(before.stream().map(TwoWayConflictResolver::written));
+    Map<Long, Long> checkpointRevisions =
+        checkpointRevisionsAt(before.stream().map(TwoWayConflictResolver::modRevision));
     Map<Operation, Long> earlier = new LinkedHashMap<>();
     for (int i = 0; i < wanted.size(); i++) {
       Operation change = wanted.get(i);
-      long written = written(before.get(i));
-      long marked = marks.getOrDefault(written, written);
-      if (marked == COMPACTED) {
-        kept.put(change, changes.get(change));
-      } else if (written > 0 && marked == written) {
+      long written = modRevision(before.get(i));
+      long checkpointRevision = checkpointRevisions.getOrDefault(written, written);
+      if (checkpointRevision == COMPACTED) {
+        republish.put(change, changes.get(change));
+      } else if (written > 0 && checkpointRevision == written) {
         earlier.put(change, written);
       } else if (written > 0 && Echo.puts(change, before.get(i).getKvs(0).getValue())) {
-        made.add(Operation.put(change.key(), before.get(i).getKvs(0).getValue()));
+        reapply.add(Operation.put(change.key(), before.get(i).getKvs(0).getValue()));
       }
     }
     return earlier;
@@ -164,12 +187,12 @@ public final class TwoWayConflictResolver {
   }
 
   /**
-   * Puts keys with the values and leases that they have, unless somebody has written them since, or
-   * the change in question would make no difference.
+   * Returns operations that put keys again with their current values and leases. A key is skipped
+   * if it has been written since, or if it already has the echoed value.
    *
-   * @param changes with the revisions in which their keys were written last
+   * @param changes the echoed changes, each with the mod revision of its key
    */
-  private List<RequestOp> putOnceMore(Map<Operation, Long> changes) {
+  private List<RequestOp> republishOperations(Map<Operation, Long> changes) {
     List<RequestOp> puts = new ArrayList<>();
     long bytes = 0;
     for (Map.Entry<Operation, Long> each : changes.entrySet()) {
@@ -177,7 +200,7 @@ public final class TwoWayConflictResolver {
       TxnRequest.Builder put =
           TxnRequest.newBuilder().addCompare(Requests.writtenAt(change.key(), each.getValue()));
       bytes += change.bytes();
-      if (!change.deletes() && bytes <= txnBytes) {
+      if (!change.deletes() && bytes <= maxTxnBytes) {
         put.addCompare(
             Compare.newBuilder()
                 .setKey(change.key())
@@ -197,27 +220,32 @@ public final class TwoWayConflictResolver {
     return puts;
   }
 
-  /** Asks when a key was written, in the state of a revision; 0 is the latest. */
-  private static RangeRequest question(ByteString key, long revision) {
+  /**
+   * Returns a request for the mod revision of a key at a revision, where 0 means the current one.
+   */
+  private static RangeRequest modRevisionRequest(ByteString key, long revision) {
     return RangeRequest.newBuilder().setKey(key).setRevision(revision).setKeysOnly(true).build();
   }
 
-  /** When keys were written; 0 for one that is not there. */
-  private List<Long> ask(Stream<RangeRequest> questions) throws InterruptedException {
-    List<RangeRequest> all = questions.toList();
-    // Each is asked once in each call of toRepeat.
-    List<RangeRequest> open = all.stream().distinct().filter(q -> !answers.containsKey(q)).toList();
-    List<RangeResponse> found = target.ranges(WHAT, open);
-    for (int i = 0; i < open.size(); i++) {
-      answers.put(open.get(i), written(found.get(i)));
+  /**
+   * Returns the mod revision for each request: 0 if the key does not exist, or {@link #COMPACTED}.
+   */
+  private List<Long> readModRevisions(Stream<RangeRequest> requests) throws InterruptedException {
+    List<RangeRequest> all = requests.toList();
+
+    List<RangeRequest> uncached =
+        all.stream().distinct().filter(q -> !cachedRevisions.containsKey(q)).toList();
+    List<RangeResponse> found = target.ranges(WHAT, uncached);
+    for (int i = 0; i < uncached.size(); i++) {
+      cachedRevisions.put(uncached.get(i), modRevision(found.get(i)));
     }
-    return all.stream().map(answers::get).toList();
+    return all.stream().map(cachedRevisions::get).toList();
   }
 
-  private static long written(RangeResponse answer) {
-    if (answer == null) {
+  private static long modRevision(RangeResponse response) {
+    if (response == null) {
       return COMPACTED;
     }
-    return answer.getKvsCount() == 0 ? 0 : answer.getKvs(0).getModRevision();
+    return response.getKvsCount() == 0 ? 0 : response.getKvs(0).getModRevision();
   }
 }

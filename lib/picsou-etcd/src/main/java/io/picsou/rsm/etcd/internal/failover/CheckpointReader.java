@@ -36,14 +36,17 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
   }
 
   private static Checkpoint ofMirror(KeyValue stored) {
-    MirrorCheckpoint mark = MirrorCheckpoint.parse(stored.getValue().toStringUtf8());
+    MirrorCheckpoint checkpoint = MirrorCheckpoint.parse(stored.getValue().toStringUtf8());
     return new Checkpoint(
         stored.getKey(),
-        mark.complete() && !mark.partial() ? Completeness.COMPLETE : Completeness.INCOMPLETE,
-        mark.revision().revision(),
-        mark.revision().revision(),
+        checkpoint.complete() && !checkpoint.partial()
+            ? Completeness.COMPLETE
+            : Completeness.INCOMPLETE,
+        checkpoint.revision().revision(),
+        checkpoint.revision().revision(),
         stored.getModRevision(),
-        new Checkpoint.Origin(mark.cluster(), mark.from(), Scope.ofPrefix(mark.prefix())),
+        new Checkpoint.Origin(
+            checkpoint.cluster(), checkpoint.from(), Scope.ofPrefix(checkpoint.prefix())),
         false);
   }
 

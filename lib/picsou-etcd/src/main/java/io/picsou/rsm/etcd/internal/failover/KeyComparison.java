@@ -64,9 +64,9 @@ final class KeyComparison {
         this::isReplicated);
   }
 
-  private boolean isReplicated(ByteString rest) {
-    return !primary.reserved().contains(primary.root().concat(rest))
-        && !other.reserved().contains(other.root().concat(rest));
+  private boolean isReplicated(ByteString suffix) {
+    return !primary.reserved().contains(primary.root().concat(suffix))
+        && !other.reserved().contains(other.root().concat(suffix));
   }
 
   /**

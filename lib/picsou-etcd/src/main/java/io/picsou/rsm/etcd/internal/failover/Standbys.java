@@ -75,9 +75,9 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
 
   /** The prefix that the mirror of a range reads in its source, or read before a promotion. */
   public static ByteString sourcePrefix(Site site) throws InterruptedException {
-    MirrorCheckpoint mark = mark(site);
-    if (mark != null) {
-      return mark.prefix();
+    MirrorCheckpoint checkpoint = mark(site);
+    if (checkpoint != null) {
+      return checkpoint.prefix();
     }
     RoleRecord record = new RoleStore(site).read(null).state().record();
     boolean recorded = record != null && !record.upstream().checkpoint().isEmpty();

@@ -133,16 +133,16 @@ public final class LeaseLedger {
     }
 
     private void planTables(Set<Long> attached) {
-      List<Long> news = new ArrayList<>();
+      List<Long> unrecorded = new ArrayList<>();
       changes.ttls.forEach(
           (lease, seconds) -> {
             Ttl known = ttls.get(lease);
             boolean used = attached.contains(lease) || keysOfLease.contains(lease);
             if (used && (known == null || known.seconds() != seconds)) {
-              news.add(lease);
+              unrecorded.add(lease);
             }
           });
-      for (List<Long> leases : Iterables.partition(news, LEASES_PER_TABLE)) {
+      for (List<Long> leases : Iterables.partition(unrecorded, LEASES_PER_TABLE)) {
         Map<Long, Long> table = new LinkedHashMap<>();
         leases.forEach(lease -> table.put(lease, changes.ttls.get(lease)));
         long number = nextTable + tables.size();

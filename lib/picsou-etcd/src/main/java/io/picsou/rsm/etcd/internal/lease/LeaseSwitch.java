@@ -12,9 +12,9 @@ import io.picsou.rsm.etcd.RevisionEvents;
 import java.time.Duration;
 
 /**
- * Whether the entries of a log carry leases. That is decided by a key of the source cluster, not by
- * a setting, so all replicas change at the same revision: entries carry leases while the key with
- * the log's name has the value {@link #ON}. Not thread-safe.
+ * Tracks whether the entries of a log carry leases. A key in the source cluster decides that, and
+ * not a setting, so that all replicas switch at the same revision: entries carry leases while the
+ * log's registration key has the value {@link #ON}. Not thread-safe.
  */
 public final class LeaseSwitch {
   public static final ByteString ON = ByteString.copyFromUtf8("v1 leases");
@@ -33,7 +33,7 @@ public final class LeaseSwitch {
   /** The key as it is now, while its history is still to be read. */
   private KeyValue current;
 
-  private Long aheadSinceNanos;
+  private Long laggingSinceNanos;
 
   public LeaseSwitch(EtcdCaller source, ByteString key) {
     this.source = source;
@@ -45,15 +45,14 @@ public final class LeaseSwitch {
     return on;
   }
 
-  /** The next revision does not follow the last one. */
+  /** Discards the state, because the next revision does not follow the last one. */
   public void skip() {
     known = false;
     current = null;
   }
 
   /**
-   * Moves to a revision, which may be the same as before. After a retriable exception the same call
-   * resumes.
+   * Advances to a revision. After a retriable exception, call it again with the same revision.
    *
    * @return whether this revision switches leases on
    * @throws LostPlaceException if the state at this revision cannot be read any more
@@ -75,9 +74,9 @@ public final class LeaseSwitch {
 
   private ByteString valueAt(long revision) throws InterruptedException {
     if (current == null) {
-      RangeResponse answer = read(0);
-      awaitRevision(revision, answer.getHeader().getRevision());
-      current = first(answer);
+      RangeResponse response = read(0);
+      awaitRevision(revision, response.getHeader().getRevision());
+      current = first(response);
     }
     if (current.getVersion() > 0 && current.getModRevision() <= revision) {
       return current.getValue();
@@ -88,7 +87,8 @@ public final class LeaseSwitch {
       if (current.getVersion() > 1) {
         throw e;
       }
-      // The key was written once, later, or it is absent: a log needs no history for that.
+      // The key is absent, or was created after that revision. Either way leases were off, and the
+      // history is not needed.
       return OFF;
     }
   }
@@ -96,16 +96,16 @@ public final class LeaseSwitch {
   /** A watch may show a revision a moment before it can be read. */
   private void awaitRevision(long wanted, long reached) {
     if (reached >= wanted) {
-      aheadSinceNanos = null;
+      laggingSinceNanos = null;
       return;
     }
     long now = System.nanoTime();
-    if (aheadSinceNanos == null) {
-      aheadSinceNanos = now;
+    if (laggingSinceNanos == null) {
+      laggingSinceNanos = now;
     }
     String why = "the member is at revision %d, but its watch showed %d".formatted(reached, wanted);
-    if (now - aheadSinceNanos > TIMEOUT_NANOS) {
-      aheadSinceNanos = null;
+    if (now - laggingSinceNanos > TIMEOUT_NANOS) {
+      laggingSinceNanos = null;
       throw new LostPlaceException(why, why);
     }
     throw new UnansweredException(why);
@@ -117,7 +117,7 @@ public final class LeaseSwitch {
         RangeRequest.newBuilder().setKey(key).setRevision(revision).setSerializable(true).build());
   }
 
-  private static KeyValue first(RangeResponse answer) {
-    return answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
+  private static KeyValue first(RangeResponse response) {
+    return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
   }
 }

@@ -1,5 +1,7 @@
 /**
- * Makes a fenced standby fit for the source's clients: its revision, its leases and the order of
- * its locks. Not a public API.
+ * Prepares a fenced standby for the clients of its source. {@link Promotion} is the entry point. It
+ * raises the revision as far as a {@link RevisionPlan} says, has {@link LeaseRestorer} grant the
+ * {@link RecordedLeases} and attach their keys, and compacts. {@link CreationOrder} preserves the
+ * order of locks and elections.
  */
 package io.picsou.rsm.etcd.internal.promotion;

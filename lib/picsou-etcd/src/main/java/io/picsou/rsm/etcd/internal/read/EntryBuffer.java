@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Entries that were read and wait to be taken. Not thread-safe. */
+/** The entries that are ready to be returned by the reader. Not thread-safe. */
 public final class EntryBuffer {
   private final Deque<Item> items = new ArrayDeque<>();
   private long bytes;
@@ -16,16 +16,16 @@ public final class EntryBuffer {
   /**
    * One entry.
    *
-   * @param place where a later reader goes on behind it
-   * @param revision that it stands for
+   * @param place the offset from which a later reader resumes after it
+   * @param revision the revision from which it was made
    */
   public record Item(Entry entry, EtcdPlace place, long revision) {
     private long bytes() {
       return EntryCodec.encodedBytes(entry);
     }
 
-    private boolean follows(Item before) {
-      return entry.sequence() == before.entry.sequence() + 1;
+    private boolean follows(Item previous) {
+      return entry.sequence() == previous.entry.sequence() + 1;
     }
   }
 
@@ -42,7 +42,10 @@ public final class EntryBuffer {
     bytes += item.bytes();
   }
 
-  /** The next entries, up to a gap; one at least if there is any. */
+  /**
+   * Removes and returns the next consecutive entries that fit into {@code maxBytes}. The first one
+   * is returned even if it is larger.
+   */
   public List<Item> take(int maxBytes) {
     List<Item> taken = new ArrayList<>();
     long size = 0;

@@ -28,27 +28,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicates leases in one log, at the reader's member. An entry has the lease IDs of its keys. It
- * is released only after the TTLs were written into the source cluster, so they follow in the log
- * even if this replica dies. One thread uses it; {@link #close} may come from any thread.
+ * Adds the leases of keys to the entries of one log.
+ *
+ * <p>An entry carries only the lease IDs. The TTLs are written to the source cluster before the
+ * entry is released, so they follow later in the log even if this replica dies. One thread uses it,
+ * but any thread may call {@link #close}.
  */
 public final class LeaseReplicator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseReplicator.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final int LEASES_PER_NOTE = 2_000;
+  private static final int MAX_LEASES_PER_WRITE = 2_000;
 
   private final String log;
-  private final KeyIntervals carried;
+  private final KeyIntervals replicatedKeys;
   private final EtcdRequests requests;
-  private final LeaseSwitch state;
-  private final SourceMetadataPublisher notes;
+  private final LeaseSwitch leaseSwitch;
+  private final SourceMetadataPublisher publisher;
   private final boolean warns;
 
-  /** The lease with which each key was last noted. A sink keeps a TTL while a key has the lease. */
-  private final Map<ByteString, Long> noted =
+  /**
+   * The lease whose TTL was last published for each key. A sink keeps a TTL for as long as a key
+   * has that lease, so it need not be published again.
+   */
+  private final Map<ByteString, Long> publishedLeases =
       CacheBuilder.newBuilder().maximumSize(10_000).<ByteString, Long>build().asMap();
 
-  private long notedUpTo;
+  private long publishedRevision;
 
   /** Whether leased keys may have been sent without their leases. */
   private boolean mayHaveMissed;
@@ -58,17 +63,19 @@ public final class LeaseReplicator implements AutoCloseable {
   private Page.Reader scan;
 
   /**
-   * @param resumes whether entries were read before this reader
+   * Creates the replicator without contacting etcd.
+   *
+   * @param resuming whether an earlier reader has already read entries of this log
    */
-  public LeaseReplicator(EtcdConfig config, String log, boolean resumes) {
+  public LeaseReplicator(EtcdConfig config, String log, boolean resuming) {
     this.log = log;
-    this.carried =
+    this.replicatedKeys =
         config.replicatedKeys().without(ReservedKeys.of(config.appliedPrefix()).prefixes());
     this.requests = new EtcdRequests(config, TIMEOUT);
-    this.state = new LeaseSwitch(requests, SnapshotMarkerStore.nameKey(config, log));
-    this.notes = new SourceMetadataPublisher(requests, config.appliedPrefix(), log);
-    this.mayHaveMissed = resumes || config.baseRevision() > 1;
-    this.warns = resumes && config.leases().equals(EtcdConfigDefinition.LEASES_AUTO);
+    this.leaseSwitch = new LeaseSwitch(requests, SnapshotMarkerStore.registrationKey(config, log));
+    this.publisher = new SourceMetadataPublisher(requests, config.appliedPrefix(), log);
+    this.mayHaveMissed = resuming || config.baseRevision() > 1;
+    this.warns = resuming && config.leases().equals(EtcdConfigDefinition.LEASES_AUTO);
   }
 
   public static boolean hasLease(RevisionEvents revision) {
@@ -77,31 +84,34 @@ public final class LeaseReplicator implements AutoCloseable {
 
   /** Whether the entry of the current revision carries leases. */
   public boolean isOn() {
-    return state.isOn();
+    return leaseSwitch.isOn();
   }
 
-  /** The log continues with a snapshot, after a gap. */
+  /** Resets the state, because the log continues with a snapshot after a gap. */
   public void skip() {
-    state.skip();
-    notedUpTo = 0;
-    noted.clear();
-    notes.clear();
+    leaseSwitch.skip();
+    publishedRevision = 0;
+    publishedLeases.clear();
+    publisher.clear();
     scan = null;
   }
 
-  /** Moves to the next revision. After a retriable exception the same call resumes. */
+  /**
+   * Advances to the next revision. After a retriable exception, call it again with the same
+   * revision.
+   */
   public void advance(RevisionEvents revision) throws InterruptedException {
-    switchesOn = state.advance(revision);
+    switchesOn = leaseSwitch.advance(revision);
     if (!isOn() && !warned) {
       for (Event event : revision.events()) {
-        if (event.getKv().getLease() != 0 && carried.contains(event.getKv().getKey())) {
-          missed();
+        if (event.getKv().getLease() != 0 && replicatedKeys.contains(event.getKv().getKey())) {
+          onLeaseNotReplicated();
         }
       }
     }
   }
 
-  private void missed() {
+  private void onLeaseNotReplicated() {
     if (warns && !warned) {
       LOG.warn(
           "Log {} does not replicate leases, so its keys would never expire after a failover. When"
@@ -114,8 +124,9 @@ public final class LeaseReplicator implements AutoCloseable {
   }
 
   /**
-   * Whether the current revision switches leases on, and keys that were sent before have some. Then
-   * the log needs a snapshot. After a retriable exception the same call resumes.
+   * Returns whether the log needs a snapshot, because this revision switches leases on, and keys
+   * that were sent earlier have leases. After a retriable exception, repeating the call resumes the
+   * scan.
    */
   public boolean needsSnapshot(RevisionEvents revision) throws InterruptedException {
     if (!switchesOn || !mayHaveMissed) {
@@ -124,7 +135,7 @@ public final class LeaseReplicator implements AutoCloseable {
     if (scan == null) {
       scan =
           new KeyPages(next -> requests.range("looking for leases", next.get()))
-              .at(0, carried, true);
+              .at(0, replicatedKeys, true);
     }
     Page page;
     boolean found;
@@ -139,71 +150,75 @@ public final class LeaseReplicator implements AutoCloseable {
   }
 
   /**
-   * Writes the TTLs for the current revision, and for those that wait after it.
+   * Publishes the TTLs of the leases in the current revision and in those that are queued after it.
    *
-   * @param unread begins with the current revision
-   * @param isControl finds revisions of snapshot markers and of the switch, which end a note
+   * @param unread the queued revisions, starting with the current one
+   * @param isControl matches the revisions that write a snapshot marker or the lease switch. The
+   *     batch ends before the first of them.
    */
-  public void note(Iterable<RevisionEvents> unread, Predicate<RevisionEvents> isControl)
+  public void publishTtls(Iterable<RevisionEvents> unread, Predicate<RevisionEvents> isControl)
       throws InterruptedException {
-    if (!isOn() || unread.iterator().next().revision() <= notedUpTo) {
+    if (!isOn() || unread.iterator().next().revision() <= publishedRevision) {
       return;
     }
     Set<Long> leases = new HashSet<>();
     long lastWithLease = 0;
     for (RevisionEvents revision : unread) {
-      if (leases.size() >= LEASES_PER_NOTE || isControl.test(revision)) {
+      if (leases.size() >= MAX_LEASES_PER_WRITE || isControl.test(revision)) {
         break;
       }
       for (Event event : revision.events()) {
-        if (needsNote(event.getKv())) {
+        if (needsPublishing(event.getKv())) {
           leases.add(event.getKv().getLease());
           lastWithLease = revision.revision();
         }
       }
-      notedUpTo = revision.revision();
+      publishedRevision = revision.revision();
     }
-    notes.add(leases, lastWithLease);
-    notes.write();
+    publisher.add(leases, lastWithLease);
+    publisher.write();
   }
 
-  private boolean needsNote(KeyValue key) {
+  private boolean needsPublishing(KeyValue key) {
     if (key.getLease() == 0) {
-      if (!noted.isEmpty()) {
-        noted.remove(key.getKey());
+      if (!publishedLeases.isEmpty()) {
+        publishedLeases.remove(key.getKey());
       }
       return false;
     }
-    return carried.contains(key.getKey())
-        && !Objects.equals(noted.put(key.getKey(), key.getLease()), key.getLease());
+    return replicatedKeys.contains(key.getKey())
+        && !Objects.equals(publishedLeases.put(key.getKey(), key.getLease()), key.getLease());
   }
 
   /** Writes the TTLs for a snapshot chunk, which may be null. */
-  public void note(long revision, SnapshotPart chunk) throws InterruptedException {
+  public void publishTtls(long revision, SnapshotPart chunk) throws InterruptedException {
     List<Page.Item> keys = chunk == null ? List.of() : chunk.items();
     List<Long> leases = keys.stream().filter(Page.Item::leased).map(Page.Item::lease).toList();
     if (isOn()) {
-      notedUpTo = revision;
-      notes.add(leases, revision);
-      notes.write();
+      publishedRevision = revision;
+      publisher.add(leases, revision);
+      publisher.write();
     } else if (!leases.isEmpty()) {
-      missed();
+      onLeaseNotReplicated();
     }
   }
 
-  /** Retries notes that could not be written. */
+  /** Retries the TTLs that could not be written. */
   public void retry() throws InterruptedException {
-    notes.retry();
+    publisher.retry();
   }
 
-  /** The headers for what this log has written in the current revision; null if leases are off. */
+  /**
+   * Returns the headers for the metadata that this log published in the revision, or null if leases
+   * are off.
+   */
   public List<Header> headers(RevisionEvents revision) {
     if (!isOn()) {
       return null;
     }
     return switchesOn
         ? List.of(LeaseHeaders.revision(revision.revision()))
-        : notes.headersOf(revision);
+        : publisher.headersOf(revision);
   }
 
   @Override

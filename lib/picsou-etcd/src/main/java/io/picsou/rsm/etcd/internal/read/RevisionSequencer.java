@@ -25,17 +25,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Turns revisions into entries, one each, and makes sure that none is missing. Not thread-safe. */
+/**
+ * Turns each revision into one entry, and verifies that no revision is missing. The sequence number
+ * is the revision plus a <em>shift</em>. The shift initially follows from {@code
+ * etcd.base.revision}, and changes only at the start of a snapshot. The result is deterministic, so
+ * all replicas produce the same entries. Not thread-safe.
+ */
 public final class RevisionSequencer {
   private static final List<Header> START = List.of(new Header(Entry.START, null));
 
   private final String rsmId;
 
-  /** Whether other logs' appliers get an {@link Echo}. */
-  private final boolean sendsBack;
+  /**
+   * Whether the changes that sinks have applied to this cluster are sent back as an {@link Echo}.
+   */
+  private final boolean sendsEchoes;
 
   private final EtcdConfig config;
-  private final KeyIntervals carried;
+  private final KeyIntervals replicatedKeys;
   private final ByteString appliedPrefix;
   private final long base;
 
@@ -44,16 +51,18 @@ public final class RevisionSequencer {
   private long lastSequence;
 
   /** Whether only the start of a snapshot may come next. */
-  private boolean behindGap;
+  private boolean afterGap;
 
   /**
-   * @param rsmId the name of the log; null if it has none
+   * Starts after an offset.
+   *
+   * @param rsmId the name of the log, or null if it has none
    */
   public RevisionSequencer(EtcdConfig config, String rsmId, EtcdPlace after) {
     this.rsmId = rsmId;
-    this.sendsBack = rsmId != null && config.snapshotsEnabled();
+    this.sendsEchoes = rsmId != null && config.snapshotsEnabled();
     this.config = config;
-    this.carried = config.replicatedKeys();
+    this.replicatedKeys = config.replicatedKeys();
     this.appliedPrefix = ByteString.copyFromUtf8(config.appliedPrefix());
     this.base = config.baseRevision();
     this.shift = after.shift() == null ? -base : after.shift();
@@ -66,7 +75,7 @@ public final class RevisionSequencer {
     return last;
   }
 
-  /** What to add to a revision to get its sequence. */
+  /** Returns the difference between a sequence number and its revision. */
   public long shift() {
     return shift;
   }
@@ -76,91 +85,106 @@ public final class RevisionSequencer {
     return lastSequence;
   }
 
-  /** Where a source that has read the last entry goes on. */
-  public EtcdPlace place(String clusterId) {
+  /** Returns the offset from which a reader resumes after the last entry. */
+  public EtcdPlace offset(String clusterId) {
     return new EtcdPlace(lastSequence, shift == -base ? null : shift, clusterId, last.toString());
   }
 
   /**
-   * Goes on at a revision where a snapshot starts, with a gap before it. Until its entry is read,
-   * {@link #lastSequence} stays.
+   * Skips to the revision at which a snapshot starts. {@link #lastSequence} is unchanged until that
+   * revision is read.
    */
   public void skipTo(long revision) {
     last = LastRevision.stored(revision - 1, null);
-    behindGap = true;
+    afterGap = true;
   }
 
   /**
-   * The entry of the next revision, which becomes the last one.
+   * Returns the entry for the next revision, and advances to it.
    *
-   * @throws RsmException if it is another revision, or too large for an entry
+   * @throws RsmException if the revision is not the next one, or is too large for an entry
    */
   public Entry next(RevisionEvents revision) {
     return next(revision, null);
   }
 
   /**
-   * As the other {@code next}.
+   * Like {@link #next(RevisionEvents)}, for a log that may replicate leases.
    *
-   * @param notes headers that the entry gets; null if the log does not replicate leases
+   * @param metadataHeaders additional headers of the entry, or null if the log does not replicate
+   *     leases
    */
-  public Entry next(RevisionEvents revision, List<Header> notes) {
+  public Entry next(RevisionEvents revision, List<Header> metadataHeaders) {
     checkNext(revision);
-    if (behindGap) {
+    if (afterGap) {
       throw otherHistory(revision.revision());
     }
     List<Operation> operations = new ArrayList<>(revision.events().size());
     List<KeyLease> leases = new ArrayList<>(revision.events().size());
-    Operation mark = null;
+    Operation reservedWrite = null;
     for (Event event : revision.events()) {
       Operation operation = operation(event);
       if (operation.key().startsWith(appliedPrefix)) {
-        mark = mark == null ? operation : mark;
-      } else if (carried.contains(operation.key())) {
+        if (reservedWrite == null) {
+          reservedWrite = operation;
+        }
+      } else if (replicatedKeys.contains(operation.key())) {
         operations.add(operation);
         leases.add(KeyLease.of(event.getKv()));
       }
     }
-    if (mark == null || config.forwardApplied()) {
-      List<Header> headers = notes == null ? List.of() : concat(notes, LeaseHeaders.leases(leases));
-      return take(revision, headers, new EtcdRevision(operations).encode());
+    if (reservedWrite == null || config.forwardApplied()) {
+      List<Header> headers =
+          metadataHeaders == null
+              ? List.of()
+              : concat(metadataHeaders, LeaseHeaders.leases(leases));
+      return advance(revision, headers, new EtcdRevision(operations).encode());
     }
-    String author = Echo.author(mark, appliedPrefix);
-    List<Operation> echo = sendsBack ? Echo.of(rsmId, author, operations) : List.of();
-    return echo.isEmpty()
-        ? take(revision, notes == null ? List.of() : notes, new EtcdRevision(List.of()).encode())
-        : take(revision, Echo.headers(author, echo), Echo.wrap(mark.key(), echo).encode());
+    // A connector wrote this revision. Replicating its changes could make them loop forever.
+    String author = Echo.author(reservedWrite, appliedPrefix);
+    List<Operation> echo = sendsEchoes ? Echo.select(rsmId, author, operations) : List.of();
+    if (echo.isEmpty()) {
+      return advance(
+          revision,
+          metadataHeaders == null ? List.of() : metadataHeaders,
+          new EtcdRevision(List.of()).encode());
+    }
+    return advance(
+        revision, Echo.headers(author, echo), Echo.wrap(reservedWrite.key(), echo).encode());
   }
 
   /**
-   * The entry of the next revision, which is that of a marker.
+   * Returns the entry for the next revision, which wrote a snapshot marker, and advances to it.
    *
-   * @param part null if the marker has none
-   * @throws LostPlaceException if the marker belongs to another numbering than what was read
+   * @param chunk the marker's chunk, or null at the end of a snapshot
+   * @throws LostPlaceException if the marker's numbering does not continue the log
    */
-  public Entry next(RevisionEvents revision, Marker marker, SnapshotPart part) {
-    return next(revision, marker, part, false);
+  public Entry next(RevisionEvents revision, Marker marker, SnapshotPart chunk) {
+    return next(revision, marker, chunk, false);
   }
 
-  /** As the other {@code next} for a marker, in a log that may replicate leases. */
-  public Entry next(RevisionEvents revision, Marker marker, SnapshotPart part, boolean withLeases) {
+  /**
+   * Like {@link #next(RevisionEvents, Marker, SnapshotPart)}, for a log that may replicate leases.
+   */
+  public Entry next(
+      RevisionEvents revision, Marker marker, SnapshotPart chunk, boolean withLeases) {
     checkNext(revision);
     boolean follows =
         marker.isFirst()
             ? revision.revision() + marker.shift() > lastSequence
-            : marker.shift() == shift && !behindGap;
+            : marker.shift() == shift && !afterGap;
     if (!follows) {
       throw otherHistory(revision.revision());
     }
-    behindGap = false;
+    afterGap = false;
     shift = marker.shift();
-    byte[] payload = part == null ? new EtcdRevision(List.of()).encode() : part.encode();
+    byte[] payload = chunk == null ? new EtcdRevision(List.of()).encode() : chunk.encode();
     List<Header> headers = new ArrayList<>(marker.isFirst() ? START : List.of());
-    if (withLeases && part != null) {
+    if (withLeases && chunk != null) {
       headers.add(LeaseHeaders.revision(revision.revision()));
-      headers.addAll(LeaseHeaders.leases(part.items().stream().map(KeyLease::of).toList()));
+      headers.addAll(LeaseHeaders.leases(chunk.items().stream().map(KeyLease::of).toList()));
     }
-    return take(revision, List.copyOf(headers), payload);
+    return advance(revision, List.copyOf(headers), payload);
   }
 
   private static List<Header> concat(List<Header> first, List<Header> second) {
@@ -173,20 +197,20 @@ public final class RevisionSequencer {
         "etcd member %s has another history at revision %d than what was read up to entry %d: its"
                 .formatted(config.endpoints(), revision, lastSequence)
             + " cluster was restored from a backup."
-            + WatchErrors.GO_ON);
+            + WatchErrors.RESUME_ADVICE);
   }
 
   private void checkNext(RevisionEvents revision) {
-    long cursor = last.revision() + 1;
-    if (revision.revision() != cursor) {
+    long expected = last.revision() + 1;
+    if (revision.revision() != expected) {
       throw RsmException.fatal(
           "etcd member %s went from revision %d to %d: revisions are missing in between; compare"
-                  .formatted(config.endpoints(), cursor - 1, revision.revision())
+                  .formatted(config.endpoints(), expected - 1, revision.revision())
               + " the member with its cluster (etcdctl endpoint hashkv) before you resume");
     }
   }
 
-  private Entry take(RevisionEvents revision, List<Header> headers, byte[] payload) {
+  private Entry advance(RevisionEvents revision, List<Header> headers, byte[] payload) {
     long sequence = revision.revision() + shift;
     boolean followsBase = sequence == 1 && base > 1;
     Entry entry =

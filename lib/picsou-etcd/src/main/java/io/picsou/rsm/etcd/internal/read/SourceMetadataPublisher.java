@@ -31,23 +31,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts into a log what is not in etcd's events: the TTLs of leases and the size of the database.
- * Replicas may get different answers when they ask for these. So they write the answers into the
- * source cluster, and each of them makes the same entry of that revision.
+ * Puts into a log what etcd's events do not contain: the TTLs of leases and the size of the
+ * database.
+ *
+ * <p>Replicas can get different results when they query these, but must produce identical entries.
+ * They therefore write the results to the source cluster, and each of them turns the revision of
+ * that write into the same entry.
  *
  * <pre>
  *   picsou/applied/ttl/LOG     v1 000000000000032c 694d81:60,694d85:3600
  *   picsou/applied/size/LOG    v1 734003200
  * </pre>
  *
- * The first number is the revision up to which all TTLs have been written, in hexadecimal, so that
- * one replica writes each note. Not thread-safe.
+ * The first number in the TTL key is the revision up to which all TTLs have been published, in
+ * hexadecimal. It lets the other replicas skip a write that one of them has already made. Not
+ * thread-safe.
  */
 final class SourceMetadataPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(SourceMetadataPublisher.class);
   private static final int HEAD_BYTES = head(0).size();
 
-  /** Keeps a note and its entry near 200 kB. */
+  /** Limits the value, and thus its entry, to about 200 kB. */
   private static final int MAX_PENDING = 8_000;
 
   private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
@@ -77,18 +81,21 @@ final class SourceMetadataPublisher {
     return ByteString.copyFromUtf8("v1 " + HexFormat.of().toHexDigits(revision) + " ");
   }
 
-  /** The entry headers for the notes in a revision. A value of another form is ignored. */
+  /**
+   * Returns the entry headers for the metadata that a revision wrote. Malformed values are ignored.
+   */
   List<Header> headersOf(RevisionEvents revision) {
     List<Header> headers = new ArrayList<>(0);
     for (Event event : revision.events()) {
-      KeyValue note = event.getKv();
-      if (note.getKey().equals(ttlKey) && note.getValue().size() > HEAD_BYTES) {
-        String table = note.getValue().substring(HEAD_BYTES).toStringUtf8();
+      KeyValue metadata = event.getKv();
+      if (metadata.getKey().equals(ttlKey) && metadata.getValue().size() > HEAD_BYTES) {
+        String table = metadata.getValue().substring(HEAD_BYTES).toStringUtf8();
         if (TtlTable.isTable(table)) {
           headers.add(LeaseHeaders.ttls(table));
         }
-      } else if (note.getKey().equals(sizeKey) && SourceFact.decode(note.getValue()) != null) {
-        headers.add(LeaseHeaders.size(SourceFact.decode(note.getValue())));
+      } else if (metadata.getKey().equals(sizeKey)
+          && SourceFact.decode(metadata.getValue()) != null) {
+        headers.add(LeaseHeaders.size(SourceFact.decode(metadata.getValue())));
       }
     }
     return headers;
@@ -97,15 +104,17 @@ final class SourceMetadataPublisher {
   /** Adds leases that were seen up to a revision. While writes fail, the oldest are dropped. */
   void add(Collection<Long> ids, long revision) {
     pending.addAll(ids);
-    pendingUpTo = ids.isEmpty() ? pendingUpTo : revision;
+    if (!ids.isEmpty()) {
+      pendingUpTo = revision;
+    }
     while (pending.size() > MAX_PENDING) {
       pending.remove(pending.iterator().next());
     }
   }
 
   /**
-   * Writes the notes that are due. A failure never stops the log, because the keys matter more than
-   * their TTLs; it is retried later.
+   * Writes the metadata that is due. A failure is retried later and never stops the log, because
+   * the keys matter more than their TTLs.
    */
   void write() throws InterruptedException {
     if (System.nanoTime() - retryAtNanos < 0) {
@@ -128,14 +137,14 @@ final class SourceMetadataPublisher {
     }
   }
 
-  /** As {@link #write}, if TTLs are left from a write that failed. */
+  /** Calls {@link #write} if TTLs remain from a failed write. */
   void retry() throws InterruptedException {
     if (!pending.isEmpty()) {
       write();
     }
   }
 
-  /** Forgets what was seen in a history that the log has left. */
+  /** Drops the pending leases, because the log has left the history to which they belong. */
   void clear() {
     pending.clear();
   }
@@ -146,21 +155,21 @@ final class SourceMetadataPublisher {
     }
     ByteString head = head(pendingUpTo);
     KeyValue last = source.get("reading the TTLs of leases", ttlKey, 0);
-    // A note is about revisions before its own. Any other value was not written by this log.
-    boolean isNote = last.getVersion() > 0 && isBelow(last, head(last.getModRevision()));
-    if (!isNote || isBelow(last, head)) {
-      TxnRequest.Builder note =
+    // A valid value covers only revisions before its own. Any other was not written by this log.
+    boolean isValid = last.getVersion() > 0 && isBelow(last, head(last.getModRevision()));
+    if (!isValid || isBelow(last, head)) {
+      TxnRequest.Builder metadata =
           TxnRequest.newBuilder().addSuccess(Requests.put(ttlKey, head.concat(table())));
-      if (isNote) {
-        note.addCompare(staysBelow(head));
+      if (isValid) {
+        metadata.addCompare(staysBelow(head));
       }
-      source.call("writing the TTLs of leases", note.build());
+      source.call("writing the TTLs of leases", metadata.build());
     }
     pending.clear();
   }
 
-  private static boolean isBelow(KeyValue note, ByteString head) {
-    return KeyInterval.ORDER.compare(note.getValue(), head) < 0;
+  private static boolean isBelow(KeyValue metadata, ByteString head) {
+    return KeyInterval.ORDER.compare(metadata.getValue(), head) < 0;
   }
 
   private Compare.Builder staysBelow(ByteString head) {

@@ -1,8 +1,7 @@
 /**
- * The stored formats that failover depends on. A {@link
- * io.picsou.rsm.etcd.internal.records.RoleRecord} says whether a key range of a cluster is the
- * primary or a standby. A {@link io.picsou.rsm.etcd.internal.records.Fence} replaces a checkpoint
- * so that its writers stop. {@link io.picsou.rsm.etcd.internal.records.SinkKeys} names what a sink
- * stores beside its checkpoint. Nothing here performs I/O.
+ * The stored formats of replication and failover. {@link SinkCheckpoint} and {@link
+ * MirrorCheckpoint} record how far replication has got, and {@link SinkKeys} names the other keys
+ * of a log. A {@link RoleRecord} says whether a {@link Scope} of keys is the primary or a standby.
+ * A {@link Fence} replaces a checkpoint, so that its writers stop.
  */
 package io.picsou.rsm.etcd.internal.records;

@@ -1,2 +1,5 @@
-/** Builds etcd requests for failover and promotion. */
+/**
+ * Builds etcd transactions. {@link Requests} creates their operations and comparisons, and {@link
+ * NestedTransactions} fits many operations within etcd's limit.
+ */
 package io.picsou.rsm.etcd.internal.request;

@@ -9,60 +9,67 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the key with a log's name into the source cluster. By that key a restored cluster is
- * recognised, and its value is the {@link LeaseSwitch}. Not thread-safe.
+ * Writes the registration key of a log, {@code sources/NAME}, to the source cluster. The key
+ * identifies the cluster as this log's source even after a restore, and its value is the {@link
+ * LeaseSwitch}. Not thread-safe.
  */
 public final class LogRegistration {
   private static final Logger LOG = LoggerFactory.getLogger(LogRegistration.class);
   private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private final SnapshotMarkerStore marks;
+  private final SnapshotMarkerStore store;
   private final String log;
   private final String setting;
-  private final boolean resumes;
+  private final boolean resuming;
 
-  /** What the cluster had; null if it has to be read. */
-  private SnapshotMarkerStore.Seen seen;
+  /** The last known state of the cluster, or null if it must be read. */
+  private SnapshotMarkerStore.State state;
 
-  /** Whether no source without leases can be running; null until the cluster has answered. */
+  /**
+   * Whether it is certain that no source of a release without leases reads this log. Null until the
+   * cluster has responded.
+   */
   private Boolean allSourcesHaveLeases;
 
   private boolean written;
   private long retryAtNanos = System.nanoTime();
 
   /**
+   * Creates the registration without contacting etcd.
+   *
    * @param setting the value of {@code etcd.leases}
-   * @param resumes whether entries were read before this reader
+   * @param resuming whether an earlier reader has already read entries of this log
    */
-  LogRegistration(SnapshotMarkerStore marks, String log, String setting, boolean resumes) {
-    this.marks = marks;
+  LogRegistration(SnapshotMarkerStore store, String log, String setting, boolean resuming) {
+    this.store = store;
     this.log = log;
     this.setting = setting;
-    this.resumes = resumes;
+    this.resuming = resuming;
   }
 
-  /** Takes what was just read from the cluster. */
-  void saw(SnapshotMarkerStore.Seen now) {
-    seen = now;
+  /** Records a state that was just read from the cluster. */
+  void onStateRead(SnapshotMarkerStore.State now) {
+    state = now;
     if (allSourcesHaveLeases == null) {
-      allSourcesHaveLeases = !resumes && now.name().getVersion() == 0 && now.marker() == null;
+      allSourcesHaveLeases =
+          !resuming && now.registration().getVersion() == 0 && now.marker() == null;
     }
   }
 
   /** The cluster may have been wiped. If the log had leases, it keeps them. */
-  public void lostHistory(boolean hadLeases) {
+  public void onHistoryLost(boolean hadLeases) {
     if (hadLeases && !setting.equals("false")) {
       allSourcesHaveLeases = true;
       written = false;
-      seen = null;
+      state = null;
     }
   }
 
   /** Applies an explicit setting without waiting for the cluster's next revision. */
   public void writeIfRequested() throws InterruptedException {
     if (!setting.equals(EtcdConfigDefinition.LEASES_AUTO)
-        && seen != null
-        && (seen.known() || !resumes)) {
+        && state != null
+        && (state.known() || !resuming)) {
       write();
     }
   }
@@ -75,17 +82,17 @@ public final class LogRegistration {
       return;
     }
     try {
-      if (seen == null) {
-        saw(marks.read());
+      if (state == null) {
+        onStateRead(store.read());
       }
-      ByteString value = wanted();
-      if (value != null && !value.equals(seen.name().getValue())) {
-        marks.name(seen, value, value.equals(LeaseSwitch.ON) && !allSourcesHaveLeases);
+      ByteString value = desiredValue();
+      if (value != null && !value.equals(state.registration().getValue())) {
+        store.register(state, value, value.equals(LeaseSwitch.ON) && !allSourcesHaveLeases);
       }
       written = true;
     } catch (RsmException e) {
       retryAtNanos = System.nanoTime() + RETRY_NANOS;
-      seen = null;
+      state = null;
       written = !e.retriable();
       if (written && !setting.equals("false")) {
         LOG.info(
@@ -94,17 +101,17 @@ public final class LogRegistration {
     }
   }
 
-  /** Null if the key stays as it is. */
-  private ByteString wanted() {
+  /** Returns the value that the key should have, or null to leave it unchanged. */
+  private ByteString desiredValue() {
     if (!setting.equals(EtcdConfigDefinition.LEASES_AUTO)) {
       return setting.equals("true") ? LeaseSwitch.ON : LeaseSwitch.OFF;
     }
-    if (seen.name().getVersion() > 0) {
+    if (state.registration().getVersion() > 0) {
       return null;
     }
     if (allSourcesHaveLeases) {
       return LeaseSwitch.ON;
     }
-    return seen.known() ? null : LeaseSwitch.OFF;
+    return state.known() ? null : LeaseSwitch.OFF;
   }
 }

@@ -21,113 +21,121 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the keys that belong to markers, and says now and then how long that still takes. Not
- * thread-safe.
+ * Reads the snapshot chunk of a marker from the source, at the marker's revision. It throttles its
+ * requests, and periodically logs the snapshot's progress. Not thread-safe.
  */
 final class SnapshotChunkReader {
-  /** A little more than a part takes, so that one page is enough for most. */
+  /** Slightly more than a chunk, so that most chunks need only one page. */
   private static final int PAGE_BYTES = 300 << 10;
 
   /** How long a member may lack a revision that its watch has shown. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration FUTURE_REVISION_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotChunkReader.class);
-  private static final long TELL_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long PROGRESS_LOG_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final Pace pace = new Pace();
-  private final KeyPages pages = new KeyPages(this::ask, new RangeMemory(PAGE_BYTES));
+  private final KeyPages pages = new KeyPages(this::send, new RangeMemory(PAGE_BYTES));
   private final EtcdRequests requests;
   private final String rsmId;
-  private final KeyIntervals carried;
+  private final KeyIntervals replicatedKeys;
   private PartCutter cutter;
   private long cutterRevision;
 
-  /** The request whose answer has not come yet. */
-  private RangeRequest asked;
+  /** The request that has no response yet, or null. */
+  private RangeRequest pendingRequest;
 
-  private long askedNanos;
+  private long requestedNanos;
 
-  /** Since when the member does not know the revision; 0 if it does. */
+  /** When the member first reported the revision as a future one, or 0. */
   private long futureSinceNanos;
 
-  /** Null if the snapshot under way began before this replica. */
-  private TimeLeft time;
+  /** Null if the current snapshot started before this reader. */
+  private TimeLeft estimate;
 
-  private long toldNanos;
+  private long loggedNanos;
 
-  SnapshotChunkReader(EtcdRequests requests, String rsmId, KeyIntervals carried) {
+  SnapshotChunkReader(EtcdRequests requests, String rsmId, KeyIntervals replicatedKeys) {
     this.requests = requests;
     this.rsmId = rsmId;
-    this.carried = carried;
+    this.replicatedKeys = replicatedKeys;
   }
 
-  /** Forgets what was begun. */
+  /** Abandons the chunk that is being read. */
   void reset() {
     cutter = null;
-    asked = null;
+    pendingRequest = null;
   }
 
   /**
-   * The part of a marker. If a call throws a retriable exception, the same call goes on later.
+   * Reads the chunk of a marker. After a retriable exception, repeating the call resumes the read.
    *
-   * @return null if it has none
-   * @throws LostPlaceException if its revision was compacted
+   * @return null for the marker that ends a snapshot
+   * @throws LostPlaceException if the revision was compacted
    */
-  SnapshotPart part(long revision, Marker marker, boolean withLeases) throws InterruptedException {
+  SnapshotPart read(long revision, Marker marker, boolean withLeases) throws InterruptedException {
     if (marker.isEnd()) {
       return null;
     }
     if (cutter == null || cutterRevision != revision) {
-      asked = null;
+      pendingRequest = null;
       int leaseBytes = withLeases ? LeaseHeaders.BYTES_PER_KEY : 0;
-      cutter = new PartCutter(carried, marker, leaseBytes, keys -> pages.at(revision, keys, false));
+      cutter =
+          new PartCutter(
+              replicatedKeys, marker, leaseBytes, keys -> pages.at(revision, keys, false));
       cutterRevision = revision;
     }
-    SnapshotPart part = cutter.cut();
+    SnapshotPart chunk = cutter.cut();
     cutter = null;
-    return part;
+    return chunk;
   }
 
-  /** The entry of a marker was read; its part is null behind the last one. */
-  void passed(Marker marker, SnapshotPart part) {
+  /** Records that a marker has become an entry. The chunk is null at the end of a snapshot. */
+  void recordProgress(Marker marker, SnapshotPart chunk) {
     long now = System.nanoTime();
     if (marker.isFirst()) {
-      time = new TimeLeft(now);
-      toldNanos = now;
+      estimate = new TimeLeft(now);
+      loggedNanos = now;
     }
-    if (part == null || time == null) {
+    if (chunk == null || estimate == null) {
       return;
     }
-    time.done(part.items().size());
-    String left = time.text(pages.keysLeft(), now);
-    if (now - toldNanos >= TELL_NANOS && left != null) {
-      LOG.info("log {} has a snapshot under way: {}", rsmId, left);
-      toldNanos = now;
+    estimate.done(chunk.items().size());
+    String remaining = estimate.text(pages.keysLeft(), now);
+    if (now - loggedNanos >= PROGRESS_LOG_NANOS && remaining != null) {
+      LOG.info("log {} has a snapshot under way: {}", rsmId, remaining);
+      loggedNanos = now;
     }
   }
 
   /** A watch may show a revision a moment before it can be read. */
-  private boolean comesSoon() {
+  private boolean mayStillReachRevision() {
     long now = System.nanoTime();
-    futureSinceNanos = futureSinceNanos == 0 ? now : futureSinceNanos;
-    return now - futureSinceNanos < PATIENCE.toNanos();
+    if (futureSinceNanos == 0) {
+      futureSinceNanos = now;
+    }
+    return now - futureSinceNanos < FUTURE_REVISION_TIMEOUT.toNanos();
   }
 
-  private RangeResponse ask(Supplier<RangeRequest> request) throws InterruptedException {
-    if (asked == null) {
-      asked = request.get().toBuilder().setSerializable(true).build();
-      askedNanos = System.nanoTime();
+  private RangeResponse send(Supplier<RangeRequest> request) throws InterruptedException {
+    if (pendingRequest == null) {
+      pendingRequest = request.get().toBuilder().setSerializable(true).build();
+      requestedNanos = System.nanoTime();
     }
     try {
-      RangeResponse answer = requests.range("reading keys", asked);
-      asked = null;
+      RangeResponse response = requests.range("reading keys", pendingRequest);
+      pendingRequest = null;
       futureSinceNanos = 0;
-      Thread.sleep(pace.rest(System.nanoTime() - askedNanos).toMillis());
-      return answer;
+      Thread.sleep(pace.rest(System.nanoTime() - requestedNanos).toMillis());
+      return response;
     } catch (RsmException e) {
-      asked = e instanceof UnansweredException ? asked : null;
-      boolean soon = e instanceof LostPlaceException lost && lost.isAhead() && comesSoon();
-      throw soon ? new RsmException(e.getMessage(), true, e) : e;
+      if (!(e instanceof UnansweredException)) {
+        pendingRequest = null;
+      }
+      if (e instanceof LostPlaceException lost && lost.isAhead() && mayStillReachRevision()) {
+        throw new RsmException(e.getMessage(), true, e);
+      }
+      throw e;
     }
   }
 }

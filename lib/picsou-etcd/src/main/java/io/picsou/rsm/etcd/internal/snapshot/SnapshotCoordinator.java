@@ -20,204 +20,227 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes part in one log's snapshots, at the reader's member: reads parts, and writes markers. Every
- * call waits for a short while only. If it then throws a retriable exception, the same call goes on
- * later. One thread uses it; {@link #close} may come from any thread.
+ * Drives one replica's share of the snapshots of a log.
+ *
+ * <p>Whenever the reader has turned a snapshot marker into an entry, this class tries to write the
+ * next marker. All replicas do the same, and one of them wins, so a snapshot continues as long as
+ * any replica runs. It also starts a snapshot on request, periodically, or when the reader has lost
+ * its offset.
+ *
+ * <p>No call blocks for long. After a retriable exception, the caller repeats the call. One thread
+ * uses it, but any thread may call {@link #close}.
  */
 public final class SnapshotCoordinator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCoordinator.class);
 
-  private static final Duration PATIENCE = Duration.ofMillis(500);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(500);
 
-  /** How large a part may be. One key always fits. */
-  private static final int PART_BYTES = 256 << 10;
+  /** The maximum size of a chunk. A single larger key gets a chunk of its own. */
+  private static final int CHUNK_BYTES = 256 << 10;
 
-  /** How long healthy sources get to begin a snapshot that a lost one has asked for. */
-  private static final long ANSWER_MICROS = 3_000_000;
+  /**
+   * How long a replica that has lost its offset waits for the others to start the snapshot that it
+   * has requested.
+   */
+  private static final long PEER_TIMEOUT_MICROS = 3_000_000;
 
-  /** Instead of a revision: the latest marker is still to be read. */
+  /**
+   * Stands for the revision of a marker that the reader has not reached yet. No write that expects
+   * it can succeed.
+   */
   private static final long UNREAD = -1;
 
   private final String rsmId;
-  private final String carried;
-  private final SnapshotMarkerStore marks;
+  private final String keysDigest;
+  private final SnapshotMarkerStore store;
   private final EtcdRequests requests;
-  private final SnapshotChunkReader parts;
+  private final SnapshotChunkReader chunks;
   private final Rounds rounds;
   private final long intervalMicros;
 
-  /** The marker to write behind the one of a revision; null if there is nothing to write. */
-  private Marker next;
+  /** The marker to write next, or null. */
+  private Marker nextMarker;
 
-  private long nextBehind;
+  /** The mod revision that the marker key must have for that write to succeed. */
+  private long expectedMarkerRevision;
 
-  /** When a marker was passed last. */
-  private long passedMicros;
+  /** When the last marker was read. The snapshot interval is measured from then. */
+  private long lastMarkerMicros;
 
-  private final LogRegistration name;
+  private final LogRegistration registration;
 
-  /** A user wants a snapshot to begin. */
-  private boolean asked;
+  /** Whether a user or another replica has requested a snapshot. */
+  private boolean snapshotRequested;
 
-  /** When this replica asked others for a snapshot; 0 if it has not. */
-  private long askedMicros;
+  /** When this replica requested a snapshot from the others, or 0. */
+  private long requestSentMicros;
 
-  /** Whether a marker for other keys was met. */
-  private boolean metOthers;
+  /** Whether a marker with a different key filter has been read before. */
+  private boolean sawOtherKeys;
 
   /**
-   * @param resumes whether entries were read before this reader
+   * Creates the coordinator without contacting etcd.
+   *
+   * @param resumes whether an earlier reader has already read entries of this log
    */
   public SnapshotCoordinator(EtcdConfig config, String rsmId, boolean resumes) {
     List<ByteString> reserved = ReservedKeys.of(config.appliedPrefix()).prefixes();
     KeyIntervals keys = config.replicatedKeys().without(reserved);
     this.rsmId = rsmId;
-    this.carried = keys.digest();
-    this.requests = new EtcdRequests(config, PATIENCE);
-    this.marks = new SnapshotMarkerStore(config, requests, rsmId);
-    this.name = new LogRegistration(marks, rsmId, config.leases(), resumes);
-    this.parts = new SnapshotChunkReader(requests, rsmId, keys);
-    this.rounds = new Rounds(carried, PART_BYTES);
+    this.keysDigest = keys.digest();
+    this.requests = new EtcdRequests(config, REQUEST_TIMEOUT);
+    this.store = new SnapshotMarkerStore(config, requests, rsmId);
+    this.registration = new LogRegistration(store, rsmId, config.leases(), resumes);
+    this.chunks = new SnapshotChunkReader(requests, rsmId, keys);
+    this.rounds = new Rounds(keysDigest, CHUNK_BYTES);
     this.intervalMicros = config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL).toNanos() / 1_000;
   }
 
-  /** The time since 1970. */
-  private static long micros() {
+  private static long epochMicros() {
     return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
   }
 
   /**
-   * The marker of this log in a revision; null if there is none.
+   * Returns the marker of this log that a revision wrote, or null.
    *
-   * @throws LostPlaceException if it is from before the settings were changed, or the log has ended
-   *     there
-   * @throws RsmException if another replica has other settings
+   * @throws LostPlaceException if the marker predates a change of the key filter, or the revision
+   *     deleted the log's registration
+   * @throws RsmException if another replica has a different key filter
    */
-  public Marker in(RevisionEvents revision) {
-    if (marks.isEndedIn(revision)) {
-      // The target may have changed since, and what it got back from there is not sent once more.
+  public Marker markerIn(RevisionEvents revision) {
+    if (store.isEndedIn(revision)) {
+      // The target may have changed since then, and the changes that came back from it would not be
+      // sent again. Only a snapshot can make it equal.
       String why = "the keys of log " + rsmId + " were deleted in revision " + revision.revision();
       throw new LostPlaceException(why, why);
     }
-    ByteString written = marks.writtenIn(revision);
+    ByteString written = store.writtenIn(revision);
     if (written != null && !Marker.isMarker(written)) {
-      // A user has deleted the marker, or wants a new one in its place.
-      asked = true;
-      next = null;
-      nextBehind = revision.revision();
+      // Deleting the marker, or writing any other value, requests a new snapshot.
+      snapshotRequested = true;
+      nextMarker = null;
+      expectedMarkerRevision = revision.revision();
       return null;
     }
-    Marker marker = written == null ? null : marks.parse(written);
-    if (marker != null && !marker.keys().equals(carried)) {
+    Marker marker = written == null ? null : store.parse(written);
+    if (marker != null && !marker.keys().equals(keysDigest)) {
       throw otherKeys();
     }
     return marker;
   }
 
-  /** After a snapshot of its own it should meet no more of them. */
+  /**
+   * The first marker with another key filter may predate a change of the settings, so the reader
+   * resumes with a snapshot. A second one shows that the replicas disagree, which is fatal.
+   */
   private RsmException otherKeys() {
     String why =
         ("another replica of log %s selects different keys: give all of them the same %s, %s"
                 + " and %s")
             .formatted(rsmId, EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE, EtcdConfig.APPLIED_PREFIX);
-    if (metOthers) {
+    if (sawOtherKeys) {
       return RsmException.fatal(why);
     }
-    metOthers = true;
+    sawOtherKeys = true;
     return new LostPlaceException("a snapshot has begun for other keys than now", why);
   }
 
-  /** As {@link SnapshotChunkReader#part}. */
-  public SnapshotPart part(long revision, Marker marker, boolean withLeases)
+  /** See {@link SnapshotChunkReader#read}. */
+  public SnapshotPart readChunk(long revision, Marker marker, boolean withLeases)
       throws InterruptedException {
-    return parts.part(revision, marker, withLeases);
+    return chunks.read(revision, marker, withLeases);
   }
 
-  /** The entry of a marker was read, so the next marker may be written. */
-  public void passed(long revision, Marker marker, SnapshotPart part) {
-    next = part == null ? null : marker.next(revision, part);
-    parts.passed(marker, part);
-    nextBehind = revision;
-    passedMicros = micros();
-    asked = false;
-    marks.passed();
-    askedMicros = 0;
+  /** Records that a marker has become an entry, and prepares the next marker. */
+  public void onMarkerRead(long revision, Marker marker, SnapshotPart chunk) {
+    nextMarker = chunk == null ? null : marker.next(revision, chunk);
+    chunks.recordProgress(marker, chunk);
+    expectedMarkerRevision = revision;
+    lastMarkerMicros = epochMicros();
+    snapshotRequested = false;
+    store.onMarkerRead();
+    requestSentMicros = 0;
   }
 
   /**
-   * Goes on with a snapshot that stands still, perhaps because this replica was stopped.
+   * Checks the marker once at startup. It resumes a snapshot that is stalled, perhaps because this
+   * replica was stopped.
    *
    * @param last the last revision that was read
-   * @param shift what was added to it to get its sequence
-   * @return false if the member has not answered
-   * @throws LostPlaceException if the log has been counted anew since an earlier revision
+   * @param shift the difference between its sequence number and the revision
+   * @return false if the member has not responded
+   * @throws LostPlaceException if the reader is so far behind that a snapshot is cheaper, or if the
+   *     log was renumbered at an earlier revision
    */
   public boolean resume(long last, long shift) throws InterruptedException {
-    SnapshotMarkerStore.Seen seen = look();
-    if (seen == null) {
+    SnapshotMarkerStore.State state = tryReadState();
+    if (state == null) {
       return false;
     }
-    name.saw(seen);
-    if (avoidsHistory(last, seen)) {
-      String behind = seen.revision() - last + " revisions are still to be read";
+    registration.onStateRead(state);
+    if (prefersSnapshot(last, state)) {
+      String behind = state.revision() - last + " revisions are still to be read";
       throw new LostPlaceException(behind, "log " + rsmId + ": " + behind);
     }
-    Rounds.Found found = seen.marker();
-    boolean isRead = seen.markerRevision() <= last;
-    if (found != null && isRead && found.marker().keys().equals(carried)) {
+    Rounds.Found found = state.marker();
+    boolean isRead = state.markerRevision() <= last;
+    if (found != null && isRead && found.marker().keys().equals(keysDigest)) {
       if (found.marker().shift() != shift) {
-        // A version without snapshots has read the marker.
+        // A release without snapshots has read past the marker.
         throw new LostPlaceException(
             "a snapshot began before revision " + last + ", and entries have other numbers since",
             "log " + rsmId + " has another numbering at revision " + last);
       }
-      next = found.marker().isEnd() ? null : found.marker().again(found.revision());
+      nextMarker = found.marker().isEnd() ? null : found.marker().again(found.revision());
     }
-    asked = found == null && isRead && seen.markerRevision() > 0;
-    nextBehind = isRead ? seen.markerRevision() : UNREAD;
-    passedMicros = micros();
+    snapshotRequested = found == null && isRead && state.markerRevision() > 0;
+    expectedMarkerRevision = isRead ? state.markerRevision() : UNREAD;
+    lastMarkerMicros = epochMicros();
     return true;
   }
 
-  /** Whether a snapshot is better than the history, and can be had. */
-  private boolean avoidsHistory(long last, SnapshotMarkerStore.Seen seen)
+  /**
+   * Returns whether the reader is too far behind, and a snapshot has started or could be requested.
+   */
+  private boolean prefersSnapshot(long last, SnapshotMarkerStore.State state)
       throws InterruptedException {
-    boolean isFar = seen.revision() - last > ClusterWatch.LONG_WAY && seen.sink() == null;
-    boolean hasBegun = seen.marker() != null && seen.markerRevision() > last;
-    return isFar && (hasBegun || hasAsked(seen));
+    boolean isFarBehind = state.revision() - last > ClusterWatch.LONG_WAY && state.sink() == null;
+    boolean hasBegun = state.marker() != null && state.markerRevision() > last;
+    return isFarBehind && (hasBegun || requestOnce(state));
   }
 
   /** Whether the member's cluster was this log's source before. */
   public boolean knowsCluster() throws InterruptedException {
-    SnapshotMarkerStore.Seen seen = look();
-    return seen != null && seen.known();
+    SnapshotMarkerStore.State state = tryReadState();
+    return state != null && state.known();
   }
 
-  /** The key with the log's name. */
-  public LogRegistration name() {
-    return name;
+  public LogRegistration registration() {
+    return registration;
   }
 
-  /** As {@link SnapshotMarkerStore#isControl}. */
+  /** See {@link SnapshotMarkerStore#isControl}. */
   public boolean isControl(RevisionEvents revision) {
-    return marks.isControl(revision);
+    return store.isControl(revision);
   }
 
-  /** Makes sure that a snapshot begins after a revision. False if that has to be tried again. */
+  /**
+   * Makes sure that a snapshot starts after a revision. Returns false if the call must be repeated.
+   */
   public boolean requestAfter(long revision) throws InterruptedException {
-    SnapshotMarkerStore.Seen seen = marks.read();
-    Rounds.Found found = seen.marker();
-    if (found == null ? seen.markerRevision() >= revision : found.start() > revision) {
+    SnapshotMarkerStore.State state = store.read();
+    Rounds.Found found = state.marker();
+    if (found == null ? state.markerRevision() >= revision : found.start() > revision) {
       return true;
     }
-    marks.ask(seen.markerRevision());
-    return marks.isRefused();
+    store.requestSnapshot(state.markerRevision());
+    return store.isRefused();
   }
 
-  /** Reads the marks; null if the member does not answer. */
-  private SnapshotMarkerStore.Seen look() throws InterruptedException {
+  /** Reads the state of the source. Returns null if the member does not respond. */
+  private SnapshotMarkerStore.State tryReadState() throws InterruptedException {
     try {
-      return marks.read();
+      return store.read();
     } catch (RsmException e) {
       if (e.retriable()) {
         return null;
@@ -226,31 +249,38 @@ public final class SnapshotCoordinator implements AutoCloseable {
     }
   }
 
-  /** Writes the next marker, unless another replica has done so. */
-  public void goOn(long shift) throws InterruptedException {
-    long now = micros();
-    boolean isDue = intervalMicros > 0 && now - passedMicros >= intervalMicros;
-    if (next == null && (asked || isDue)) {
-      SnapshotMarkerStore.Seen seen = look();
-      if (seen != null) {
+  /**
+   * Writes the marker that continues or starts a snapshot, if one is due and no other replica is
+   * faster.
+   */
+  public void writeNextMarker(long shift) throws InterruptedException {
+    long now = epochMicros();
+    boolean isDue = intervalMicros > 0 && now - lastMarkerMicros >= intervalMicros;
+    if (nextMarker == null && (snapshotRequested || isDue)) {
+      SnapshotMarkerStore.State state = tryReadState();
+      if (state != null) {
         if (isDue) {
-          marks.refuseSinks(seen);
+          store.failIfSinkWritesHere(state);
         }
-        next = isDue || mayBegin(seen) ? Marker.first(shift, PART_BYTES, carried) : null;
-        nextBehind = seen.markerRevision() == 0 ? 0 : nextBehind; // somebody may have deleted it
-        passedMicros = now;
-        asked = false;
+        nextMarker = isDue || mayBegin(state) ? Marker.first(shift, CHUNK_BYTES, keysDigest) : null;
+        if (state.markerRevision() == 0) {
+          expectedMarkerRevision = 0; // The marker key was deleted, or never written.
+        }
+        lastMarkerMicros = now;
+        snapshotRequested = false;
       }
     }
-    if (next != null && marks.write(next.value(), nextBehind)) {
-      next = null;
+    if (nextMarker != null && store.write(nextMarker.value(), expectedMarkerRevision)) {
+      nextMarker = null;
     }
   }
 
-  /** A log does not stop because a user has asked for a snapshot that it cannot have. */
-  private boolean mayBegin(SnapshotMarkerStore.Seen seen) {
+  /**
+   * Returns whether a requested snapshot is possible. If it is not, the log continues without it.
+   */
+  private boolean mayBegin(SnapshotMarkerStore.State state) {
     try {
-      marks.refuseSinks(seen);
+      store.failIfSinkWritesHere(state);
       return true;
     } catch (RsmException e) {
       LOG.warn("{}. The log continues without the snapshot", e.getMessage());
@@ -258,48 +288,53 @@ public final class SnapshotCoordinator implements AutoCloseable {
     }
   }
 
-  /** What a reader waits for after {@link #find} has found nothing. */
+  /** Describes what the reader is waiting for after {@link #findStart} has found nothing. */
   public String outage() {
-    return marks.outage();
+    return store.outage();
   }
 
   /**
-   * Looks for a snapshot to start from, or begins one. A replica that may not write waits for one
-   * that may, for a while. Returns the revision to read from; 0 if there is none yet.
+   * Finds a snapshot to resume from, or starts one. A replica that may not write waits for another
+   * one, up to a timeout.
+   *
+   * @param last the last sequence number that this replica has produced
+   * @return the revision of the snapshot's first marker, or 0 if there is none yet
    */
-  public long find(long last) throws InterruptedException {
-    next = null;
-    parts.reset();
-    SnapshotMarkerStore.Seen seen = marks.read();
-    Rounds.Step step = rounds.next(seen.marker(), seen.revision(), last, micros());
+  public long findStart(long last) throws InterruptedException {
+    nextMarker = null;
+    chunks.reset();
+    SnapshotMarkerStore.State state = store.read();
+    Rounds.Step step = rounds.next(state.marker(), state.revision(), last, epochMicros());
     if (step.begin() != null) {
-      marks.refuseSinks(seen);
-      if (othersMayBegin(seen)) {
+      store.failIfSinkWritesHere(state);
+      if (isWaitingForPeers(state)) {
         return 0;
       }
-      if (marks.write(step.begin().value(), seen.markerRevision())) {
+      if (store.write(step.begin().value(), state.markerRevision())) {
         LOG.info("log {} resumes with a new snapshot of its cluster", rsmId);
       } else {
-        marks.waitForOthers();
+        store.failIfRefusedTooLong();
       }
     }
     return step.join();
   }
 
   /**
-   * Asks healthy sources for a snapshot, which has the numbers that they use. Only if none answers,
-   * all entries get new ones.
+   * Requests a snapshot from the healthy replicas, and returns whether to keep waiting for them.
+   * Their snapshot keeps the current numbering. The log is renumbered only if none of them
+   * responds.
    */
-  private boolean othersMayBegin(SnapshotMarkerStore.Seen seen) throws InterruptedException {
-    return hasAsked(seen) && micros() - askedMicros < ANSWER_MICROS;
+  private boolean isWaitingForPeers(SnapshotMarkerStore.State state) throws InterruptedException {
+    return requestOnce(state) && epochMicros() - requestSentMicros < PEER_TIMEOUT_MICROS;
   }
 
-  private boolean hasAsked(SnapshotMarkerStore.Seen seen) throws InterruptedException {
-    boolean isAsked = seen.marker() == null && seen.markerRevision() > 0;
-    if (askedMicros == 0 && (isAsked || marks.ask(seen.markerRevision()))) {
-      askedMicros = micros();
+  private boolean requestOnce(SnapshotMarkerStore.State state) throws InterruptedException {
+    boolean alreadyRequested = state.marker() == null && state.markerRevision() > 0;
+    if (requestSentMicros == 0
+        && (alreadyRequested || store.requestSnapshot(state.markerRevision()))) {
+      requestSentMicros = epochMicros();
     }
-    return askedMicros != 0;
+    return requestSentMicros != 0;
   }
 
   @Override

@@ -23,66 +23,76 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The marker of one log's snapshots in the source, and the marks of sinks beside it. If its user
- * may not write there, other replicas that may do the same. Not thread-safe.
+ * Reads and writes the snapshot marker and the registration key of one log in the source cluster.
+ *
+ * <p>Each write is a compare-and-swap, so that only one of the racing replicas succeeds. A replica
+ * whose etcd user may not write relies on the other replicas. Not thread-safe.
  */
 public final class SnapshotMarkerStore {
-  /** As {@link ReservedKeys#MARKERS}, for the keys by which a restored cluster is known again. */
-  private static final String NAMES = "sources/";
+  /** Follows {@code etcd.applied.prefix} in the key of a {@link LogRegistration}. */
+  private static final String REGISTRATION_PREFIX = "sources/";
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotMarkerStore.class);
 
-  /** The pause after a marker that could not be written. */
+  /** The backoff after a marker could not be written. */
   private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
   private final EtcdRequests requests;
   private final String rsmId;
   private final ByteString markerKey;
-  private final ByteString nameKey;
+  private final ByteString registrationKey;
   private final KeyInterval checkpoints;
   private final boolean refusesSinks;
-  private final Duration patience;
+  private final Duration refusalTimeout;
   private long retryAtNanos = System.nanoTime();
 
-  /** Why this replica may not write markers; null if it may, as far as is known. */
+  /** Why etcd permanently refused this replica's last marker, or null. */
   private RsmException refusal;
 
-  /** Since when it waits for the marker of another replica; 0 if it does not. */
+  /** When this replica started to wait for the marker of another one, or 0. */
   private long refusedNanos;
 
   SnapshotMarkerStore(EtcdConfig config, EtcdRequests requests, String rsmId) {
     this.requests = requests;
     this.rsmId = rsmId;
     this.markerKey = ByteString.copyFromUtf8(config.appliedPrefix() + ReservedKeys.MARKERS + rsmId);
-    this.nameKey = nameKey(config, rsmId);
+    this.registrationKey = registrationKey(config, rsmId);
     this.checkpoints = LeaseKeys.checkpoints(config.appliedPrefix());
     this.refusesSinks = !config.forwardApplied() && config.includesAllKeys();
-    this.patience = config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT);
+    this.refusalTimeout = config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT);
   }
 
-  /** The key with the log's name. Its value is the {@link LeaseSwitch}. */
-  public static ByteString nameKey(EtcdConfig config, String rsmId) {
-    return ByteString.copyFromUtf8(config.appliedPrefix() + NAMES + rsmId);
+  /** Returns the key of the {@link LogRegistration}. Its value is the {@link LeaseSwitch}. */
+  public static ByteString registrationKey(EtcdConfig config, String rsmId) {
+    return ByteString.copyFromUtf8(config.appliedPrefix() + REGISTRATION_PREFIX + rsmId);
   }
 
   /**
-   * What the source has.
+   * The state of the source cluster at one revision.
    *
-   * @param marker null if there is none, or if a user wants a new one in its place
-   * @param markerRevision in which the marker's key was written; 0 if there is none
-   * @param revision of the source
-   * @param sink the mark of a sink that writes to the source; null if there is none, or it may
-   * @param name the key with the log's name; of version 0 if there is none
+   * @param marker null if the key is absent, or holds a request for a new snapshot
+   * @param markerRevision the mod revision of the marker key, or 0 if it is absent
+   * @param revision the revision of the source
+   * @param sink the checkpoint key of a sink that writes to the source and thereby rules out
+   *     snapshots, or null
+   * @param registration the registration key, with version 0 if it is absent
    */
-  record Seen(
-      Rounds.Found marker, long markerRevision, long revision, ByteString sink, KeyValue name) {
+  record State(
+      Rounds.Found marker,
+      long markerRevision,
+      long revision,
+      ByteString sink,
+      KeyValue registration) {
     /** Whether the log was read from this cluster before. */
     boolean known() {
-      return markerRevision > 0 || name.getVersion() > 0;
+      return markerRevision > 0 || registration.getVersion() > 0;
     }
   }
 
-  /** What a revision wrote to the marker's key: empty if it was deleted, null if nothing. */
+  /**
+   * Returns the value that a revision wrote to the marker key: empty for a deletion, and null if
+   * the key was not changed.
+   */
   ByteString writtenIn(RevisionEvents revision) {
     return revision.events().stream()
         .map(Event::getKv)
@@ -92,13 +102,16 @@ public final class SnapshotMarkerStore {
         .orElse(null);
   }
 
-  /** Whether a user has deleted the log's keys, as for a mirror the other way. */
+  /**
+   * Returns whether the revision deleted the log's registration key, as users do when they reverse
+   * the direction.
+   */
   boolean isEndedIn(RevisionEvents revision) {
     return revision.events().stream()
         .anyMatch(
             event ->
                 event.getType() == Event.EventType.DELETE
-                    && event.getKv().getKey().equals(nameKey));
+                    && event.getKv().getKey().equals(registrationKey));
   }
 
   Marker parse(ByteString value) {
@@ -114,11 +127,11 @@ public final class SnapshotMarkerStore {
     }
   }
 
-  /** Reads the marker and all marks. */
-  Seen read() throws InterruptedException {
-    RangeRequest marks = checkpoints.request().build();
-    RangeResponse answer = requests.range("looking for a snapshot", marks);
-    List<KeyValue> found = answer.getKvsList();
+  /** Reads the marker, the registration key and the checkpoints of sinks in one request. */
+  State read() throws InterruptedException {
+    RangeRequest request = checkpoints.request().build();
+    RangeResponse response = requests.range("looking for a snapshot", request);
+    List<KeyValue> found = response.getKvsList();
     KeyValue marker = find(found, markerKey);
     long written = marker.getModRevision();
     Rounds.Found latest =
@@ -131,7 +144,8 @@ public final class SnapshotMarkerStore {
             .map(KeyValue::getKey)
             .findFirst()
             .orElse(null);
-    return new Seen(latest, written, answer.getHeader().getRevision(), sink, find(found, nameKey));
+    return new State(
+        latest, written, response.getHeader().getRevision(), sink, find(found, registrationKey));
   }
 
   private static KeyValue find(List<KeyValue> keys, ByteString key) {
@@ -141,52 +155,53 @@ public final class SnapshotMarkerStore {
         .orElse(KeyValue.getDefaultInstance());
   }
 
-  /** Whether a revision writes the marker's key or the name's. */
+  /** Returns whether a revision writes the marker key or the registration key. */
   boolean isControl(RevisionEvents revision) {
     for (Event event : revision.events()) {
       ByteString key = event.getKv().getKey();
-      if (key.equals(markerKey) || key.equals(nameKey)) {
+      if (key.equals(markerKey) || key.equals(registrationKey)) {
         return true;
       }
     }
     return false;
   }
 
-  /** What a sink has written would go back to where it came from. */
-  void refuseSinks(Seen seen) {
-    if (seen.sink() != null) {
+  /**
+   * Fails if a sink writes to this cluster, because a snapshot would send that sink's keys back to
+   * their origin.
+   */
+  void failIfSinkWritesHere(State state) {
+    if (state.sink() != null) {
       throw RsmException.fatal(
-          ("log %s cannot resume with a snapshot, because a sink writes to its cluster as"
-                      + " well, and a")
-                  .formatted(rsmId)
-              + " snapshot would send its keys back. If that sink is gone, delete key %s. If it is"
-                  .formatted(KeyText.of(seen.sink()))
-              + " not, name the keys that belong to this log in %s, or, in a chain of clusters, set"
-                  .formatted(EtcdConfig.INCLUDE)
-              + " %s=true".formatted(EtcdConfig.FORWARD_APPLIED));
+          ("log %s cannot resume with a snapshot, because a sink writes to its cluster as well,"
+                  + " and a snapshot would send its keys back. If that sink is gone, delete key"
+                  + " %s. If it is not, name the keys that belong to this log in %s, or, in a"
+                  + " chain of clusters, set %s=true")
+              .formatted(
+                  rsmId, KeyText.of(state.sink()), EtcdConfig.INCLUDE, EtcdConfig.FORWARD_APPLIED));
     }
   }
 
   /**
-   * Asks all sources of the log for a snapshot, as users do, instead of writing a marker. Returns
-   * whether etcd has answered.
+   * Asks all sources of the log to start a snapshot, in the same way as a user does. Returns
+   * whether etcd has processed the request.
    */
-  boolean ask(long behind) throws InterruptedException {
-    return write(ByteString.copyFromUtf8("begin"), behind);
+  boolean requestSnapshot(long expectedRevision) throws InterruptedException {
+    return write(ByteString.copyFromUtf8("begin"), expectedRevision);
   }
 
   /**
-   * Writes a marker if nobody else has written one.
+   * Writes a marker, unless another replica has written one first.
    *
-   * @param behind the revision in which the latest marker was written; 0 if there must be none
-   * @return whether etcd has answered
+   * @param expectedRevision the expected mod revision of the marker key, or 0 if it must be absent
+   * @return whether etcd has processed the request, no matter which replica won
    */
-  boolean write(ByteString marker, long behind) throws InterruptedException {
+  boolean write(ByteString marker, long expectedRevision) throws InterruptedException {
     if (System.nanoTime() - retryAtNanos < 0) {
       return false;
     }
     try {
-      requests.call("writing the snapshot marker", put(markerKey, marker, behind));
+      requests.call("writing the snapshot marker", put(markerKey, marker, expectedRevision));
       refusal = null;
       return true;
     } catch (RsmException e) {
@@ -201,50 +216,56 @@ public final class SnapshotMarkerStore {
     }
   }
 
-  /** A replica that may not write waits for one that may, for a while. */
-  void waitForOthers() {
+  /**
+   * Throws etcd's refusal if this replica may not write markers, and no other replica has written
+   * one within the timeout.
+   */
+  void failIfRefusedTooLong() {
     if (refusal != null) {
       long now = System.nanoTime();
-      refusedNanos = refusedNanos == 0 ? now : refusedNanos;
-      if (now - refusedNanos > patience.toNanos()) {
+      if (refusedNanos == 0) {
+        refusedNanos = now;
+      }
+      if (now - refusedNanos > refusalTimeout.toNanos()) {
         throw refusal;
       }
     }
   }
 
-  /** The marker of some replica was read. */
-  void passed() {
+  /** Records that a marker of any replica was read, which resets that timeout. */
+  void onMarkerRead() {
     refusedNanos = 0;
   }
 
-  /** What a replica without a place waits for. */
+  /** Describes what a replica that has lost its offset is waiting for. */
   String outage() {
     return "log %s waits for a snapshot of its cluster".formatted(rsmId)
         + (refusal == null ? "" : ", for it may not begin one itself: " + refusal.getMessage());
   }
 
   /**
-   * Writes the key by which the cluster is recognised as the log's, also after a restore, unless
-   * another replica has changed it since.
+   * Writes the registration key, unless another replica has changed it since the state was read.
    *
    * @param stopsOldSources whether to write {@link Marker#BEGIN_WITH_LEASES} as well
    */
-  void name(Seen seen, ByteString value, boolean stopsOldSources) throws InterruptedException {
-    TxnRequest.Builder write = put(nameKey, value, seen.name().getModRevision()).toBuilder();
+  void register(State state, ByteString value, boolean stopsOldSources)
+      throws InterruptedException {
+    TxnRequest.Builder write =
+        put(registrationKey, value, state.registration().getModRevision()).toBuilder();
     if (stopsOldSources) {
       write.addSuccess(Requests.put(markerKey, Marker.BEGIN_WITH_LEASES));
     }
     requests.call("writing the name of the log", write.build());
   }
 
-  /** Whether etcd has refused this replica's last marker for good. */
+  /** Returns whether etcd has permanently refused this replica's last marker. */
   boolean isRefused() {
     return refusal != null;
   }
 
-  private static TxnRequest put(ByteString key, ByteString value, long behind) {
+  private static TxnRequest put(ByteString key, ByteString value, long expectedRevision) {
     return TxnRequest.newBuilder()
-        .addCompare(Requests.writtenAt(key, behind))
+        .addCompare(Requests.writtenAt(key, expectedRevision))
         .addSuccess(Requests.put(key, value))
         .build();
   }

@@ -20,23 +20,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member watched: opens the watch behind the last revision that was read, opens it anew
- * after any trouble, and gives up when the trouble lasts or the history has changed. One thread
- * uses it; {@link #close} may come from any thread.
+ * Watches all keys of one member, and returns their revisions in order and without gaps.
+ *
+ * <p>It reopens the watch after any failure. Each new watch overlaps the last revision that was
+ * read, so that its digest proves that the history is still the same. It throws if the member stays
+ * unreachable, or if the history was compacted or rewritten. One thread uses it, but any thread may
+ * call {@link #close}.
  */
 public final class MemberWatch implements RevisionWatch {
   private static final Logger LOG = LoggerFactory.getLogger(MemberWatch.class);
 
   /**
-   * How often etcd has to repeat an answer that can be wrong for a moment. An expired token is
-   * "permission denied" before etcd 3.4.22 and 3.5.6. The first response of a watch is sometimes
-   * not cut into fragments. A compaction under way has removed some deletes of its revision.
+   * How often etcd must repeat an error before it counts as permanent, because some transient
+   * conditions look permanent. Before etcd 3.4.22 and 3.5.6, an expired token is reported as
+   * "permission denied". The first response of a watch is sometimes not fragmented. A compaction in
+   * progress may already have removed some deletes of its revision.
    */
-  private static final int PROOF = 4;
+  private static final int MAX_SUSPECT_RESPONSES = 4;
 
   private final EtcdMember member;
-  private final Backoff retry;
-  private final StallDetector guard;
+  private final Backoff backoff;
+  private final StallDetector stallDetector;
   private final WatchErrors errors;
   private final WatchStreams streams;
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -44,32 +48,40 @@ public final class MemberWatch implements RevisionWatch {
   private volatile LastRevision joinedAt;
   private volatile long newestRevision;
   private long retryAtNanos = System.nanoTime();
+
+  /** The stream that has the next revision. */
   private WatchStream head;
-  private boolean joined;
-  private int doubts;
+
+  /** Whether that stream has been shown to continue the history. */
+  private boolean historyVerified;
+
+  private int suspectResponses;
 
   /**
-   * The id of another cluster that answers and may have the same history; null if there is none.
+   * The member's cluster ID if it differs from the expected one, or null. The cluster may still be
+   * a restored copy.
    */
-  private String otherId;
+  private String otherClusterId;
 
   private Status lastFailure = Status.UNAVAILABLE.withDescription("still connecting");
 
   public MemberWatch(EtcdConfig config, EtcdMember member, String clusterId) {
     this.member = member;
-    this.retry = config.backoff();
+    this.backoff = config.backoff();
     this.errors = new WatchErrors(config, member);
-    this.guard = new StallDetector(config, member, errors, retry);
+    this.stallDetector = new StallDetector(config, member, errors, backoff);
     this.streams = new WatchStreams(member, config.getInt(EtcdConfig.CATCH_UP_STREAMS));
     this.clusterId = clusterId;
   }
 
-  /** The id of the cluster in hexadecimal, as etcdctl shows it; null before the first response. */
+  /**
+   * Returns the cluster ID in hexadecimal, as etcdctl shows it, or null before the first response.
+   */
   public String clusterId() {
     return clusterId;
   }
 
-  /** That of its last response; 0 before the first. */
+  /** Returns the member's revision in its last response, or 0 before the first one. */
   public long newestRevision() {
     return newestRevision;
   }
@@ -95,79 +107,82 @@ public final class MemberWatch implements RevisionWatch {
     return null;
   }
 
-  /** Waits for one signal; returns null if none came in time, the revisions it brought else. */
+  /**
+   * Waits for one response, and returns its new revisions. Returns null after a timeout or a
+   * failure.
+   */
   private List<RevisionEvents> step(LastRevision last, long waitNanos) throws InterruptedException {
-    long pause = retryAtNanos - System.nanoTime();
-    if (streams.isEmpty() && pause > 0) {
-      closed.await(Math.min(waitNanos, pause), TimeUnit.NANOSECONDS);
+    long backoffNanos = retryAtNanos - System.nanoTime();
+    if (streams.isEmpty() && backoffNanos > 0) {
+      closed.await(Math.min(waitNanos, backoffNanos), TimeUnit.NANOSECONDS);
       return null;
     }
-    turnTo(streams.at(last.revision() + 1));
-    long check = guard.nextCheckNanos(head.created());
+    switchTo(streams.at(last.revision() + 1));
+    long nextCheckNanos = stallDetector.nextCheckNanos(head.created());
     WatchStream.Signal signal =
-        head.poll(Duration.ofNanos(Math.max(0, Math.min(waitNanos, check))));
+        head.poll(Duration.ofNanos(Math.max(0, Math.min(waitNanos, nextCheckNanos))));
     if (signal == null) {
-      Status trouble = check(last);
-      if (trouble != null) {
-        failed(trouble);
+      Status failure = checkForStall(last);
+      if (failure != null) {
+        onFailure(failure);
       }
       return null;
     }
     if (signal.end() != null) {
-      ended(signal.end(), last);
+      onStreamEnded(signal.end(), last);
       return null;
     }
-    return received(signal.response(), last);
+    return onResponse(signal.response(), last);
   }
 
-  private Status check(LastRevision last) {
+  private Status checkForStall(LastRevision last) {
     try {
-      return guard.check(head.created(), last.revision());
+      return stallDetector.check(head.created(), last.revision());
     } catch (LostPlaceException e) {
-      refuseOtherCluster();
+      failIfOtherCluster();
       throw e;
     }
   }
 
-  /** Why the member does not answer at present; null if it does. */
+  /** Returns why the member does not respond at present, or null if it does. */
   public String outage() {
     return !streams.isEmpty() && head != null && head.created()
         ? null
         : "etcd member " + member + " does not answer: " + EtcdErrors.text(lastFailure);
   }
 
-  private void turnTo(WatchStream next) {
+  private void switchTo(WatchStream next) {
     if (next != head) {
       head = next;
-      joined = false;
-      guard.opened();
+      historyVerified = false;
+      stallDetector.reset();
     }
   }
 
-  private List<RevisionEvents> received(WatchResponse response, LastRevision last) {
+  private List<RevisionEvents> onResponse(WatchResponse response, LastRevision last) {
     checkCluster(response.getHeader(), last);
     newestRevision = response.getHeader().getRevision();
     if (response.getCompactRevision() > last.revision()) {
-      refuseOtherCluster();
+      failIfOtherCluster();
       throw errors.compacted(last.revision() + 1, response.getCompactRevision());
     }
     if (response.getCanceled()) {
-      failed(WatchErrors.cancelled(response));
+      onFailure(WatchErrors.cancelled(response));
       return null;
     }
-    guard.heard(response, last.revision());
+    stallDetector.onResponse(response, last.revision());
     streams.readAhead(response.getHeader().getRevision());
-    List<RevisionEvents> revisions = head.complete(response);
+    List<RevisionEvents> revisions = head.assemble(response);
     if (revisions.isEmpty() || newest(revisions) < last.revision()) {
       return List.of();
     }
-    if (!joined && !last.continuedBy(revisions)) {
-      refuseOtherCluster();
+    if (!historyVerified && !last.continuedBy(revisions)) {
+      failIfOtherCluster();
       Status changed = Status.ABORTED.withDescription("revision " + last + " has changed");
-      doubt(changed, errors.rewritten(last.revision()));
+      retryOrThrow(changed, errors.rewritten(last.revision()));
       return null;
     }
-    joined = true;
+    historyVerified = true;
     recognizeCluster(last, revisions);
     revisions.stream()
         .filter(each -> each.revision() == last.revision())
@@ -176,10 +191,12 @@ public final class MemberWatch implements RevisionWatch {
         revisions.stream().filter(each -> each.revision() > last.revision()).toList();
     if (hasGap(last.revision(), unread)) {
       Status gap = Status.DATA_LOSS.withDescription("revisions are missing after " + last);
-      doubt(gap, errors.skipped(last.revision()));
+      retryOrThrow(gap, errors.skipped(last.revision()));
       return null;
     }
-    doubts = unread.isEmpty() ? doubts : 0;
+    if (!unread.isEmpty()) {
+      suspectResponses = 0;
+    }
     return unread;
   }
 
@@ -192,91 +209,97 @@ public final class MemberWatch implements RevisionWatch {
     return revisions.get(revisions.size() - 1).revision();
   }
 
-  private void ended(Status status, LastRevision last) {
+  private void onStreamEnded(Status status, LastRevision last) {
     if (WatchErrors.tooLarge(status)) {
-      doubt(status, errors.tooLarge(last.revision() + 1, status));
+      retryOrThrow(status, errors.tooLarge(last.revision() + 1, status));
     } else {
-      failed(status);
+      onFailure(status);
     }
   }
 
-  /** Tries again after an answer that may be wrong, until it has come often enough. */
-  private void doubt(Status status, RsmException proven) {
-    if (++doubts >= PROOF) {
-      throw proven;
+  /**
+   * Reopens the watch after an error that may be transient, and throws once it has recurred too
+   * often.
+   */
+  private void retryOrThrow(Status status, RsmException fatal) {
+    if (++suspectResponses >= MAX_SUSPECT_RESPONSES) {
+      throw fatal;
     }
-    watchAgain(status);
+    reopen(status);
   }
 
-  private void failed(Status status) {
+  private void onFailure(Status status) {
     if (closed.getCount() > 0 && EtcdErrors.hopeless(status)) {
-      doubt(status, EtcdErrors.refused("the watch", "member " + member, status));
+      retryOrThrow(status, EtcdErrors.refused("the watch", "member " + member, status));
     } else {
-      watchAgain(status);
+      reopen(status);
     }
   }
 
-  private void watchAgain(Status status) {
+  private void reopen(Status status) {
     if (closed.getCount() == 0) {
       return;
     }
     streams.clear();
     lastFailure = status;
     long now = System.nanoTime();
-    retryAtNanos = now + retry.failed(now);
+    retryAtNanos = now + backoff.failed(now);
     member.reconnect(status);
     LOG.info("etcd member {}: {}; reopening the watch", member, EtcdErrors.text(status));
-    if (retry.exhausted(now)) {
-      retry.succeeded();
-      throw EtcdErrors.unreachable("etcd member " + member, retry.limit(), status);
+    if (backoff.exhausted(now)) {
+      backoff.succeeded();
+      throw EtcdErrors.unreachable("etcd member " + member, backoff.limit(), status);
     }
   }
 
-  /** A restored cluster has another id: then the last revision tells whether it is the same one. */
+  /**
+   * Notes a different cluster ID. A restored cluster has a new ID too, so the digest of the last
+   * revision decides, if there is one.
+   */
   private void checkCluster(ResponseHeader header, LastRevision last) {
     String actual = Long.toHexString(header.getClusterId());
     if (clusterId == null) {
       clusterId = actual;
     }
-    otherId = clusterId.equals(actual) ? null : actual;
+    otherClusterId = clusterId.equals(actual) ? null : actual;
     if (last.digest() == 0) {
-      refuseOtherCluster();
+      failIfOtherCluster();
     }
   }
 
-  private void refuseOtherCluster() {
-    if (otherId != null) {
-      throw errors.otherCluster(otherId, clusterId);
+  private void failIfOtherCluster() {
+    if (otherClusterId != null) {
+      throw errors.otherCluster(otherClusterId, clusterId);
     }
   }
 
   private void recognizeCluster(LastRevision last, List<RevisionEvents> seen) {
-    if (otherId != null) {
+    if (otherClusterId != null) {
       if (seen.stream().map(LastRevision::of).noneMatch(last::equals)) {
-        refuseOtherCluster();
+        failIfOtherCluster();
       }
       LOG.warn(
           "etcd member {}: the history continues in cluster {}, which is a restored copy",
           member,
-          otherId);
-      clusterId = otherId;
-      otherId = null;
+          otherClusterId);
+      clusterId = otherClusterId;
+      otherClusterId = null;
     }
   }
 
-  /** Takes the member's cluster for the one that was read, whatever its id. */
+  /** Accepts the ID in the next response as that of the log's cluster. */
   public void trustCluster() {
     clusterId = null;
   }
 
-  /** Forgets the watches: {@link #next} goes on at another place. */
-  public void moveOn() {
+  /** Closes the streams, so that {@link #next} can continue at a different revision. */
+  public void reset() {
     streams.clear();
     head = null;
-    doubts = 0;
+    suspectResponses = 0;
   }
 
-  /** Ends a waiting {@link #next}. */
+  /** Also wakes up a waiting {@link #next}. */
   @Override
   public void close() {
     closed.countDown();

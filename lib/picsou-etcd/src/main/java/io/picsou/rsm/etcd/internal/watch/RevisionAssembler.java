@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Puts the revisions of one watch together from its responses. A response holds whole revisions,
- * unless it is a fragment: then the last revision may go on in the next one. Not thread-safe.
+ * Groups the events of one watch into revisions. A response holds whole revisions unless it is a
+ * fragment, whose last revision may continue in the next response. Not thread-safe.
  *
- * <p>etcd 3.4 and newer cut a response at about 2 MB if asked to; else a thousand old revisions
- * come as one message however large. jetcd's copy of etcd's schema lacks the two fields for that,
- * so they are written and read by number.
+ * <p>On request, etcd 3.4 and newer split responses into fragments of about 2 MB. Otherwise a
+ * thousand old revisions arrive as one message of any size. jetcd's copy of etcd's schema lacks the
+ * two fields for this feature, so they are written and read by field number.
  */
 public final class RevisionAssembler {
   private static final int REQUEST_FIELD = 8;
@@ -23,20 +23,20 @@ public final class RevisionAssembler {
   private long revision;
   private List<Event> events = new ArrayList<>();
 
-  /** Asks for fragments. */
-  public static WatchCreateRequest.Builder request(WatchCreateRequest.Builder request) {
+  /** Makes the request ask for fragmented responses. */
+  public static WatchCreateRequest.Builder withFragments(WatchCreateRequest.Builder request) {
     return request.setUnknownFields(
         UnknownFieldSet.newBuilder()
             .addField(REQUEST_FIELD, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
             .build());
   }
 
-  /** Whether the next response of the watch goes on where this one ends. */
-  public static boolean continues(WatchResponse response) {
+  /** Returns whether the next response of the watch continues this one. */
+  public static boolean isFragment(WatchResponse response) {
     return response.getUnknownFields().getField(RESPONSE_FIELD).getVarintList().contains(1L);
   }
 
-  /** The revisions that are complete with this response, in order. */
+  /** Adds a response, and returns the revisions that it completes, in order. */
   List<RevisionEvents> add(WatchResponse response) {
     List<RevisionEvents> complete = new ArrayList<>();
     for (Event event : response.getEventsList()) {
@@ -46,7 +46,7 @@ public final class RevisionAssembler {
       }
       events.add(event);
     }
-    if (!continues(response)) {
+    if (!isFragment(response)) {
       finish(complete);
     }
     return complete;

@@ -15,19 +15,24 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 /**
- * Tells a watch that has stalled from one that has nothing to say: when the watch is silent for too
- * long, it asks the member for its revision, off the reader's thread. A member that lags behind its
- * cluster is not in trouble: its own revision counts, so the question is a serializable read.
+ * Distinguishes a stalled watch from an idle one.
  *
- * <p>A member that is not even as far as the log was read either catches up, or its cluster was
- * restored or wiped. Only the whole cluster can tell, so then the question is a linearizable read.
- * Without a quorum it stays open. Not thread-safe.
+ * <p>When the watch has been silent for too long, the detector asynchronously probes the member for
+ * its revision. If the member is ahead of the reader twice in a row, the watch has stalled. The
+ * probe is a serializable read, because a member that merely lags behind its cluster is healthy.
+ *
+ * <p>A member that is below the last revision that was read is either catching up, or its cluster
+ * was restored or wiped. Only the quorum knows which, so the probe is then a linearizable read.
+ * Without a quorum, the detector keeps waiting. Not thread-safe.
  */
 final class StallDetector {
-  /** How often a question under way is looked at. */
+  /** How often a pending probe is checked for its result. */
   private static final long POLL_NANOS = 20_000_000;
 
-  /** How often the patience doubles: a huge first response may take its time. */
+  /**
+   * The timeout doubles after each stall, up to this many times, because a huge first response can
+   * be slow.
+   */
   private static final int MAX_DOUBLINGS = 5;
 
   private static final RangeRequest ANY_KEY =
@@ -35,71 +40,74 @@ final class StallDetector {
 
   private final EtcdMember member;
   private final WatchErrors errors;
-  private final Backoff retry;
+  private final Backoff backoff;
   private final long requestNanos;
   private final long stallNanos;
   private long silentSinceNanos;
-  private boolean behind;
+  private boolean watchBehind;
   private boolean memberLags;
-  private boolean urgent;
+  private boolean probeNow;
   private int stalls;
-  private ListenableFuture<RangeResponse> question;
+  private ListenableFuture<RangeResponse> probe;
 
-  StallDetector(EtcdConfig config, EtcdMember member, WatchErrors errors, Backoff retry) {
+  StallDetector(EtcdConfig config, EtcdMember member, WatchErrors errors, Backoff backoff) {
     this.member = member;
     this.errors = errors;
-    this.retry = retry;
+    this.backoff = backoff;
     this.requestNanos = config.getDuration(EtcdConfig.REQUEST_TIMEOUT).toNanos();
     this.stallNanos = config.getDuration(EtcdConfig.STALL_TIMEOUT).toNanos();
   }
 
-  /** A new watch was opened. */
-  void opened() {
+  /** Restarts the timeout, for a new watch. */
+  void reset() {
     silentSinceNanos = System.nanoTime();
-    behind = false;
+    watchBehind = false;
     memberLags = false;
-    urgent = false;
-    question = null;
+    probeNow = false;
+    probe = null;
   }
 
-  /** The watch has responded, while the log was read up to a revision. */
-  void heard(WatchResponse response, long lastRead) {
-    opened();
-    memberIsAt(response.getHeader().getRevision(), lastRead);
+  /** Records a response of the watch, at a time when the log was read up to {@code lastRead}. */
+  void onResponse(WatchResponse response, long lastRead) {
+    reset();
+    updateMemberRevision(response.getHeader().getRevision(), lastRead);
     if (response.getEventsCount() > 0) {
       stalls = 0;
     }
     if (stalls == 0) {
-      retry.succeeded();
+      backoff.succeeded();
     }
   }
 
-  private void memberIsAt(long revision, long lastRead) {
+  private void updateMemberRevision(long revision, long lastRead) {
     boolean lags = revision < lastRead;
-    urgent = lags && !memberLags;
+    probeNow = lags && !memberLags;
     memberLags = lags;
   }
 
-  /** How long the watch may stay silent until the next {@link #check}. */
+  /** Returns the time until the next {@link #check} is due. */
   long nextCheckNanos(boolean created) {
-    return question != null ? POLL_NANOS : silentSinceNanos + patience(created) - System.nanoTime();
+    return probe != null
+        ? POLL_NANOS
+        : silentSinceNanos + timeoutNanos(created) - System.nanoTime();
   }
 
-  private long patience(boolean created) {
-    if (urgent) {
+  private long timeoutNanos(boolean created) {
+    if (probeNow) {
       return 0;
     }
     return created ? stallNanos << Math.min(stalls, MAX_DOUBLINGS) : requestNanos;
   }
 
   /**
-   * Looks after a watch that said nothing; returns what is wrong with it, null if nothing is.
+   * Checks a silent watch. Returns why it must be reopened, or null if it is healthy so far.
    *
-   * @throws RsmException if the cluster has gone back behind the last revision that was read
+   * @param created whether etcd has confirmed the watch
+   * @throws RsmException if the cluster has gone back to before the last revision that was read
    */
   Status check(boolean created, long lastRead) {
-    if (question != null && question.isDone()) {
-      return judge(lastRead);
+    if (probe != null && probe.isDone()) {
+      return evaluateProbe(lastRead);
     }
     if (nextCheckNanos(created) > 0) {
       return null;
@@ -107,33 +115,33 @@ final class StallDetector {
     if (!created) {
       return Status.DEADLINE_EXCEEDED.withDescription("no answer to the watch request");
     }
-    urgent = false;
-    question = member.kvAsync().range(ANY_KEY.toBuilder().setSerializable(!memberLags).build());
+    probeNow = false;
+    probe = member.kvAsync().range(ANY_KEY.toBuilder().setSerializable(!memberLags).build());
     return null;
   }
 
-  private Status judge(long lastRead) {
-    Future<RangeResponse> answer = question;
-    question = null;
+  private Status evaluateProbe(long lastRead) {
+    Future<RangeResponse> response = probe;
+    probe = null;
     silentSinceNanos = System.nanoTime();
     try {
-      long revision = answer.get().getHeader().getRevision();
+      long revision = response.get().getHeader().getRevision();
       if (revision > lastRead) {
-        return stillBehind(revision, lastRead + 1);
+        return onWatchBehind(revision, lastRead + 1);
       }
       if (memberLags && revision < lastRead) {
         throw errors.wentBack(lastRead, revision);
       }
-      memberIsAt(revision, lastRead);
+      updateMemberRevision(revision, lastRead);
       stalls = 0;
-      behind = false;
-      retry.succeeded();
+      watchBehind = false;
+      backoff.succeeded();
       return null;
     } catch (ExecutionException | CancellationException e) {
       Status status = Status.fromThrowable(e);
       return memberLags && lacksQuorum(status) ? null : status;
     } catch (InterruptedException e) {
-      throw new IllegalStateException("waited for an answer that is there", e);
+      throw new IllegalStateException("interrupted although the probe was complete", e);
     }
   }
 
@@ -143,14 +151,17 @@ final class StallDetector {
         || status.getCode() == Status.Code.UNAVAILABLE;
   }
 
-  /** The watch gets as much time again before it is called stalled. */
-  private Status stillBehind(long revision, long cursor) {
-    if (!behind) {
-      behind = true;
+  /** Gives the watch one more timeout before it counts as stalled. */
+  private Status onWatchBehind(long revision, long nextRevision) {
+    if (!watchBehind) {
+      watchBehind = true;
       return null;
     }
     stalls++;
     return Status.ABORTED.withDescription(
-        "the watch is silent before revision " + cursor + " and the member is at " + revision);
+        "the watch is silent before revision "
+            + nextRevision
+            + " and the member is at "
+            + revision);
   }
 }

@@ -12,20 +12,23 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Says why a member's log cannot be read on, and what to do about it. Immutable. */
+/**
+ * Builds the exceptions that explain why a member's log cannot be read any further, and what to do
+ * about it. Immutable.
+ */
 public record WatchErrors(EtcdConfig config, EtcdMember member) {
   /** Go's gRPC writes a status into etcd's cancel reasons like this. */
   private static final Pattern GO_STATUS = Pattern.compile("code = (\\w+) desc = (.*)");
 
-  /** What a user may do about a lost place. */
-  public static final String GO_ON =
+  /** The advice for a reader that has lost its offset. */
+  public static final String RESUME_ADVICE =
       " No wrong entry was delivered. To resume with a snapshot, upgrade all connectors of"
           + " this log and set "
           + EtcdConfig.ON_COMPACTION
           + "="
           + EtcdConfigDefinition.SNAPSHOT;
 
-  /** The status behind a watch that etcd cancelled; its reason is mere text. */
+  /** Recovers the status of a watch that etcd has cancelled, which etcd reports only as text. */
   public static Status cancelled(WatchResponse response) {
     String reason = response.getCancelReason();
     Matcher status = GO_STATUS.matcher(reason);
@@ -44,7 +47,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
   /** Whether a response was larger than this client accepts. */
   static boolean tooLarge(Status status) {
     return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
-        && EtcdErrors.says(status, "exceeds maximum size");
+        && EtcdErrors.contains(status, "exceeds maximum size");
   }
 
   RsmException tooLarge(long revision, Status status) {
@@ -68,20 +71,20 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
             + EtcdConfig.ENDPOINTS
             + ", unless the cluster was replaced; then run etcdctl put picsou/applied/snapshot/NAME"
             + " begin there, where NAME is the log's rsm.id, and start the task again."
-            + GO_ON,
+            + RESUME_ADVICE,
         false);
   }
 
-  public RsmException compacted(long cursor, long compactRevision) {
+  public RsmException compacted(long nextRevision, long compactRevision) {
     return new LostPlaceException(
-        "revision " + cursor + " was compacted",
+        "revision " + nextRevision + " was compacted",
         "etcd member %s has compacted its history up to revision %d, but revision %d was not read"
-                .formatted(member, compactRevision, cursor)
+                .formatted(member, compactRevision, nextRevision)
             + " yet."
-            + GO_ON);
+            + RESUME_ADVICE);
   }
 
-  /** A watch leaves revisions out, again and again. */
+  /** Returns the error for a watch that repeatedly skips revisions. */
   RsmException skipped(long revision) {
     return new LostPlaceException(
         "revisions after " + revision + " are missing",
@@ -89,20 +92,23 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
                     + " endpoint")
                 .formatted(member, revision)
             + " hashkv)."
-            + GO_ON);
+            + RESUME_ADVICE);
   }
 
-  /** The last revision that was read has other events now. */
+  /** Returns the error for a last revision whose events have changed. */
   RsmException rewritten(long revision) {
     return new LostPlaceException(
         "revision " + revision + " has changed: the cluster was " + LostPlaceException.REWRITTEN,
         "etcd member %s shows other changes at revision %d than were read there before:"
                 .formatted(member, revision)
             + " its cluster was restored from a backup or wiped, and has used revisions again."
-            + GO_ON);
+            + RESUME_ADVICE);
   }
 
-  /** The whole cluster, not just the member, is not as far as the log was read. */
+  /**
+   * Returns the error for a cluster, and not just a member, that is below the last revision that
+   * was read.
+   */
   RsmException wentBack(long revision, long clusterRevision) {
     if (revision == config.baseRevision()) {
       return RsmException.fatal(
@@ -119,6 +125,6 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
         "The cluster of etcd member %s is at revision %d, but was read up to revision %d before: it"
                 .formatted(member, clusterRevision, revision)
             + " was restored from a backup or wiped, and will use revisions again."
-            + GO_ON);
+            + RESUME_ADVICE);
   }
 }

@@ -18,26 +18,26 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One watch over a member's whole key space, from a revision on, until anything goes wrong; it
- * never resumes by itself. It takes only a few responses that nobody has polled, so a slow consumer
- * is felt by etcd and not by the heap. One thread polls; {@link #close} may come from any thread.
+ * One gRPC watch on a member, from a revision until its first failure. It never reconnects. It
+ * buffers only a few responses, so a slow consumer causes backpressure on etcd instead of filling
+ * the heap. One thread polls it, but any thread may call {@link #close}.
  *
- * <p>etcd sends old revisions from its store in batches, new ones as they come. It says that
- * revisions were compacted only if a batch begins <em>before</em> the compacted revision. A batch
- * that begins exactly there may lack deletes. So the watch begins one revision early, and only its
- * first batch from the store counts.
+ * <p>etcd sends old revisions from its store in batches, and new ones as they happen. It reports a
+ * compaction only if a batch starts <em>before</em> the compacted revision. A batch that starts
+ * exactly there may silently lack deletes. The watch therefore starts one revision early, and only
+ * its first batch from the store is trusted. A later batch needs a new stream.
  */
 public final class WatchStream implements AutoCloseable {
-  /** How many responses may wait here: the word that the watch exists, and one with events. */
-  private static final int AHEAD = 2;
+  /** How many responses may be buffered: the confirmation of the watch, and one with events. */
+  private static final int MAX_BUFFERED = 2;
 
-  /** How many may wait while they are small, as those with single new revisions are. */
-  private static final int SMALL_AHEAD = 16;
+  /** The limit while responses are small, as those with a single new revision are. */
+  private static final int MAX_BUFFERED_SMALL = 16;
 
   private static final int SMALL_BYTES = 64 << 10;
 
   /** How many old revisions etcd sends at a time. */
-  private static final long BATCH = 1000;
+  private static final long BATCH_REVISIONS = 1000;
 
   /** The first revision with events. It has no deletes that could be missing. */
   private static final long FIRST_WRITE = 2;
@@ -50,26 +50,26 @@ public final class WatchStream implements AutoCloseable {
   private final long from;
   private final KeyInterval keys;
   private final RevisionAssembler assembler = new RevisionAssembler();
-  // Bounded by flow control: responses are asked for one by one as they are polled.
+  // Bounded by flow control, because responses are requested only as earlier ones are polled.
   private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
   private volatile ClientCallStreamObserver<WatchRequest> call;
   private volatile boolean closed;
-  private int asked = AHEAD;
+  private int requested = MAX_BUFFERED;
   private boolean created;
-  private boolean served;
+  private boolean firstBatchDone;
   private boolean withinBatch;
   private long end;
 
-  /** Opens a watch for a revision and those after it; it shows the one before as well. */
+  /** Opens a watch on all keys from a revision onwards. It also delivers the revision before. */
   WatchStream(EtcdMember member, long from) {
     this(member, from, ALL_KEYS);
   }
 
-  /** As the other constructor, but shows the changes of some keys only. */
+  /** Opens a watch on one key range. */
   public WatchStream(EtcdMember member, long from, KeyInterval keys) {
     this.from = from;
     this.keys = keys;
-    this.end = start() + BATCH;
+    this.end = start() + BATCH_REVISIONS;
     member.watch().watch(new Receiver());
     call.onNext(WatchRequest.newBuilder().setCreateRequest(request()).build());
   }
@@ -80,71 +80,75 @@ public final class WatchStream implements AutoCloseable {
             .setKey(keys.requestKey())
             .setRangeEnd(keys.requestEnd())
             .setStartRevision(start());
-    return RevisionAssembler.request(request);
+    return RevisionAssembler.withFragments(request);
   }
 
   private long start() {
     return Math.max(FIRST_WRITE, from - 1);
   }
 
-  /** Whether this watch is the one to get a revision from. */
+  /** Returns whether this stream can be trusted to deliver the revision. */
   boolean covers(long revision) {
     return from <= revision && revision < end;
   }
 
-  /** The first revision that has to come from another watch, as far as is known now. */
+  /** Returns the first revision that must come from another stream, as far as is known now. */
   long end() {
     return end;
   }
 
-  /** Whether etcd has confirmed the watch, as far as polled. */
+  /** Returns whether etcd's confirmation of the watch has been polled. */
   public boolean created() {
     return created;
   }
 
-  /** The next response or the end, which comes once; null if the time is up. */
+  /**
+   * Returns the next response, or the end of the stream, which is returned only once. Returns null
+   * on a timeout.
+   */
   public Signal poll(Duration timeout) throws InterruptedException {
     Signal signal = signals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     if (signal != null && signal.response() != null) {
       created = true;
-      asked--;
-      askFor(signal.response().getSerializedSize() < SMALL_BYTES ? SMALL_AHEAD : AHEAD);
+      requested--;
+      requestUpTo(
+          signal.response().getSerializedSize() < SMALL_BYTES ? MAX_BUFFERED_SMALL : MAX_BUFFERED);
     }
     return signal;
   }
 
-  /** Asks for so many responses that half of the limit is under way at least. */
-  private void askFor(int limit) {
-    if (asked <= limit / 2) {
-      call.request(limit - asked);
-      asked = limit;
+  /** Refills the flow control window once half of it is used. */
+  private void requestUpTo(int limit) {
+    if (requested <= limit / 2) {
+      call.request(limit - requested);
+      requested = limit;
     }
   }
 
-  /** Asks how far etcd has got; it answers without events. */
-  public void askProgress() {
+  /** Requests a progress notification, which is a response without events. */
+  public void requestProgress() {
     call.onNext(
         WatchRequest.newBuilder()
             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
             .build());
   }
 
-  /** The revisions that are complete with a polled response. */
-  public List<RevisionEvents> complete(WatchResponse response) {
+  /** Returns the revisions that a polled response completes. */
+  public List<RevisionEvents> assemble(WatchResponse response) {
     if (response.getEventsCount() == 0) {
       return List.of();
     }
     long newest = response.getHeader().getRevision();
-    if (keys.equals(ALL_KEYS) && served && !withinBatch && revision(response, 0) < newest) {
-      // The reader was too slow for new revisions, and etcd has turned to its store again.
+    if (keys.equals(ALL_KEYS) && firstBatchDone && !withinBatch && revision(response, 0) < newest) {
+      // The reader has fallen behind, so etcd is sending batches from its store again.
       end = from;
       return List.of();
     }
-    withinBatch = RevisionAssembler.continues(response);
+    withinBatch = RevisionAssembler.isFragment(response);
     if (!withinBatch) {
       long last = revision(response, response.getEventsCount() - 1);
       end = last < newest ? last + 1 : Long.MAX_VALUE;
-      served = true;
+      firstBatchDone = true;
     }
     return assembler.add(response);
   }
@@ -156,7 +160,7 @@ public final class WatchStream implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    // gRPC cannot cancel on a connection that is gone, and would keep what was not asked for.
+    // On a dead connection gRPC cannot cancel the call, and would retain the unrequested responses.
     call.request(Integer.MAX_VALUE);
     call.cancel("the reader does not need this watch any longer", null);
   }
@@ -165,7 +169,7 @@ public final class WatchStream implements AutoCloseable {
     @Override
     public void beforeStart(ClientCallStreamObserver<WatchRequest> started) {
       call = started;
-      started.disableAutoRequestWithInitial(AHEAD);
+      started.disableAutoRequestWithInitial(MAX_BUFFERED);
     }
 
     @Override

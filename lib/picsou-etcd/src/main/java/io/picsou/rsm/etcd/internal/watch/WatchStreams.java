@@ -5,39 +5,45 @@ import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
- * The watches that read a member's log on. While the reader keeps up there is one. While it is far
- * behind there are several side by side, because etcd serves each one only a thousand old revisions
- * about five times a second. One thread uses them; {@link #close} may come from any thread.
+ * The watch streams of one member, ordered by revision. There is one stream while the reader keeps
+ * up. While it is far behind, several run in parallel, because etcd serves each one only a thousand
+ * old revisions about five times per second. One thread uses it, but any thread may call {@link
+ * #close}.
  */
 final class WatchStreams implements AutoCloseable {
   private final EtcdMember member;
-  private final int most;
+  private final int maxStreams;
   private final Deque<WatchStream> streams = new ConcurrentLinkedDeque<>();
 
-  WatchStreams(EtcdMember member, int most) {
+  WatchStreams(EtcdMember member, int maxStreams) {
     this.member = member;
-    this.most = most;
+    this.maxStreams = maxStreams;
   }
 
   boolean isEmpty() {
     return streams.isEmpty();
   }
 
-  /** The watch that has the revision at the cursor, opened if there is none; ends those before. */
-  WatchStream at(long cursor) {
+  /**
+   * Returns the stream that covers a revision, and opens one if necessary. Earlier streams are
+   * closed.
+   */
+  WatchStream at(long revision) {
     WatchStream head = null;
     for (WatchStream each : streams) {
-      head = each.covers(cursor) ? each : head;
+      if (each.covers(revision)) {
+        head = each;
+      }
     }
     while (!streams.isEmpty() && streams.getFirst() != head) {
       streams.removeFirst().close();
     }
-    return head == null ? open(cursor) : head;
+    return head == null ? open(revision) : head;
   }
 
-  /** Opens further watches behind the last one, as far as the member's revisions go. */
+  /** Opens more streams after the last one, up to the member's revision. */
   void readAhead(long memberRevision) {
-    while (streams.size() < most && streams.getLast().end() <= memberRevision) {
+    while (streams.size() < maxStreams && streams.getLast().end() <= memberRevision) {
       open(streams.getLast().end());
     }
   }
@@ -48,7 +54,7 @@ final class WatchStreams implements AutoCloseable {
     return opened;
   }
 
-  /** Ends all watches, so that the next one is opened anew. */
+  /** Closes and removes all streams, so that the next call opens a new one. */
   void clear() {
     close();
     streams.clear();
@@ -56,7 +62,7 @@ final class WatchStreams implements AutoCloseable {
 
   @Override
   public void close() {
-    // Each by itself: a watch whose connection is gone still holds what nobody has polled.
+    // Close each stream, because even one with a dead connection still holds unpolled responses.
     streams.forEach(WatchStream::close);
   }
 }
