@@ -12,7 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** Clients of a cluster that write one new key after the other, and never pause. */
+/**
+ * Clients that keep writing new keys to a cluster without a pause.
+ */
 public final class BusyClients implements AutoCloseable {
   static final String VALUE = "kept";
 
@@ -24,7 +26,9 @@ public final class BusyClients implements AutoCloseable {
   private final List<CompletableFuture<Void>> clients = new ArrayList<>();
   private volatile boolean closed;
 
-  /** Returns when they are at work. */
+  /**
+ * Starts the clients, and returns once they are writing.
+ */
   public BusyClients(EtcdClient client, String prefix) {
     this.prefix = prefix;
     for (int i = 0; i < CLIENTS; i++) {
@@ -39,7 +43,9 @@ public final class BusyClients implements AutoCloseable {
     }
   }
 
-  /** All that they have written. */
+  /**
+ * Returns all keys that they have written.
+ */
   public List<String> keys() {
     assertThat(closed).as("the clients have ended").isTrue();
     return IntStream.rangeClosed(1, written.get()).mapToObj(i -> prefix + i).toList();

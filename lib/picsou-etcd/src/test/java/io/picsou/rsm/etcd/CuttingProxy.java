@@ -13,8 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A TCP proxy that cuts connections: on demand, or each one after a random number of bytes. It also
- * can freeze the connections there are, so that they stay open and silent. Thread-safe.
+ * A TCP proxy that cuts connections, either on demand or after a random number of bytes. It can also freeze the existing connections, so that they stay open but silent. Thread-safe.
  */
 public final class CuttingProxy implements AutoCloseable {
   private final ServerSocket server;
@@ -26,7 +25,9 @@ public final class CuttingProxy implements AutoCloseable {
   private final Random random;
   private volatile int cutAfterBytes;
 
-  /** A connection of a client and the one to the target. */
+  /**
+ * A client's connection, and the matching connection to the target.
+ */
   private record Pair(Socket client, Socket target, long[] budget, boolean[] frozen) {
     void cut() {
       try (client;
@@ -40,7 +41,9 @@ public final class CuttingProxy implements AutoCloseable {
     }
   }
 
-  /** A proxy to a port of this machine that cuts nothing yet. */
+  /**
+ * Starts a proxy to a local port. It cuts nothing yet.
+ */
   public CuttingProxy(int targetPort, long seed) throws IOException {
     this.targetPort = targetPort;
     this.random = new Random(seed);
@@ -53,7 +56,9 @@ public final class CuttingProxy implements AutoCloseable {
     return "http://127.0.0.1:" + server.getLocalPort();
   }
 
-  /** From now on each new connection is cut after at most so many bytes from the target; 0: not. */
+  /**
+ * Cuts each new connection after at most this many bytes from the target. 0 disables that.
+ */
   public void cutAfter(int bytes) {
     cutAfterBytes = bytes;
   }
@@ -63,7 +68,9 @@ public final class CuttingProxy implements AutoCloseable {
     pairs.forEach(this::drop);
   }
 
-  /** Connections that exist now stay open, but nothing passes any more. */
+  /**
+ * Keeps the existing connections open, but stops forwarding their data.
+ */
   public void freezeAll() {
     pairs.forEach(pair -> pair.frozen()[0] = true);
   }
@@ -102,8 +109,8 @@ public final class CuttingProxy implements AutoCloseable {
       client.close();
       return;
     }
-    int most = cutAfterBytes;
-    long budget = most == 0 ? Long.MAX_VALUE : 1 + random.nextInt(most);
+    int maxBytes = cutAfterBytes;
+    long budget = maxBytes == 0 ? Long.MAX_VALUE : 1 + random.nextInt(maxBytes);
     Pair pair = new Pair(client, target, new long[] {budget}, new boolean[1]);
     pairs.add(pair);
     connections.incrementAndGet();

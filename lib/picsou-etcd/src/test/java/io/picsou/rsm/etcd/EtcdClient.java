@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** What tests write to and read from etcd, in short words. */
+/**
+ * A small synchronous etcd client for tests, with strings as keys and values.
+ */
 public final class EtcdClient implements AutoCloseable {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
@@ -32,7 +34,9 @@ public final class EtcdClient implements AutoCloseable {
     this(endpoint, Map.of());
   }
 
-  /** A client of one member, with a login or the like. */
+  /**
+ * Connects to one member with additional settings, such as a user.
+ */
   public EtcdClient(String endpoint, Map<String, String> settings) {
     member = EtcdCluster.connect(endpoint, settings);
   }
@@ -61,11 +65,13 @@ public final class EtcdClient implements AutoCloseable {
 
   /** Reads one key; its version is 0 if it is absent. */
   public KeyValue get(String key) {
-    RangeResponse answer = member.kv().range(RangeRequest.newBuilder().setKey(bytes(key)).build());
-    return answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
+    RangeResponse response = member.kv().range(RangeRequest.newBuilder().setKey(bytes(key)).build());
+    return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
   }
 
-  /** The seconds for which a lease was granted; 0 if it has ended. */
+  /**
+ * Returns the granted TTL of a lease in seconds, or 0 if it has expired.
+ */
   public long grantedTtl(long lease) {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
     return Futures.getUnchecked(member.leaseAsync().leaseTimeToLive(request)).getGrantedTTL();
@@ -87,30 +93,40 @@ public final class EtcdClient implements AutoCloseable {
         .getRevision();
   }
 
-  /** Creates a lease of some seconds, and returns its id. */
+  /**
+ * Grants a lease, and returns its ID.
+ */
   public long grant(long seconds) {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
     return Futures.getUnchecked(member.leaseAsync().leaseGrant(request)).getID();
   }
 
-  /** Has a lease begin anew; false if it has ended. */
+  /**
+ * Renews a lease. Returns false if it has expired.
+ */
   public boolean renew(long lease) {
     return Futures.getUnchecked(member.keepAlive(lease)).getTTL() > 0;
   }
 
-  /** Whether a lease has not ended. */
+  /**
+ * Returns whether a lease exists and has not expired.
+ */
   public boolean isAlive(long lease) {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
     return Futures.getUnchecked(member.leaseAsync().leaseTimeToLive(request)).getTTL() > 0;
   }
 
-  /** Ends a lease that has not ended, which deletes its keys. */
+  /**
+ * Revokes a live lease, which deletes its keys.
+ */
   public void revoke(long lease) {
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
     Futures.getUnchecked(member.leaseAsync().leaseRevoke(request));
   }
 
-  /** Puts a key that goes when a lease ends. */
+  /**
+ * Puts a key with a lease.
+ */
   public void put(String key, String value, long lease) {
     PutRequest.Builder put = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value));
     member.kv().put(put.setLease(lease).build());
@@ -151,7 +167,9 @@ public final class EtcdClient implements AutoCloseable {
         .compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 
-  /** The revision this member has got to. */
+  /**
+ * Returns the current revision of this member.
+ */
   public long revision() {
     return member
         .kv()
@@ -171,12 +189,14 @@ public final class EtcdClient implements AutoCloseable {
     return member.kv().range(request).getCount();
   }
 
-  /** Passes on all events behind a revision, and returns that of the last one. */
-  public long events(long after, Consumer<Event> taker) {
+  /**
+ * Passes all events after a revision to the consumer, and returns the revision of the last one.
+ */
+  public long events(long after, Consumer<Event> consumer) {
     RangeRequest anyKey = RangeRequest.newBuilder().setKey(ALL).build();
     long last = member.kv().range(anyKey).getHeader().getRevision();
     if (last > after) {
-      PastEvents.read(member, after, last, taker);
+      PastEvents.read(member, after, last, consumer);
     }
     return last;
   }
@@ -199,12 +219,14 @@ public final class EtcdClient implements AutoCloseable {
     return content;
   }
 
-  /** Passes on all keys, and returns the revision that they belong to. */
-  public long read(Consumer<KeyValue> taker) {
+  /**
+ * Passes all keys to the consumer, and returns the revision at which they were read.
+ */
+  public long read(Consumer<KeyValue> consumer) {
     RangeRequest all = RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
-    RangeResponse answer = member.kv().range(all);
-    answer.getKvsList().forEach(taker);
-    return answer.getHeader().getRevision();
+    RangeResponse response = member.kv().range(all);
+    response.getKvsList().forEach(consumer);
+    return response.getHeader().getRevision();
   }
 
   @Override

@@ -24,14 +24,14 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * A real etcd cluster of processes on this machine, with free ports and a directory of its own;
- * {@code scripts/install-etcd.sh} brings the program. Each member's output is in {@code
- * DIRECTORY/mI.log}. They die with this JVM at the latest. Not thread-safe.
+ * A real etcd cluster of local processes, with free ports and its own directory. {@code scripts/install-etcd.sh} installs etcd. The output of member I is in {@code DIRECTORY/mI.log}. The processes exit with this JVM at the latest. Not thread-safe.
  */
 public final class EtcdCluster implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-  /** Real servers on a busy machine need more than the ten seconds that waiting tests give them. */
+  /**
+ * Real servers on a busy machine need more than Awaitility's default timeout of ten seconds.
+ */
   static {
     Awaitility.setDefaultTimeout(START_TIMEOUT);
   }
@@ -66,10 +66,9 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a cluster that asks its clients who they are.
-   *
-   * @param clientSettings the {@link EtcdConfig} settings that an operator needs for it
-   */
+ * Starts a cluster that authenticates its clients.
+ * @param clientSettings the {@link EtcdConfig} settings with which an operator connects
+ */
   public static EtcdCluster start(
       Path directory, int members, Map<String, String> clientSettings, String... flags) {
     return start(new EtcdCluster(directory, members, clientSettings, List.of(flags)));
@@ -92,9 +91,8 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   /**
-   * Where etcd is: in the folder that {@code -Dpicsou.etcd} or {@code PICSOU_ETCD} names, on PATH,
-   * or where the install script of this checkout puts it.
-   */
+ * Finds one of etcd's programs: in the folder that {@code -Dpicsou.etcd} or {@code PICSOU_ETCD} names, on PATH, or where the install script of this checkout puts it.
+ */
   public static Path program(String name) {
     String folder = System.getProperty("picsou.etcd", System.getenv("PICSOU_ETCD"));
     Path chosen = folder == null ? null : Path.of(folder, name);
@@ -118,7 +116,9 @@ public final class EtcdCluster implements AutoCloseable {
     return new EtcdClient(endpoint(member), clientSettings);
   }
 
-  /** What an operator needs beside the address. */
+  /**
+ * Returns the settings that an operator needs in addition to the endpoint.
+ */
   Map<String, String> clientSettings() {
     return clientSettings;
   }
@@ -128,17 +128,23 @@ public final class EtcdCluster implements AutoCloseable {
     return IntStream.range(0, size()).mapToObj(this::endpoint).collect(Collectors.joining(","));
   }
 
-  /** The port that a member takes clients on. */
+  /**
+ * Returns the client port of a member.
+ */
   public int port(int member) {
     return clientPorts.get(member);
   }
 
-  /** Has a member stand still, with all its connections open. */
+  /**
+ * Suspends a member's process. Its connections stay open.
+ */
   public void pause(int member) {
     signal(member, "STOP");
   }
 
-  /** Has it go on. */
+  /**
+ * Resumes a suspended member.
+ */
   public void resume(int member) {
     signal(member, "CONT");
   }
@@ -149,10 +155,9 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   /**
-   * Replaces the data of all members by a backup.
-   *
-   * @param sameId whether the cluster has its id again, as one that is restored in place
-   */
+ * Restores all members from a backup.
+ * @param sameId whether the cluster keeps its ID, as one that is restored in place does
+ */
   public void restore(Path backup, boolean sameId) {
     killAll();
     String newToken = sameId ? token : UUID.randomUUID().toString();
@@ -189,7 +194,9 @@ public final class EtcdCluster implements AutoCloseable {
     restartAll(member);
   }
 
-  /** Starts killed members again together: a majority of them needs each other. */
+  /**
+ * Restarts killed members together, because none of them becomes ready without a quorum.
+ */
   public void restartAll(int... members) {
     for (int member : members) {
       if (processes[member].isAlive()) {
@@ -244,7 +251,9 @@ public final class EtcdCluster implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /** Ready: our own process is alive and answers a linearizable read. */
+  /**
+ * Waits until the member's own process is alive and answers a linearizable read.
+ */
   private void awaitReady(int member) {
     try (EtcdMember connection = connect(endpoint(member), clientSettings)) {
       Awaitility.await("etcd member " + member + ", see " + output(member))
@@ -261,7 +270,7 @@ public final class EtcdCluster implements AutoCloseable {
       return true;
     } catch (StatusRuntimeException e) {
       connection.reconnect(e.getStatus());
-      // With authentication on, to be asked for a user is an answer as well.
+      // With authentication enabled, a complaint about the missing user also shows that it is ready.
       return e.getStatus().getCode() == Status.Code.INVALID_ARGUMENT;
     }
   }

@@ -26,7 +26,7 @@ class EtcdConfigTest {
   }
 
   @Test
-  void aCommaTooManyIsNoPrefixOfEveryKey() {
+  void anExtraCommaDoesNotSelectAllKeys() {
     KeyIntervals carried = carried("app/,", ",app/tmp/,");
     assertThat(carried)
         .isEqualTo(
@@ -44,7 +44,7 @@ class EtcdConfigTest {
   }
 
   @Test
-  void carriesAllKeysByDefault() {
+  void replicatesAllKeysByDefault() {
     assertThat(carried("", "")).isEqualTo(KeyIntervals.ALL);
   }
 

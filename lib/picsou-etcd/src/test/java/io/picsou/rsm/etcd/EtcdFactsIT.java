@@ -28,7 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What this package takes for granted about etcd (docs/etcd.md), tried on the real one. */
+/**
+ * Verifies against a real etcd the assumptions that this module makes about it (docs/etcd.md).
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class EtcdFactsIT {
@@ -49,7 +51,7 @@ class EtcdFactsIT {
   }
 
   @Test
-  void revisionsAreDenseOverTheWholeKeySpace() throws Exception {
+  void revisionsAreContiguousOverTheWholeKeySpace() throws Exception {
     assertThat(client.revision()).isEqualTo(1);
     client.put("a", "1");
     client.delete("no such key");

@@ -30,7 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class EtcdHistoryIT {
-  /** The revision that {@link #writeAndRead} leaves behind: a put and a delete at once. */
+  /**
+ * The last revision that {@link #writeAndRead} writes. It has both a put and a delete.
+ */
   private static final int LAST = 6;
 
   @TempDir Path directory;
@@ -74,7 +76,9 @@ class EtcdHistoryIT {
     }
   }
 
-  /** Puts a backup in the place of the only member's data; nothing if there is none. */
+  /**
+ * Replaces the data of the only member with a backup, or wipes it if there is no backup.
+ */
   private void restore(Path backup) throws IOException {
     cluster.kill(0);
     Path data = directory.resolve("a/m0");
@@ -122,7 +126,7 @@ class EtcdHistoryIT {
 
   @ParameterizedTest
   @ValueSource(ints = {LAST - 1, LAST + 3})
-  void aWipedClusterThatUsesRevisionsAgainIsRefused(int puts) throws Exception {
+  void aWipedClusterThatReusesRevisionsIsRefused(int puts) throws Exception {
     writeAndRead();
     restore(null);
     write(puts);
@@ -148,7 +152,7 @@ class EtcdHistoryIT {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 8})
-  void aRunningReaderNoticesARestoredBackup(int puts) throws Exception {
+  void aRunningReaderDetectsARestoredBackup(int puts) throws Exception {
     client.put("first", "1");
     Path backup = backup();
     client.put("second", "1");
@@ -162,7 +166,7 @@ class EtcdHistoryIT {
   }
 
   @Test
-  void aBackupWithEverythingThatWasReadIsReadOn() throws Exception {
+  void resumesOnABackupThatHasEverythingThatWasRead() throws Exception {
     writeAndRead();
     Path backup = backup();
     client.put("lost", "1");
@@ -174,7 +178,7 @@ class EtcdHistoryIT {
   }
 
   @Test
-  void withoutADigestReadingGoesOnAndGetsOne() throws Exception {
+  void resumesWithoutADigestAndComputesOne() throws Exception {
     writeAndRead();
     write(1);
     String known = digest;
@@ -206,7 +210,7 @@ class EtcdHistoryIT {
 
   @ParameterizedTest
   @ValueSource(ints = {LAST - 1, LAST})
-  void aCompactionOfWhatWasReadIsNone(int compacted) throws Exception {
+  void aCompactionOfReadRevisionsIsNoError(int compacted) throws Exception {
     writeAndRead();
     client.compact(compacted);
     try (EtcdLogReader reader = open(LAST - 1)) {

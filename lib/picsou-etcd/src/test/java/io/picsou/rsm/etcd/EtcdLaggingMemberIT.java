@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member behind what was read from it, though the history of its cluster is whole. */
+/**
+ * A member lags behind what was read from it, although its cluster has lost no history.
+ */
 @Tag("slow")
 class EtcdLaggingMemberIT {
   @TempDir Path directory;
@@ -47,7 +49,7 @@ class EtcdLaggingMemberIT {
   }
 
   @Test
-  void aMemberBehindWhatWasReadIsWaitedForWhileNobodyCanTellWhy() throws Exception {
+  void waitsForALaggingMemberWhileThereIsNoQuorum() throws Exception {
     put(1, "a");
     Awaitility.await().until(() -> revision(0) == 2);
     cluster.pause(0);
@@ -71,7 +73,7 @@ class EtcdLaggingMemberIT {
   }
 
   @Test
-  void aReplacedMemberIsReadOnWhenItHasCaughtUp() throws Exception {
+  void resumesOnAReplacedMemberOnceItHasCaughtUp() throws Exception {
     for (int i = 0; i < 50; i++) {
       put(1, "k" + i);
     }
@@ -136,7 +138,9 @@ class EtcdLaggingMemberIT {
         .until(() -> request.call() != null);
   }
 
-  /** How far a log was read, as a source's offset has it. */
+  /**
+ * The position of a reader, as in a source's offset.
+ */
   private record Position(EtcdCluster cluster, long sequence, String clusterId, String digest) {
     EtcdLogReader open(int member, String... settings) {
       EtcdConfig config = ReaderRun.config(cluster.endpoint(member), settings);
@@ -151,7 +155,9 @@ class EtcdLaggingMemberIT {
     }
   }
 
-  /** Waits until another member leads, in case the one that led has stopped. */
+  /**
+ * Waits until another member is the leader, in case the old leader has stopped.
+ */
   private void awaitLeaderOf(int member) {
     try (EtcdClient client = new EtcdClient(cluster.endpoint(member))) {
       awaitAccepted(client::content);

@@ -75,7 +75,7 @@ class EtcdLogReaderIT {
 
   @Tag("slow")
   @Test
-  void aLiveWatchIsCutAgainAndAgain() throws Exception {
+  void survivesRepeatedCutsOfALiveWatch() throws Exception {
     try (EtcdLogReader reader = open(0);
         Writers writers = new Writers(cluster, 4, 1000, 3)) {
       List<Entry> entries = new ArrayList<>();
@@ -160,11 +160,11 @@ class EtcdLogReaderIT {
 
   @Tag("slow")
   @Test
-  void aSlowConsumerIsFeltByEtcdNotByTheHeap() throws Exception {
+  void aSlowConsumerCausesBackpressureAndDoesNotFillTheHeap() throws Exception {
     int count = 1200;
     String value = "x".repeat(50_000);
     client.put("first", value);
-    // Sixty megabytes as one message, if etcd were not asked for fragments.
+    // Without fragments, etcd would send 60 MB as one message.
     try (EtcdLogReader reader = open(0, EtcdConfig.MAX_MESSAGE, "4194304")) {
       assertDense(ReaderRun.entries(reader, 1), 1, 1);
       for (int i = 0; i < count; i++) {
@@ -185,7 +185,7 @@ class EtcdLogReaderIT {
   }
 
   @Test
-  void aMemberThatStaysAwayIsNamedWithTheSetting() {
+  void theErrorForAnUnreachableMemberNamesItAndTheSetting() {
     proxy.close();
     String endpoint = proxy.endpoint();
     EtcdConfig config = ReaderRun.config(endpoint, EtcdConfig.UNREACHABLE_TIMEOUT, "300");

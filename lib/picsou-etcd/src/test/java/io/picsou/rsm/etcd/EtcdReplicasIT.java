@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clusters of three members: the same log at each, and carried whole to another cluster. */
+/**
+ * Clusters of three members. Each member must produce the same log, and that log must reach another cluster intact.
+ */
 @Tag("slow")
 class EtcdReplicasIT {
   private static final int WRITES = 4000;
@@ -65,7 +67,7 @@ class EtcdReplicasIT {
   }
 
   @Test
-  void everyMemberGivesTheSameLogWhileOneIsKilled() throws Exception {
+  void everyMemberProducesTheSameLogWhileOneIsKilled() throws Exception {
     AtomicLong last = new AtomicLong(Long.MAX_VALUE);
     List<Future<List<Entry>>> readings = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -106,7 +108,7 @@ class EtcdReplicasIT {
   }
 
   @Test
-  void aMemberCutOffFromItsClusterJustHasNothingNew() throws Exception {
+  void aPartitionedMemberSimplyHasNoNewEntries() throws Exception {
     try (EtcdClient client = new EtcdClient(cluster.endpoint(0))) {
       client.put("a", "1");
     }
@@ -161,7 +163,9 @@ class EtcdReplicasIT {
     }
   }
 
-  /** Copies in many short lives of a reader and an applier, each starting where B says. */
+  /**
+ * Replicates with many short-lived readers and appliers, each of which resumes from the target's checkpoint.
+ */
   private static Callable<Void> copy(String from, String to, AtomicLong last) {
     return () -> {
       EtcdConfig target = ReaderRun.config(to, EtcdConfig.REQUEST_TIMEOUT, "2000");

@@ -28,15 +28,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Targets that refuse, wait, or are in trouble that passes. */
+/**
+ * Targets that refuse requests, respond slowly, or fail temporarily.
+ */
 @Tag("slow")
 class EtcdRequestsIT {
-  private static final Duration PATIENCE = Duration.ofMillis(300);
+  private static final Duration TIMEOUT = Duration.ofMillis(300);
 
   @TempDir Path directory;
 
   private static EtcdApplier prepare(String endpoints, String... more) {
-    return EtcdApplier.prepare(ReaderRun.config(endpoints, more), "a", PATIENCE);
+    return EtcdApplier.prepare(ReaderRun.config(endpoints, more), "a", TIMEOUT);
   }
 
   private static Frame put(long sequence, String value) {
@@ -63,7 +65,7 @@ class EtcdRequestsIT {
   }
 
   @Test
-  void takesTheNextMemberWhenOneIsALearner() throws Exception {
+  void switchesToTheNextMemberWhenOneIsALearner() throws Exception {
     Status refusal =
         Status.FAILED_PRECONDITION.withDescription("etcdserver: rpc not supported for learner");
     try (FakeMember learner = new FakeMember(observer -> observer.onError(refusal.asException()));
@@ -75,7 +77,9 @@ class EtcdRequestsIT {
     }
   }
 
-  /** A login costs etcd more than many requests, and a member in trouble has no time for that. */
+  /**
+ * A login costs etcd more than many requests, which an overloaded member cannot afford.
+ */
   @Test
   void logsInAgainOnlyIfTheMemberForgotTheToken() throws Exception {
     Queue<Status> failures = new ConcurrentLinkedQueue<>();
@@ -103,7 +107,7 @@ class EtcdRequestsIT {
   }
 
   @Test
-  void givesTheCallerItsThreadBackAndTheClusterItsTime() throws Exception {
+  void timesOutWithoutCancellingTheRequest() throws Exception {
     Queue<StreamObserver<RangeResponse>> unanswered = new ConcurrentLinkedQueue<>();
     try (FakeMember slow = new FakeMember(unanswered::add);
         EtcdApplier applier = prepare(slow.endpoint(), EtcdConfig.REQUEST_TIMEOUT, "60000")) {
@@ -117,7 +121,7 @@ class EtcdRequestsIT {
   }
 
   @Test
-  void goesOnOnceAFullTargetHasRoomAgain() throws Exception {
+  void resumesOnceAFullTargetHasSpaceAgain() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1, "--quota-backend-bytes", "4000000");
         EtcdClient client = new EtcdClient(cluster.endpoint(0));
         EtcdApplier applier = prepare(cluster.endpoint(0))) {

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 
 class EtcdRevisionTest {
   @Property(tries = 300)
-  void comesBackAsItWent(@ForAll("revisions") EtcdRevision revision) {
+  void survivesEncoding(@ForAll("revisions") EtcdRevision revision) {
     assertThat(EtcdRevision.decode(revision.encode())).isEqualTo(revision);
   }
 
   @Property(tries = 300)
-  void aPayloadCutShortIsRefusedOrShorter(@ForAll("revisions") EtcdRevision revision) {
+  void aTruncatedPayloadIsRefusedOrShorter(@ForAll("revisions") EtcdRevision revision) {
     byte[] whole = revision.encode();
     for (int length = 1; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
@@ -60,7 +60,7 @@ class EtcdRevisionTest {
   }
 
   @Test
-  void refusesWhatIsNoRevision() {
+  void refusesOtherPayloads() {
     for (String hex : List.of("", "02", "68656c6c6f", "0103", "0101ff", "010105")) {
       assertThatThrownBy(() -> EtcdRevision.decode(HexFormat.of().parseHex(hex)))
           .as(hex)

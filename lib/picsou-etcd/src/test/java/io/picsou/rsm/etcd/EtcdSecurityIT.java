@@ -18,12 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** etcd that asks who is there: users and passwords, TLS in both directions. */
+/**
+ * Authentication with users and passwords, and with mutual TLS.
+ */
 @Tag("slow")
 class EtcdSecurityIT {
   @TempDir Path directory;
 
-  /** There is also a user who may read all keys, and write none. */
+  /**
+ * Enables authentication, and also adds a user that may read all keys but write none.
+ */
   static void enableAuthentication(EtcdCluster cluster) {
     Etcdctl.addUser(cluster, "reader", List.of(), List.of(""));
     Etcdctl.enableAuthentication(cluster);
@@ -131,7 +135,7 @@ class EtcdSecurityIT {
   }
 
   @Test
-  void noLoginWhereOneIsNeededEndsInAnError() throws Exception {
+  void aMissingLoginIsAnError() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1)) {
       enableAuthentication(cluster);
       EtcdConfig config =
@@ -167,7 +171,7 @@ class EtcdSecurityIT {
           assertThat(ReaderRun.entries(reader, 1)).hasSize(1);
         }
       }
-      assertNotBelieved("other_etcd:" + cluster.port(0), settings);
+      assertUntrusted("other_etcd:" + cluster.port(0), settings);
       EtcdConfig stranger =
           ReaderRun.config(
               cluster.endpoint(0),
@@ -182,7 +186,7 @@ class EtcdSecurityIT {
   }
 
   /** The certificate is for other names. */
-  private static void assertNotBelieved(String address, Map<String, String> settings) {
+  private static void assertUntrusted(String address, Map<String, String> settings) {
     Map<String, String> all = new HashMap<>(settings);
     all.put(EtcdConfig.ENDPOINTS, "https://" + address);
     all.put(EtcdConfig.UNREACHABLE_TIMEOUT, "500");

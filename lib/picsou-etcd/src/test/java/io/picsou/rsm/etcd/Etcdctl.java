@@ -12,11 +12,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** What an operator does to a cluster by etcd's own tools. */
+/**
+ * Administers a test cluster with etcd's own command-line tools.
+ */
 public final class Etcdctl {
   private static final int LIMIT_SECONDS = 60;
 
-  /** By the settings that a client of this project has instead. */
+  /**
+ * The flags of etcdctl that correspond to the {@link EtcdConfig} settings.
+ */
   private static final Map<String, String> FLAGS =
       Map.of(
           EtcdConfig.USER, "user",
@@ -33,11 +37,10 @@ public final class Etcdctl {
   }
 
   /**
-   * Adds a user whose password is {@code secret}.
-   *
-   * @param written beginnings of the keys that it may read and write
-   * @param read of those that it may only read
-   */
+ * Adds a user whose password is {@code secret}.
+ * @param written the prefixes of the keys that it may read and write
+ * @param read the prefixes of the keys that it may only read
+ */
   public static void addUser(
       EtcdCluster cluster, String name, List<String> written, List<String> read) {
     ctl(cluster, "user", "add", name + ":secret");
@@ -56,14 +59,18 @@ public final class Etcdctl {
     return ctl(cluster, "user", "list").lines().anyMatch(name::equals);
   }
 
-  /** From now on nobody gets in without a name. */
+  /**
+ * Enables authentication.
+ */
   public static void enableAuthentication(EtcdCluster cluster) {
     ctl(cluster, "user", "add", "root:secret");
     // This also gives root its role.
     ctl(cluster, "auth", "enable");
   }
 
-  /** Makes a backup the data of a member that does not run. */
+  /**
+ * Restores a backup into the data directory of a stopped member.
+ */
   static void restore(Path backup, Path data, List<String> flags) {
     delete(data);
     List<String> command = new ArrayList<>(restoring());
@@ -72,7 +79,9 @@ public final class Etcdctl {
     run(command);
   }
 
-  /** Newer releases have a program of its own for that. */
+  /**
+ * Returns the restore command. Newer releases of etcd have a separate program for it.
+ */
   private static List<String> restoring() {
     try {
       return List.of(EtcdCluster.program("etcdutl").toString());
@@ -86,7 +95,9 @@ public final class Etcdctl {
     return ctl(cluster, "alarm", "list").contains("NOSPACE");
   }
 
-  /** Makes room in a full cluster whose history was compacted. */
+  /**
+ * Frees space in a full cluster whose history was compacted.
+ */
   public static void makeRoom(EtcdCluster cluster) {
     for (int member = 0; member < cluster.size(); member++) {
       ctl(cluster, member, "defrag");

@@ -18,7 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A member that answers transactions and reads as the test says, on a port of its own. */
+/**
+ * A fake etcd member on its own port, which responds to transactions and reads as the test defines.
+ */
 public final class FakeMember extends KVGrpc.KVImplBase implements AutoCloseable {
   final AtomicInteger asked = new AtomicInteger();
   final AtomicInteger logins = new AtomicInteger();
@@ -26,7 +28,9 @@ public final class FakeMember extends KVGrpc.KVImplBase implements AutoCloseable
   private final BiConsumer<RangeRequest, StreamObserver<RangeResponse>> reads;
   private final Server server;
 
-  /** A member of which only keys are read. */
+  /**
+ * Creates a member that serves only reads.
+ */
   FakeMember(Consumer<StreamObserver<RangeResponse>> reads) throws IOException {
     this(observer -> {}, (request, observer) -> reads.accept(observer));
   }

@@ -9,7 +9,9 @@ class IdlePaceTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private final IdlePace pace = new IdlePace(Duration.ofSeconds(1), Duration.ofSeconds(5));
 
-  /** How many seconds pass until the mark is written by itself. */
+  /**
+ * Returns how many seconds pass until a checkpoint without changes is due.
+ */
   private long pause(long from) {
     for (long second = 0; ; second++) {
       if (pace.due((from + second) * SECOND)) {
@@ -29,7 +31,7 @@ class IdlePaceTest {
   }
 
   @Test
-  void aWriteBeginsTheWaitAnew() {
+  void aWriteRestartsTheDelay() {
     assertThat(pace.due(0)).isFalse();
     pace.wroteChange();
     assertThat(pace.due(2 * SECOND)).isFalse();

@@ -39,7 +39,7 @@ class LastRevisionTest {
   }
 
   @Test
-  void knowsItsEventsAgain() {
+  void recognizesItsEvents() {
     List<Event> read = List.of(PUT, DELETE);
     assertThat(same(read, revision(6, DELETE), revision(7, PUT, DELETE), revision(8, PUT)))
         .isTrue();
@@ -50,7 +50,7 @@ class LastRevisionTest {
   }
 
   @Test
-  void tellsEveryFieldThatAllMembersReportAlike() {
+  void coversEveryFieldThatAllMembersReportIdentically() {
     List<Event> others =
         List.of(
             put(kv -> kv.setKey(EtcdClient.bytes("keyv")).setValue(EtcdClient.bytes("alue"))),
@@ -77,12 +77,12 @@ class LastRevisionTest {
   }
 
   @Property
-  void anyOtherTextMeansNotKnown(@ForAll String text) {
+  void anyOtherTextMeansAnUnknownDigest(@ForAll String text) {
     assertThat(LastRevision.stored(7, text)).isEqualTo(new LastRevision(7, 0));
   }
 
   @Test
-  void aRevisionThatIsNotKnownFitsEveryHistory() {
+  void anUnknownDigestMatchesEveryHistory() {
     String ofAnother = LastRevision.of(revision(6, PUT)).toString();
     for (String text : new String[] {null, ofAnother}) {
       LastRevision last = LastRevision.stored(7, text);

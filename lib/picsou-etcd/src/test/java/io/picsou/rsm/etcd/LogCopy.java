@@ -11,19 +11,20 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Carries the log of one cluster to another in a thread of its own, without a topic between. It
- * keeps its place when it is stopped.
+ * Replicates the log of one cluster to another in a background thread, without a topic. It keeps its offset when it is stopped.
  */
 public final class LogCopy implements AutoCloseable {
   static final String LOG = "a";
 
-  /** What was read, by sequence; replicas may share it to see that they read the same. */
+  /**
+ * The entries that were read, by sequence number. Replicas may share this map to verify that they read the same entries.
+ */
   final Map<Long, Entry> entries;
 
   private final String log;
   private final EtcdConfig source;
   private final EtcdConfig target;
-  private volatile EtcdPlace place = EtcdPlace.START;
+  private volatile EtcdPlace offset = EtcdPlace.START;
   private volatile Throwable failure;
   private volatile boolean stopped = true;
   private volatile String outage;
@@ -54,10 +55,12 @@ public final class LogCopy implements AutoCloseable {
     return EtcdConfig.of(settings);
   }
 
-  /** Another one that goes on where this one is, with other settings. */
+  /**
+ * Returns a new instance with other settings that resumes from this one's offset.
+ */
   LogCopy with(EtcdCluster from, int member, EtcdCluster to, String... more) {
     LogCopy next = new LogCopy(log, from, member, to, more);
-    next.place = place;
+    next.offset = offset;
     next.entries.putAll(entries);
     return next;
   }
@@ -70,11 +73,13 @@ public final class LogCopy implements AutoCloseable {
     return this;
   }
 
-  /** Entries that were read and not applied come again, as a topic gives them again. */
+  /**
+ * Entries that were read but not applied are delivered again, as they would be from a topic.
+ */
   private void run() {
-    NavigableMap<Long, EtcdPlace> places = new TreeMap<>(Map.of(place.sequence(), place));
+    NavigableMap<Long, EtcdPlace> places = new TreeMap<>(Map.of(offset.sequence(), offset));
     EtcdApplier applier = null;
-    try (EtcdLogReader reader = EtcdLogReader.open(source, log, place)) {
+    try (EtcdLogReader reader = EtcdLogReader.open(source, log, offset)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
       carry(reader, applier, places);
     } catch (InterruptedException | RuntimeException | Error e) {
@@ -82,7 +87,7 @@ public final class LogCopy implements AutoCloseable {
     }
     if (applier != null) {
       Map.Entry<Long, EtcdPlace> applied = places.floorEntry(applier.applied());
-      place = applied == null ? place : applied.getValue();
+      offset = applied == null ? offset : applied.getValue();
       applier.close();
     }
   }
@@ -99,8 +104,8 @@ public final class LogCopy implements AutoCloseable {
         repeat(applier::keepUp);
       }
       if (run != null) {
-        place = reader.place(run.last());
-        places.put(place.sequence(), place);
+        offset = reader.place(run.last());
+        places.put(offset.sequence(), offset);
       }
       outage = reader.outage();
     }
@@ -135,7 +140,9 @@ public final class LogCopy implements AutoCloseable {
     }
   }
 
-  /** Why it has ended; null if it goes on. */
+  /**
+ * Returns why it has failed, or null.
+ */
   public Throwable failure() {
     return failure;
   }
@@ -148,15 +155,19 @@ public final class LogCopy implements AutoCloseable {
   }
 
   EtcdPlace place() {
-    return place;
+    return offset;
   }
 
-  /** What the reader says that it waits for; null if it does not. */
+  /**
+ * Returns the reader's outage, or null.
+ */
   String outage() {
     return outage;
   }
 
-  /** Stops; {@link #start} goes on from there. */
+  /**
+ * Stops. {@link #start} resumes from there.
+ */
   @Override
   public void close() {
     stopped = true;

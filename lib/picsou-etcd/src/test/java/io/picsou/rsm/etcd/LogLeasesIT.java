@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** When a log carries leases, and that its replicas agree on every entry. */
+/**
+ * Verifies when a log carries leases, and that its replicas agree on every entry.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 class LogLeasesIT {
   private static final String NAME = "picsou/applied/sources/a";
@@ -109,7 +111,7 @@ class LogLeasesIT {
 
   @Test
   void theSwitchStopsReleasesWithoutLeases() {
-    // They take every value of this form for a marker, and fail if it is not of version 1.
+    // Those releases treat every value of this form as a marker, and fail unless it has version 1.
     assertThat(Marker.BEGIN_WITH_LEASES.toStringUtf8())
         .matches("v[0-9]{1,9} start=.*")
         .doesNotStartWith("v1 ");

@@ -22,29 +22,31 @@ final class ModelReplica {
 
   final List<Entry> log = new ArrayList<>();
   private final EtcdConfig config;
-  private final KeyIntervals carried;
+  private final KeyIntervals replicatedKeys;
   private final ModelSource source;
   private final Random random;
   private RevisionSequencer revisions;
   private Rounds rounds;
-  private EtcdPlace place = EtcdPlace.START;
+  private EtcdPlace offset = EtcdPlace.START;
   private boolean lost;
   private boolean resumed;
   private Marker next;
-  private long nextBehind;
+  private long expectedMarkerRevision;
 
-  ModelReplica(EtcdConfig config, KeyIntervals carried, ModelSource source, Random random) {
+  ModelReplica(EtcdConfig config, KeyIntervals replicatedKeys, ModelSource source, Random random) {
     this.config = config;
-    this.carried = carried;
+    this.replicatedKeys = replicatedKeys;
     this.source = source;
     this.random = random;
     restart();
   }
 
-  /** Goes on from what it has kept. */
+  /**
+ * Restarts from the stored offset.
+ */
   void restart() {
-    revisions = new RevisionSequencer(config, "a", place);
-    rounds = new Rounds(carried.digest(), PART_BYTES);
+    revisions = new RevisionSequencer(config, "a", offset);
+    rounds = new Rounds(replicatedKeys.digest(), PART_BYTES);
     lost = false;
     next = null;
     resumed = false;
@@ -55,13 +57,15 @@ final class ModelReplica {
     return !lost && resumed && next == null && revisions.last().revision() == source.revision();
   }
 
-  /** Reads a revision, writes a marker, or looks for its place. */
+  /**
+ * Reads a revision, writes a marker, or looks for a snapshot to resume from.
+ */
   void step(long micros) {
     try {
       if (lost) {
-        findPlace(micros);
+        seekToSnapshot(micros);
       } else if (next != null && random.nextBoolean()) {
-        write(next, nextBehind);
+        write(next, expectedMarkerRevision);
         next = null;
       } else {
         read();
@@ -72,7 +76,7 @@ final class ModelReplica {
     }
   }
 
-  private void findPlace(long micros) {
+  private void seekToSnapshot(long micros) {
     KeyValue found = source.get(MARKER);
     Rounds.Found marker =
         found == null
@@ -115,10 +119,12 @@ final class ModelReplica {
     }
   }
 
-  /** Begins a snapshot though nothing is missing. */
+  /**
+ * Starts a periodic snapshot, although no history is missing.
+ */
   void beginRegularly() {
     if (!lost && resumed && next == null) {
-      next = Marker.first(revisions.shift(), PART_BYTES, carried.digest());
+      next = Marker.first(revisions.shift(), PART_BYTES, replicatedKeys.digest());
     }
   }
 
@@ -131,7 +137,7 @@ final class ModelReplica {
       }
       next = marker.isEnd() ? null : marker.again(found.getModRevision());
     }
-    nextBehind = found == null ? 0 : found.getModRevision() <= last ? found.getModRevision() : -1;
+    expectedMarkerRevision = found == null ? 0 : found.getModRevision() <= last ? found.getModRevision() : -1;
     resumed = true;
   }
 
@@ -146,19 +152,19 @@ final class ModelReplica {
     if (marker == null) {
       entry = revisions.next(revision);
     } else {
-      SnapshotPart part = marker.isEnd() ? null : cut(revision.revision(), marker);
-      entry = revisions.next(revision, marker, part);
-      next = part == null ? null : marker.next(revision.revision(), part);
-      nextBehind = revision.revision();
+      SnapshotPart chunk = marker.isEnd() ? null : cut(revision.revision(), marker);
+      entry = revisions.next(revision, marker, chunk);
+      next = chunk == null ? null : marker.next(revision.revision(), chunk);
+      expectedMarkerRevision = revision.revision();
     }
     log.add(entry);
-    place = revisions.offset("c");
+    offset = revisions.offset("c");
   }
 
   private SnapshotPart cut(long revision, Marker marker) {
     int page = 1 + random.nextInt(5);
     try {
-      return new PartCutter(carried, marker, keys -> source.pages(keys, revision, page)).cut();
+      return new PartCutter(replicatedKeys, marker, keys -> source.pages(keys, revision, page)).cut();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** An etcd cluster as far as snapshots depend on it: keys, revisions, compaction and restores. */
+/**
+ * A model of the parts of etcd on which snapshots depend: keys, revisions, compaction and restores.
+ */
 final class ModelSource {
   /** What the cluster has at a revision, and the events that led there. */
   private record State(TreeMap<ByteString, KeyValue> keys, List<Event> events) {}
@@ -80,10 +82,9 @@ final class ModelSource {
   }
 
   /**
-   * Goes back to a backup.
-   *
-   * @param bump how far to raise the revision; then all history before is compacted
-   */
+ * Restores a backup.
+ * @param bump by how much to raise the revision, which also compacts all earlier history
+ */
   void restore(ModelSource backup, long bump) {
     history.clear();
     history.putAll(backup.history);
@@ -120,8 +121,10 @@ final class ModelSource {
     };
   }
 
-  /** The keys that a log carries. */
-  Map<ByteString, ByteString> content(KeyIntervals carried) {
+  /**
+ * Returns the keys that a log replicates.
+ */
+  Map<ByteString, ByteString> content(KeyIntervals replicatedKeys) {
     Map<ByteString, ByteString> content = new TreeMap<>(KeyInterval.ORDER);
     history
         .lastEntry()
@@ -129,7 +132,7 @@ final class ModelSource {
         .keys()
         .forEach(
             (key, kv) -> {
-              if (carried.contains(key)) {
+              if (replicatedKeys.contains(key)) {
                 content.put(key, kv.getValue());
               }
             });

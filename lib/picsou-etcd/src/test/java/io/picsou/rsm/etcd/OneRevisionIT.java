@@ -52,7 +52,7 @@ class OneRevisionIT {
   }
 
   @Test
-  void carriesAKeyThatOneTransactionPutsAndDeletes(@TempDir Path source) throws Exception {
+  void replicatesAKeyThatOneTransactionPutsAndDeletes(@TempDir Path source) throws Exception {
     try (EtcdCluster a = EtcdCluster.start(source, 1);
         EtcdClient writer = new EtcdClient(a.endpoint(0));
         EtcdApplier applier = open("a")) {
@@ -87,7 +87,9 @@ class OneRevisionIT {
     }
   }
 
-  /** Up to 300 operations on few or many keys, and what they come to. */
+  /**
+ * Generates up to 300 operations on few or many keys, and records their result.
+ */
   private static List<Operation> events(Random random, Map<String, String> content) {
     int count = random.nextInt(10) == 0 ? 300 : random.nextInt(8);
     int keys = 1 + random.nextInt(random.nextBoolean() ? 4 : 400);
@@ -107,12 +109,12 @@ class OneRevisionIT {
   }
 
   @Test
-  void leavesTheMarksOfTheTargetsAppliersAlone() throws Exception {
+  void doesNotOverwriteTheCheckpointsInTheTarget() throws Exception {
     try (EtcdApplier applier = open("own")) {
-      Operation mark =
+      Operation checkpoint =
           Operation.put(EtcdClient.bytes("picsou/applied/own"), EtcdClient.bytes("99"));
       Operation data = Operation.put(EtcdClient.bytes("k"), EtcdClient.bytes("v"));
-      applier.apply(Frame.of(List.of(Entry.of(1, new EtcdRevision(List.of(mark, data)).encode()))));
+      applier.apply(Frame.of(List.of(Entry.of(1, new EtcdRevision(List.of(checkpoint, data)).encode()))));
       applier.flush();
       assertThat(client.content())
           .isEqualTo(

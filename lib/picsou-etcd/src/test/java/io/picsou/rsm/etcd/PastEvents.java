@@ -14,12 +14,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Reads events that a member has, by a watch that ends with the last one. */
+/**
+ * Reads the past events of a member, with a watch that is closed after the last one.
+ */
 final class PastEvents implements StreamObserver<WatchResponse> {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
   private static final int LIMIT_SECONDS = 60;
 
-  private final BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
 
   private PastEvents() {}
 
@@ -35,12 +37,12 @@ final class PastEvents implements StreamObserver<WatchResponse> {
     long next = after;
     boolean more = true;
     while (next < last || more) {
-      WatchResponse answer = events.next();
-      for (Event event : answer.getEventsList()) {
+      WatchResponse response = events.next();
+      for (Event event : response.getEventsList()) {
         next = event.getKv().getModRevision();
         taker.accept(event);
       }
-      more = RevisionAssembler.isFragment(answer);
+      more = RevisionAssembler.isFragment(response);
     }
     // Just completing it would leave the watch open.
     requests.onError(Status.CANCELLED.asException());
@@ -48,11 +50,11 @@ final class PastEvents implements StreamObserver<WatchResponse> {
 
   private WatchResponse next() {
     try {
-      Object answer = answers.poll(LIMIT_SECONDS, TimeUnit.SECONDS);
-      if (answer instanceof WatchResponse events && !events.getCanceled()) {
+      Object response = responses.poll(LIMIT_SECONDS, TimeUnit.SECONDS);
+      if (response instanceof WatchResponse events && !events.getCanceled()) {
         return events;
       }
-      throw new IllegalStateException("no events, but " + answer);
+      throw new IllegalStateException("no events, but " + response);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting for events", e);
@@ -60,17 +62,17 @@ final class PastEvents implements StreamObserver<WatchResponse> {
   }
 
   @Override
-  public void onNext(WatchResponse answer) {
-    answers.add(answer);
+  public void onNext(WatchResponse response) {
+    responses.add(response);
   }
 
   @Override
-  public void onError(Throwable trouble) {
-    answers.add(trouble);
+  public void onError(Throwable failure) {
+    responses.add(failure);
   }
 
   @Override
   public void onCompleted() {
-    answers.add("the end");
+    responses.add("the end");
   }
 }

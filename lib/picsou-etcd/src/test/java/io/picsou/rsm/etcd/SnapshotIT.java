@@ -19,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A log that goes on with snapshots, from one real cluster to another. */
+/**
+ * A log that resumes with snapshots, from one real cluster to another.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 class SnapshotIT {
   @TempDir Path directory;
@@ -83,7 +85,7 @@ class SnapshotIT {
   }
 
   @Test
-  void goesOnAfterACompactionThatItMissed() {
+  void resumesAfterACompactionThatItMissed() {
     fill(20, 10);
     copy.start();
     awaitEqual();
@@ -106,7 +108,7 @@ class SnapshotIT {
   }
 
   @Test
-  void goesOnAfterTheSourceWasRestored() {
+  void resumesAfterTheSourceWasRestored() {
     fill(20, 10);
     copy.start();
     awaitEqual();
@@ -123,7 +125,7 @@ class SnapshotIT {
   }
 
   @Test
-  void getsThroughWhileEtcdCompactsAllTheTime() throws Exception {
+  void completesWhileEtcdKeepsCompacting() throws Exception {
     fill(500, 5_000);
     AtomicBoolean done = new AtomicBoolean();
     Thread compactions =
@@ -154,10 +156,12 @@ class SnapshotIT {
     awaitEqual();
   }
 
-  /** A value as large as a transaction takes, and more deletes than it takes. */
+  /**
+ * Uses the largest value that fits into a transaction, and more deletes than fit into one.
+ */
   @Tag("slow")
   @Test
-  void partsMayBeLargerThanATransaction() {
+  void chunksMayBeLargerThanATransaction() {
     for (int i = 0; i < 120; i++) {
       String prefix = "old%03d/".formatted(i);
       source.txn(IntStream.range(0, 100).mapToObj(k -> EtcdClient.putOp(prefix + k, "1")).toList());
@@ -176,7 +180,7 @@ class SnapshotIT {
   /** etcd counts the comparisons of a transaction like its operations. */
   @Tag("slow")
   @Test
-  void aPartMayHaveManyKeysInManyIntervals() {
+  void aChunkMayHaveManyKeysInManyIntervals() {
     for (int i = 0; i < 40; i++) {
       String prefix = "%02d/".formatted(i);
       source.txn(IntStream.range(0, 100).mapToObj(k -> EtcdClient.putOp(prefix + k, "1")).toList());
@@ -188,7 +192,9 @@ class SnapshotIT {
     awaitEqual();
   }
 
-  /** It has taken the markers for empty entries, and counted on as before. */
+  /**
+ * The older source has treated the markers as empty entries, and kept its numbering.
+ */
   @Tag("slow")
   @Test
   void aSourceOfAnOlderVersionJoinsTheOthersOnceItIsUpgraded() throws Exception {
@@ -215,7 +221,7 @@ class SnapshotIT {
 
   @Tag("slow")
   @Test
-  void repeatsSnapshotsIfToldTo() {
+  void repeatsSnapshotsIfConfigured() {
     fill(3, 10);
     copy = new LogCopy(from, 0, to, EtcdConfig.SNAPSHOT_INTERVAL, "300").start();
     Awaitility.await()
@@ -251,7 +257,7 @@ class SnapshotIT {
 
   /** Somebody tidies up below {@code picsou/}, or asks for snapshots all the time. */
   @Test
-  void endsAlthoughItsMarkerIsTakenAwayInTheMiddle() {
+  void completesAlthoughItsMarkerIsRemovedMidway() {
     fill(300, 3_000);
     compact();
     String marker = "picsou/applied/snapshot/" + LogCopy.LOG;
@@ -273,7 +279,7 @@ class SnapshotIT {
 
   /** The offset is from before a snapshot that was begun with the old settings. */
   @Test
-  void goesOnAfterItWasToldToCarryOtherKeys() {
+  void resumesAfterItsKeyFilterHasChanged() {
     fill(5, 10);
     copy.start();
     awaitEqual();
@@ -307,7 +313,7 @@ class SnapshotIT {
 
   @Tag("slow")
   @Test
-  void sourcesThatCarryDifferentKeysDoNotFightForEver() {
+  void sourcesWithDifferentKeyFiltersDoNotFightForever() {
     fill(5, 10);
     copy = new LogCopy(from, 0, to, EtcdConfig.SNAPSHOT_INTERVAL, "300").start();
     try (LogCopy other =
@@ -321,7 +327,7 @@ class SnapshotIT {
 
   /** Its snapshot would send back what the sink has written. */
   @Test
-  void goesOnWithoutASnapshotThatItCannotHave() {
+  void continuesIfARequestedSnapshotIsImpossible() {
     source.put("picsou/applied/other", "5");
     copy.start();
     source.put("picsou/applied/snapshot/" + LogCopy.LOG, "begin");
@@ -332,7 +338,7 @@ class SnapshotIT {
   }
 
   @Test
-  void refusesToReplaceKeysOfOthers() {
+  void refusesToOverwriteForeignKeys() {
     fill(5, 10);
     compact();
     target.put("theirs", "1");
@@ -348,7 +354,7 @@ class SnapshotIT {
 
   /** They are written while the log is applied, so the sink knows whose they are. */
   @Test
-  void leavesKeysOfOthersAlone() {
+  void keepsForeignKeys() {
     fill(5, 10);
     copy.start();
     awaitEqual();

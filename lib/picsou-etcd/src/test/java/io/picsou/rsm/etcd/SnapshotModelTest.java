@@ -20,17 +20,18 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Several replicas read one cluster that compacts and is restored, and agree on snapshots through
- * it. The fault of a seed comes again with that seed.
+ * Several replicas read one cluster that is compacted and restored, and coordinate their snapshots through it. A failure can be reproduced from its seed.
  */
 class SnapshotModelTest {
   private static final int STEPS = 400;
-  private static final int MOST_REPLICAS = 3;
+  private static final int MAX_REPLICAS = 3;
 
-  /** The parts of the model's snapshots are far smaller than real ones, as its keys are. */
+  /**
+ * The model's keys are tiny, so its chunks are far smaller than real ones.
+ */
   private static final EtcdConfig CONFIG = ReaderRun.config("a:1", EtcdConfig.EXCLUDE, "k3");
 
-  private static final KeyIntervals CARRIED =
+  private static final KeyIntervals REPLICATED_KEYS =
       CONFIG.replicatedKeys().without(ByteString.copyFromUtf8(CONFIG.appliedPrefix()));
 
   private Random random;
@@ -38,7 +39,9 @@ class SnapshotModelTest {
   private ModelSource backup;
   private List<ModelReplica> replicas;
 
-  /** Replicas that were set up anew, without what they had kept. */
+  /**
+ * Replicas that were replaced by new ones without their offsets.
+ */
   private List<ModelReplica> gone;
 
   private long micros;
@@ -74,7 +77,7 @@ class SnapshotModelTest {
         }
       }
     }
-    assertThat(target).isEqualTo(source.content(CARRIED));
+    assertThat(target).isEqualTo(source.content(REPLICATED_KEYS));
   }
 
   /** A replica that was behind the backup cannot notice the restore before the next marker. */
@@ -91,19 +94,19 @@ class SnapshotModelTest {
     restores = 0;
     replicas = new ArrayList<>();
     gone = new ArrayList<>();
-    for (int i = random.nextInt(MOST_REPLICAS); i >= 0; i--) {
-      replicas.add(new ModelReplica(CONFIG, CARRIED, source, random));
+    for (int i = random.nextInt(MAX_REPLICAS); i >= 0; i--) {
+      replicas.add(new ModelReplica(CONFIG, REPLICATED_KEYS, source, random));
     }
     for (int i = 0; i < STEPS; i++) {
       micros += random.nextInt(100_000);
-      trouble(bumps);
+      injectFault(bumps);
       replicas.get(random.nextInt(replicas.size())).step(micros);
     }
     settle(bumps);
     replicas.forEach(this::check);
   }
 
-  private void trouble(boolean bumps) {
+  private void injectFault(boolean bumps) {
     switch (random.nextInt(40)) {
       case 0 -> source.compact(source.revision());
       case 1 -> source.compact(source.revision() - random.nextInt(10));
@@ -112,7 +115,7 @@ class SnapshotModelTest {
       case 6 -> {
         if (random.nextInt(4) == 0) {
           int one = random.nextInt(replicas.size());
-          gone.add(replicas.set(one, new ModelReplica(CONFIG, CARRIED, source, random)));
+          gone.add(replicas.set(one, new ModelReplica(CONFIG, REPLICATED_KEYS, source, random)));
         }
       }
       case 5 -> replicas.get(random.nextInt(replicas.size())).beginRegularly();
@@ -157,10 +160,10 @@ class SnapshotModelTest {
   }
 
   /**
-   * Gaps are in front of starts only, and from each start on the log leads to the source's state.
-   */
+ * Verifies that gaps occur only before the start of a snapshot, and that applying the log from any such start leads to the source's state.
+ */
   private void check(ModelReplica replica) {
-    Map<ByteString, ByteString> expected = source.content(CARRIED);
+    Map<ByteString, ByteString> expected = source.content(REPLICATED_KEYS);
     long last = 0;
     for (int i = 0; i < replica.log.size(); i++) {
       Entry entry = replica.log.get(i);
@@ -187,9 +190,9 @@ class SnapshotModelTest {
 
   private static void apply(Entry entry, Map<ByteString, ByteString> target) {
     if (SnapshotPart.isPart(entry.payload())) {
-      SnapshotPart part = SnapshotPart.decode(entry.payload());
-      target.keySet().removeIf(part.keys()::contains);
-      for (Page.Item each : part.items()) {
+      SnapshotPart chunk = SnapshotPart.decode(entry.payload());
+      target.keySet().removeIf(chunk.keys()::contains);
+      for (Page.Item each : chunk.items()) {
         target.put(each.rest(), each.value());
       }
       return;

@@ -18,7 +18,7 @@ class StandbyApplierTest {
   private long now = Duration.ofDays(1).toNanos();
 
   /** What etcd holds, and how many transactions it was sent. */
-  private long mark;
+  private long checkpoint;
 
   private int transactions;
 
@@ -37,14 +37,14 @@ class StandbyApplierTest {
         return;
       }
       transactions++;
-      overtaken |= mark != applied;
-      mark = mark == applied ? run.last() : mark;
-      applied = mark;
+      overtaken |= checkpoint != applied;
+      checkpoint = checkpoint == applied ? run.last() : checkpoint;
+      applied = checkpoint;
     }
 
     @Override
     public void refresh() {
-      applied = mark;
+      applied = checkpoint;
     }
 
     @Override
@@ -85,7 +85,7 @@ class StandbyApplierTest {
   }
 
   @Test
-  void aStandbyTakesOverWhenTheMarkStandsStillAndNotBefore() throws InterruptedException {
+  void aStandbyTakesOverOnlyWhenTheCheckpointStalls() throws InterruptedException {
     StandbyApplier first = replica(0);
     StandbyApplier second = replica(1);
     first.apply(entry(1));
@@ -96,12 +96,14 @@ class StandbyApplierTest {
     assertThatThrownBy(() -> second.apply(entry(2))).isInstanceOf(UnansweredException.class);
     now += Duration.ofMillis(1).toNanos();
     second.apply(entry(2));
-    assertThat(mark).isEqualTo(2);
+    assertThat(checkpoint).isEqualTo(2);
   }
 
-  /** The mark of a quiet log has stood still for long when an entry comes. */
+  /**
+ * The checkpoint of an idle log has not moved for a long time when an entry arrives.
+ */
   @Test
-  void aStandbyLeavesTheFirstEntryAfterAPauseToTheLeader() throws InterruptedException {
+  void aStandbyLeavesTheFirstEntryAfterAPauseToTheActiveApplier() throws InterruptedException {
     StandbyApplier first = replica(0);
     StandbyApplier second = replica(1);
     first.apply(entry(1));
@@ -119,7 +121,7 @@ class StandbyApplierTest {
 
   /** Replicas die, stall and come back: each entry is applied, and mostly by one transaction. */
   @Test
-  void someoneAlwaysGetsOn() throws InterruptedException {
+  void someReplicaAlwaysMakesProgress() throws InterruptedException {
     SplittableRandom random = new SplittableRandom(7);
     StandbyApplier[] replicas = {replica(0), replica(1), replica(2)};
     int rounds = 4_000;
@@ -131,22 +133,22 @@ class StandbyApplierTest {
       }
       for (int i = 0; i < replicas.length; i++) {
         if ((alive >> i & 1) == 1) {
-          readOn(replicas[i], round + 1);
+          readUpTo(replicas[i], round + 1);
         }
       }
     }
-    assertThat(mark).isGreaterThan(rounds - 10);
+    assertThat(checkpoint).isGreaterThan(rounds - 10);
     assertThat(transactions).isLessThan(rounds + 200);
   }
 
   /** Reads its copy of the log up to its end, or to what another one has yet to apply. */
-  private static void readOn(StandbyApplier replica, long end) throws InterruptedException {
+  private static void readUpTo(StandbyApplier replica, long end) throws InterruptedException {
     try {
       for (long next = replica.applied() + 1; next <= end; next++) {
         replica.apply(entry(next));
       }
     } catch (UnansweredException waits) {
-      // The same entry again in the next round.
+      // The same entry is retried in the next round.
     }
   }
 }

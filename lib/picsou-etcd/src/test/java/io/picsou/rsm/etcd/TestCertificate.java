@@ -29,7 +29,9 @@ public record TestCertificate(Path certificate, Path key) {
         Files.writeString(directory.resolve("key.pem"), bundle.getPrivateKeyPEM()));
   }
 
-  /** A new one, in place of any that is in the directory. */
+  /**
+ * Creates a new certificate, which replaces any that is in the directory.
+ */
   public static TestCertificate renew(Path directory) {
     try {
       return create(directory, Algorithm.ecp256);
@@ -38,7 +40,9 @@ public record TestCertificate(Path certificate, Path key) {
     }
   }
 
-  /** The {@link EtcdConfig} settings of a client that has it, and believes nobody else. */
+  /**
+ * Returns the {@link EtcdConfig} settings of a client that uses and trusts only this certificate.
+ */
   public Map<String, String> settings() {
     return Map.of(
         EtcdConfig.SSL_CA, certificate.toString(),
@@ -46,7 +50,9 @@ public record TestCertificate(Path certificate, Path key) {
         EtcdConfig.SSL_KEY, key.toString());
   }
 
-  /** The flags of an etcd that has it, and believes nobody else. */
+  /**
+ * Returns the flags of an etcd that uses and trusts only this certificate.
+ */
   public String[] flags() {
     return new String[] {
       "--client-cert-auth",

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Two real clusters feed each other, and clients change the same keys on both sides. */
+/**
+ * Two real clusters replicate to each other, and clients change the same keys on both sides.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class TwoWayIT {
@@ -72,7 +74,7 @@ class TwoWayIT {
   }
 
   @Test
-  void changesMadeWhileApartEndAsTheRuleSays() {
+  void concurrentChangesAreResolvedByLogName() {
     atA.put("both", "a");
     atB.put("both", "b");
     atA.put("deleted at a", "0");
@@ -99,9 +101,9 @@ class TwoWayIT {
 
   /** B cannot tell any more who has changed the key last. */
   @Test
-  void aCompactedHistoryDoesNotKeepThemApart() {
+  void convergesDespiteACompactedHistory() {
     atB.put("both", "b");
-    // Only one log runs at a time, so its sink finds no neighbour.
+    // Only one log runs at a time, so its sink does not detect a reverse link.
     fromA = fromA.with(a, 0, b, EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE).start();
     fromB = fromB.with(b, 0, a, EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE);
     for (String key : new String[] {"both", "other"}) {

@@ -17,23 +17,27 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Models of two clusters feed each other, while clients write to both. */
+/**
+ * Models of two clusters replicate to each other, while clients write to both.
+ */
 class TwoWayModelTest {
   private static final EtcdConfig CONFIG = ReaderRun.config("a:1");
-  private static final ByteString MARKS = bytes(CONFIG.appliedPrefix());
-  private static final KeyIntervals CARRIED = CONFIG.replicatedKeys().without(MARKS);
+  private static final ByteString APPLIED_PREFIX = bytes(CONFIG.appliedPrefix());
+  private static final KeyIntervals REPLICATED_KEYS = CONFIG.replicatedKeys().without(APPLIED_PREFIX);
 
   private Random random;
   private ModelSource a;
   private ModelSource b;
   private long written;
 
-  /** The log of one cluster on its way to the other. */
+  /**
+ * One direction of the replication.
+ */
   private final class Way {
     private final String id;
     private final ModelSource from;
     private final ModelSource to;
-    private final ByteString mark;
+    private final ByteString checkpoint;
     private final RevisionSequencer log;
     private final Set<Long> ours = new HashSet<>();
     private long last;
@@ -44,7 +48,7 @@ class TwoWayModelTest {
       this.id = id;
       this.from = from;
       this.to = to;
-      this.mark = MARKS.concat(bytes(id));
+      this.checkpoint = APPLIED_PREFIX.concat(bytes(id));
       this.log = new RevisionSequencer(CONFIG, id, EtcdPlace.START);
     }
 
@@ -52,14 +56,16 @@ class TwoWayModelTest {
       return from.revision() == log.last().revision();
     }
 
-    /** A log without history would go on with a snapshot, which is not for clusters like these. */
+    /**
+ * A log that lacks history would resume with a snapshot, which two-way replication rules out.
+ */
     void compactSource() {
       from.compact(log.last().revision());
     }
 
     /** Applies some entries in one transaction. */
-    void carry(int most) {
-      for (int i = 0; i < most && !isDone(); i++) {
+    void applyBatch(int maxEntries) {
+      for (int i = 0; i < maxEntries && !isDone(); i++) {
         accept(log.next(from.watch(log.last().revision() + 1).get(0)));
       }
       flush();
@@ -73,14 +79,16 @@ class TwoWayModelTest {
         flush();
       }
       for (Operation each : revision.operations()) {
-        if (author == null || isToRepeat(author, each)) {
+        if (author == null || mustReapply(author, each)) {
           batch.put(each.key(), each.value());
         }
       }
     }
 
-    /** As {@link TwoWayConflictResolver} decides it. */
-    private boolean isToRepeat(String author, Operation change) {
+    /**
+ * Models the decision of the two-way conflict resolver.
+ */
+    private boolean mustReapply(String author, Operation change) {
       KeyValue found = to.get(change.key());
       if (found == null) {
         return false;
@@ -89,7 +97,7 @@ class TwoWayModelTest {
       boolean repeats = Echo.losesConflictsTo(id, author) && ours.contains(revision);
       boolean unknown =
           (revision < last && revision <= to.compacted())
-              || (repeats && !change.deletes() && isForgotten(change.key(), revision));
+              || (repeats && !change.deletes() && isCompacted(change.key(), revision));
       if (unknown || (ours.contains(revision) && !repeats)) {
         if (!found.getValue().equals(change.value())) {
           to.write(Map.of(change.key(), found.getValue()));
@@ -99,8 +107,10 @@ class TwoWayModelTest {
       return repeats && (change.deletes() || change.value().equals(before(change.key(), revision)));
     }
 
-    /** Whether it cannot be told what a client has written before the log did. */
-    private boolean isForgotten(ByteString key, long revision) {
+    /**
+ * Returns whether a compaction hides what a client wrote before the log did.
+ */
+    private boolean isCompacted(ByteString key, long revision) {
       long at = revision;
       while (at > to.compacted() && ours.contains(at)) {
         KeyValue before = to.get(key, at - 1);
@@ -122,7 +132,7 @@ class TwoWayModelTest {
 
     private void flush() {
       if (!batch.isEmpty()) {
-        batch.put(mark, bytes(Long.toString(log.lastSequence())));
+        batch.put(checkpoint, bytes(Long.toString(log.lastSequence())));
         to.write(batch);
         last = to.revision();
         ours.add(last);
@@ -140,7 +150,7 @@ class TwoWayModelTest {
    * them.
    */
   @Property(tries = 500, seed = "33")
-  void bothEndEqual(@ForAll long seed, @ForAll boolean compacts) {
+  void bothClustersConverge(@ForAll long seed, @ForAll boolean compacts) {
     random = new Random(seed);
     a = new ModelSource();
     b = new ModelSource();
@@ -151,18 +161,18 @@ class TwoWayModelTest {
       switch (random.nextInt(compacts ? 7 : 6)) {
         case 0, 1 -> write(a, "a", own);
         case 2, 3 -> write(b, "b", own);
-        case 4 -> there.carry(random.nextInt(20));
-        case 5 -> back.carry(random.nextInt(20));
+        case 4 -> there.applyBatch(random.nextInt(20));
+        case 5 -> back.applyBatch(random.nextInt(20));
         default -> (random.nextBoolean() ? there : back).compactSource();
       }
       own.forEach((key, value) -> assertThat(valueAtItsCluster(key)).isEqualTo(value));
     }
     for (int i = 0; !there.isDone() || !back.isDone(); i++) {
       assertThat(i).as("rounds until all is quiet").isLessThan(10);
-      there.carry(Integer.MAX_VALUE);
-      back.carry(Integer.MAX_VALUE);
+      there.applyBatch(Integer.MAX_VALUE);
+      back.applyBatch(Integer.MAX_VALUE);
     }
-    assertThat(a.content(CARRIED)).isEqualTo(b.content(CARRIED));
+    assertThat(a.content(REPLICATED_KEYS)).isEqualTo(b.content(REPLICATED_KEYS));
     own.forEach((key, value) -> assertThat(valueAtItsCluster(key)).isEqualTo(value));
   }
 

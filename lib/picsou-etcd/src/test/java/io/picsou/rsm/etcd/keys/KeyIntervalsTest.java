@@ -11,7 +11,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 class KeyIntervalsTest {
-  /** Short keys of few bytes, the lowest and the highest among them, so that prefixes are hit. */
+  /**
+ * Generates short keys from a few byte values, including the lowest and the highest, so that prefixes often match.
+ */
   @Provide
   Arbitrary<ByteString> keys() {
     return Arbitraries.of((byte) 0, (byte) 'a', (byte) 'b', (byte) 0xFF)
@@ -27,7 +29,7 @@ class KeyIntervalsTest {
   }
 
   @Property(seed = "33")
-  void holdWhatTheirPrefixesSay(
+  void containsExactlyTheKeysThatItsPrefixesSelect(
       @ForAll("prefixes") List<ByteString> include,
       @ForAll("prefixes") List<ByteString> exclude,
       @ForAll("keys") ByteString first,

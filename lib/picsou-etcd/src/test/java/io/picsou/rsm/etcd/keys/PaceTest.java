@@ -9,7 +9,7 @@ class PaceTest {
   private static final long MILLIS = 1_000_000;
 
   @Test
-  void restsAsLongAsTheClusterWorked() {
+  void pausesAsLongAsTheClusterWorked() {
     Pace pace = new Pace();
     assertThat(pace.rest(50 * MILLIS)).as("the line").isZero();
     assertThat(pace.rest(60 * MILLIS)).isEqualTo(Duration.ofMillis(10));
@@ -17,14 +17,14 @@ class PaceTest {
   }
 
   @Test
-  void neverStops() {
+  void capsThePause() {
     Pace pace = new Pace();
     pace.rest(MILLIS);
     assertThat(pace.rest(60_000 * MILLIS)).isEqualTo(Pace.MAX_PAUSE);
   }
 
   @Test
-  void saysHowLongItTakes() {
+  void estimatesTheRemainingTime() {
     TimeLeft time = new TimeLeft(0);
     assertThat(time.text(10, MILLIS)).isNull();
     time.done(1_000);

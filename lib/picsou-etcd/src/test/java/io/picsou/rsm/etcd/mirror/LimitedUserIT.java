@@ -102,7 +102,7 @@ class LimitedUserIT {
 
   @Tag("slow")
   @Test
-  void aRunningMirrorGoesOnWhenTheSourceBeginsToAskForUsers() throws Exception {
+  void aRunningMirrorContinuesWhenTheSourceEnablesAuthentication() throws Exception {
     try (MirrorRun mirror = MirrorRun.start(below("shop/"))) {
       both.awaitEqual("shop/");
       askForUsers();
@@ -113,7 +113,7 @@ class LimitedUserIT {
       source = new EtcdClient(both.from.endpoint(0), login("root"));
       Awaitility.await()
           .atMost(TwoClusters.LIMIT)
-          .until(() -> mirror.said().stream().anyMatch(line -> line.contains("these keys only")));
+          .until(() -> mirror.messages().stream().anyMatch(line -> line.contains("these keys only")));
       source.put("shop/7", "again");
       awaitEqual();
     }
@@ -128,7 +128,7 @@ class LimitedUserIT {
 
   @Tag("slow")
   @Test
-  void needsNoMoreOfTheTargetThanItsKeysAndItsMark() throws Exception {
+  void needsOnlyItsKeysAndItsCheckpointInTheTarget() throws Exception {
     askForUsers();
     Etcdctl.addUser(both.to, "guest", List.of("shop/", "picsou/mirror/"), List.of());
     Etcdctl.enableAuthentication(both.to);

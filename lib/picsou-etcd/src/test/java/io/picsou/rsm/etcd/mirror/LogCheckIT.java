@@ -14,7 +14,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares two clusters between which connectors carry a log. */
+/**
+ * Compares two clusters that connectors replicate through a log.
+ */
 class LogCheckIT {
   @TempDir Path directory;
 

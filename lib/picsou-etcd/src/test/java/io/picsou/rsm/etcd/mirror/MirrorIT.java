@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One etcd into another. The tests share both, and each uses a prefix of its own. */
+/**
+ * Mirrors one etcd cluster into another. The tests share both clusters, and each uses its own prefix.
+ */
 class MirrorIT {
   private static final int BATCH = 100;
 
@@ -66,7 +68,7 @@ class MirrorIT {
   }
 
   @Test
-  void goesOnBehindACompactionAndWritesOnlyWhatDiffers() throws Exception {
+  void resumesAfterACompactionAndWritesOnlyWhatDiffers() throws Exception {
     fill("gap/", 2_000);
     MirrorRun.sync(both.below("gap/"));
     both.source.delete("gap/5");
@@ -133,7 +135,7 @@ class MirrorIT {
   }
 
   @Test
-  void aRunningMirrorStopsAsSoonAsOthersWriteToItsKeys() throws Exception {
+  void aRunningMirrorStopsAtAForeignWrite() throws Exception {
     fill("run/", 10);
     MirrorRun mirror = MirrorRun.start(both.below("run/"));
     both.awaitEqual("run/");
@@ -146,7 +148,9 @@ class MirrorIT {
         .hasMessageContaining("run/3");
   }
 
-  /** The mirror looks only once a second, so it mostly writes again before it sees the key. */
+  /**
+ * The mirror checks only once per second, so it usually writes again before it detects the key.
+ */
   @Test
   void stopsAgainAfterACompactionOfTheTarget() throws Exception {
     fill("again/", 10);
@@ -195,7 +199,7 @@ class MirrorIT {
   }
 
   @Test
-  void refusesToFeedItself() {
+  void refusesToMirrorIntoItsOwnSource() {
     assertThatThrownBy(
             () ->
                 MirrorRun.sync(
@@ -229,23 +233,23 @@ class MirrorIT {
   }
 
   @Test
-  void anInstanceThatLostItsTurnCannotWrite() throws Exception {
+  void anInstanceThatWasReplacedCannotWrite() throws Exception {
     MirrorSettings settings = both.below("fence/");
-    MirrorCheckpoint mark =
+    MirrorCheckpoint checkpoint =
         MirrorCheckpoint.parse(
             "v1 revision=7:0000000000000000 copied=all cluster=1 prefix=fence/ lease=1 from=a0:1");
-    MirrorContext control = new MirrorContext(() -> false, line -> {});
+    MirrorContext context = new MirrorContext(() -> false, line -> {});
     try (ClusterClient one =
-            new ClusterClient(settings.target(), control, settings.range().toPrefix());
+            new ClusterClient(settings.target(), context, settings.range().toPrefix());
         ClusterClient other =
-            new ClusterClient(settings.target(), control, settings.range().toPrefix())) {
-      MirrorWriter frozen = new MirrorWriter(one, settings.target(), settings.range(), control);
+            new ClusterClient(settings.target(), context, settings.range().toPrefix())) {
+      MirrorWriter frozen = new MirrorWriter(one, settings.target(), settings.range(), context);
       frozen.readCheckpoint();
-      frozen.write(mark, change("1"));
-      MirrorWriter active = new MirrorWriter(other, settings.target(), settings.range(), control);
+      frozen.write(checkpoint, change("1"));
+      MirrorWriter active = new MirrorWriter(other, settings.target(), settings.range(), context);
       active.readCheckpoint();
-      active.write(mark.heldBy(2), new ChangeSet());
-      assertThatThrownBy(() -> frozen.write(mark, change("2")))
+      active.write(checkpoint.heldBy(2), new ChangeSet());
+      assertThatThrownBy(() -> frozen.write(checkpoint, change("2")))
           .isInstanceOf(MirrorWriter.TakenOverException.class);
       assertThat(data(both.target, "fence/")).containsEntry("fence/a", "1");
     }

@@ -15,13 +15,13 @@ final class MirrorRun implements AutoCloseable {
       new MirrorOptions(Path.of("target/rescue"), 0, false);
   private static final int LIMIT_SECONDS = 120;
 
-  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final List<String> messages = new CopyOnWriteArrayList<>();
   private final Mirror mirror;
   private final FutureTask<Void> run;
   private volatile boolean stop;
 
   private MirrorRun(MirrorSettings settings, boolean untilSynced) {
-    this.mirror = new Mirror(settings, OPTIONS, () -> stop, said::add);
+    this.mirror = new Mirror(settings, OPTIONS, () -> stop, messages::add);
     this.run =
         new FutureTask<>(
             () -> {
@@ -49,19 +49,25 @@ final class MirrorRun implements AutoCloseable {
         settings.source(), settings.target(), settings.prefix(), settings.toPrefix(), true);
   }
 
-  /** Starts a mirror that goes on until it is closed. */
+  /**
+ * Starts a mirror that runs until it is closed.
+ */
   static MirrorRun start(MirrorSettings settings) {
     return new MirrorRun(settings, false);
   }
 
-  /** Runs a mirror until the target shows what the source has now; returns what it said. */
+  /**
+ * Runs a mirror until the target has what the source has now, and returns its messages.
+ */
   static List<String> sync(MirrorSettings settings) throws Exception {
     MirrorRun mirror = new MirrorRun(settings, true);
     mirror.await();
-    return mirror.said;
+    return mirror.messages;
   }
 
-  /** Waits until it ends by itself, and throws what it failed with. */
+  /**
+ * Waits until the mirror stops by itself, and rethrows its failure.
+ */
   void await() throws Exception {
     try {
       run.get(LIMIT_SECONDS, TimeUnit.SECONDS);
@@ -73,8 +79,8 @@ final class MirrorRun implements AutoCloseable {
     }
   }
 
-  List<String> said() {
-    return said;
+  List<String> messages() {
+    return messages;
   }
 
   MirrorProgress progress() {

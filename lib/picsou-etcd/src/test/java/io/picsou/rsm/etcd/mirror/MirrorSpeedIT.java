@@ -16,8 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The mirror beside {@code etcdctl make-mirror}, on the same source at the same time of day. {@code
- * -Dpicsou.mirror.keys} chooses how many keys exist.
+ * Compares the speed of the mirror with that of {@code etcdctl make-mirror}, on the same source and in the same run. {@code -Dpicsou.mirror.keys} sets the number of keys.
  */
 @Tag("slow")
 class MirrorSpeedIT {
@@ -29,7 +28,7 @@ class MirrorSpeedIT {
 
   @TempDir Path directory;
 
-  private record Figures(Duration copy, List<Long> delays) {
+  private record Results(Duration copy, List<Long> delays) {
     double delayMillis(double part) {
       return delays.get((int) (part * (delays.size() - 1))) / 1e6;
     }
@@ -57,8 +56,8 @@ class MirrorSpeedIT {
                 .toList();
         both.source.txn(puts);
       }
-      Figures ours = mirror(both);
-      Figures theirs = makeMirror(both, other);
+      Results ours = mirror(both);
+      Results theirs = makeMirror(both, other);
       System.out.println(ours.text("picsou mirror"));
       System.out.println(theirs.text("etcdctl make-mirror"));
       assertThat(ours.copy()).isLessThan(theirs.copy());
@@ -67,17 +66,17 @@ class MirrorSpeedIT {
     }
   }
 
-  private static Figures mirror(TwoClusters both) throws Exception {
+  private static Results mirror(TwoClusters both) throws Exception {
     long begin = System.nanoTime();
     try (MirrorRun mirror = MirrorRun.start(both.all())) {
       Duration copy = awaitKeys(both.target, begin);
       Awaitility.await().until(() -> mirror.progress().phase() == MirrorProgress.Phase.FOLLOWING);
-      return new Figures(
+      return new Results(
           copy, new Arrivals(both.from, both.to, "a/").measure(WRITERS, WRITES_EACH));
     }
   }
 
-  private Figures makeMirror(TwoClusters both, EtcdCluster other) throws Exception {
+  private Results makeMirror(TwoClusters both, EtcdCluster other) throws Exception {
     String program = EtcdCluster.program("etcdctl").toString();
     List<String> command =
         List.of(
@@ -92,7 +91,7 @@ class MirrorSpeedIT {
     Process process = BoundProcess.start(command, directory.resolve("make-mirror.log"));
     try (EtcdClient target = new EtcdClient(other.endpoint(0))) {
       Duration copy = awaitKeys(target, begin);
-      return new Figures(
+      return new Results(
           copy, new Arrivals(both.from, other, "old/new/").measure(WRITERS, WRITES_EACH));
     } finally {
       process.destroyForcibly();

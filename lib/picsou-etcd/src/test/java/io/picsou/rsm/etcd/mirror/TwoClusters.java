@@ -31,17 +31,23 @@ final class TwoClusters implements AutoCloseable {
         EtcdCluster.start(directory.resolve("to"), members));
   }
 
-  /** All keys. */
+  /**
+ * Returns settings that mirror all keys.
+ */
   MirrorSettings all() {
     return MirrorRun.settings(from.endpoints(), to.endpoints(), "", "");
   }
 
-  /** The keys below a prefix, to the same place. */
+  /**
+ * Returns settings that mirror a prefix to the same prefix.
+ */
   MirrorSettings below(String prefix) {
     return MirrorRun.settings(from.endpoints(), to.endpoints(), prefix, prefix);
   }
 
-  /** What a client has below a prefix, without marks. */
+  /**
+ * Returns the keys with a prefix, without the reserved ones.
+ */
   static Map<String, String> data(EtcdClient client, String prefix) {
     Map<String, String> content = client.content();
     content.keySet().removeIf(key -> !key.startsWith(prefix) || key.startsWith("picsou/"));

@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotPartTest {
   @Property(seed = "33")
-  void comesBackFromItsBytes(@ForAll List<byte[]> keys, @ForAll byte[] value, @ForAll byte[] end) {
+  void survivesEncoding(@ForAll List<byte[]> keys, @ForAll byte[] value, @ForAll byte[] end) {
     List<Page.Item> items =
         keys.stream()
             .map(key -> new Page.Item(ByteString.copyFrom(key), ByteString.copyFrom(value), 0))
             .toList();
     KeyInterval interval = new KeyInterval(ByteString.EMPTY, ByteString.copyFrom(end));
-    SnapshotPart part =
+    SnapshotPart chunk =
         new SnapshotPart(KeyIntervals.ALL.without(ByteString.copyFromUtf8("x")), interval, items);
-    assertThat(SnapshotPart.decode(part.encode())).isEqualTo(part);
+    assertThat(SnapshotPart.decode(chunk.encode())).isEqualTo(chunk);
   }
 
   @Property(seed = "34")
@@ -39,7 +39,7 @@ class SnapshotPartTest {
   }
 
   @Property(seed = "35")
-  void markersComeBackFromTheirValues(
+  void markersSurviveEncoding(
       @ForAll long shift, @ForAll byte[] from, @ForAll boolean end) {
     Marker marker =
         new Marker(
@@ -49,7 +49,7 @@ class SnapshotPartTest {
   }
 
   @Test
-  void otherValuesAreNoMarkers() {
+  void otherValuesAreNotMarkers() {
     for (String value : List.of("", "812", "v1 start=1", "v2 start=1 shift=0 bytes=1 keys=0 end")) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> Marker.parse(ByteString.copyFromUtf8(value)))

@@ -62,7 +62,7 @@ class BackupAdoptionIT {
 
   @Tag("slow")
   @Test
-  void protectsTheOriginalIfTheClustersAreExchanged() {
+  void protectsTheOriginalIfTheClustersAreSwapped() {
     try (EtcdClient source = restored.client(0);
         EtcdClient target = original.client(0)) {
       source.put("k/deleted-later", "wrong");

@@ -26,9 +26,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Parts of snapshots on one target cluster. Each test has a log and keys of its own. */
+/**
+ * Applies snapshot chunks to one target cluster. Each test has its own log and its own keys.
+ */
 class SnapshotChunkApplierIT {
-  /** More than one transaction takes. */
+  /**
+ * More keys than fit into one transaction.
+ */
   private static final int MANY = 12_000;
 
   private static final long START = 1_000_000;
@@ -53,8 +57,10 @@ class SnapshotChunkApplierIT {
     return EtcdApplier.open(ReaderRun.config(cluster.endpoint(0)), log);
   }
 
-  /** A part that has all keys of a log, which begin with its name. */
-  private static Frame part(String log, long sequence, boolean start, int keys) {
+  /**
+ * Returns a chunk with all keys of a log. They have the log's name as their prefix.
+ */
+  private static Frame chunk(String log, long sequence, boolean start, int keys) {
     List<Page.Item> items =
         IntStream.range(0, keys)
             .mapToObj(i -> EtcdClient.bytes("%s/%05d".formatted(log, i)))
@@ -75,38 +81,42 @@ class SnapshotChunkApplierIT {
     return client.member().kv().range(request).getKvs(0);
   }
 
-  /** Without it, another applier would take the first keys for those of others, and stop. */
+  /**
+ * Without the checkpoint, another applier would treat the first keys as foreign, and stop.
+ */
   @Test
-  void everyTransactionOfTheFirstPartWritesTheMark() throws InterruptedException {
+  void everyTransactionOfTheFirstChunkWritesTheCheckpoint() throws InterruptedException {
     try (EtcdApplier applier = open("first")) {
-      applier.apply(part("first", START, true, MANY));
+      applier.apply(chunk("first", START, true, MANY));
       assertThat(applier.applied()).isEqualTo(START);
     }
-    String mark = "picsou/applied/first";
+    String checkpoint = "picsou/applied/first";
     long begun = get("first/00000", 0).getModRevision();
-    assertThat(begun).isLessThan(get(mark, 0).getModRevision());
-    assertThat(get(mark, begun).getModRevision()).isEqualTo(begun);
+    assertThat(begun).isLessThan(get(checkpoint, 0).getModRevision());
+    assertThat(get(checkpoint, begun).getModRevision()).isEqualTo(begun);
   }
 
-  /** The entries between the two states are missing, and the part does not have them all. */
+  /**
+ * The target lacks the entries since the restored state, and the chunk does not cover them all.
+ */
   @Test
-  void aPartIsNotAppliedToATargetThatWasSetBack() throws InterruptedException {
+  void aChunkIsNotAppliedToARestoredTarget() throws InterruptedException {
     try (EtcdApplier applier = open("back")) {
-      applier.apply(part("back", START, true, 3));
-      applier.apply(part("back", START + 1, false, 4));
+      applier.apply(chunk("back", START, true, 3));
+      applier.apply(chunk("back", START + 1, false, 4));
       client.put("picsou/applied/back", Long.toString(START));
-      assertThatThrownBy(() -> applier.apply(part("back", START + 2, false, 5)))
+      assertThatThrownBy(() -> applier.apply(chunk("back", START + 2, false, 5)))
           .isInstanceOf(SetBackException.class);
     }
     assertThat(client.count("back/")).isEqualTo(4);
   }
 
   @Test
-  void anApplierNoticesThatAnotherHasAppliedThePart() throws InterruptedException {
+  void anApplierDetectsThatAnotherHasAppliedTheChunk() throws InterruptedException {
     try (EtcdApplier one = open("twins");
         EtcdApplier other = open("twins")) {
-      one.apply(part("twins", START, true, 3));
-      other.apply(part("twins", START, true, 3));
+      one.apply(chunk("twins", START, true, 3));
+      other.apply(chunk("twins", START, true, 3));
       assertThat(one.wasOvertaken()).isFalse();
       assertThat(other.wasOvertaken()).isTrue();
     }

@@ -24,7 +24,7 @@ class EtcdErrorsTest {
     "UNAUTHENTICATED,     invalid auth token,            ''",
     "INVALID_ARGUMENT,    revision of auth store is old, ''"
   })
-  void whatPassesIsTriedAgain(Status.Code code, String words, String advice) {
+  void transientErrorsAreRetried(Status.Code code, String words, String advice) {
     Status status = code.toStatus().withDescription("etcdserver: " + words);
     assertThat(EtcdErrors.hopeless(status)).isFalse();
     RsmException error =
@@ -47,7 +47,7 @@ class EtcdErrorsTest {
     "INVALID_ARGUMENT,   etcdserver: user name is empty,                          etcd.password",
     "UNIMPLEMENTED,      unknown service etcdserverpb.KV,                         ''"
   })
-  void whatIsWrongForGoodIsRefusedWithAdvice(Status.Code code, String words, String advice) {
+  void permanentErrorsAreFatalAndGiveAdvice(Status.Code code, String words, String advice) {
     Status status = code.toStatus().withDescription(words);
     assertThat(EtcdErrors.hopeless(status)).isTrue();
     RsmException error = EtcdErrors.refused("entry 7", "member x", status);

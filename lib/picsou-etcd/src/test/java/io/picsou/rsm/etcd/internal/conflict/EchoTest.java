@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EchoTest {
-  private static final ByteString MARK = EtcdClient.bytes("picsou/applied/b");
+  private static final ByteString CHECKPOINT = EtcdClient.bytes("picsou/applied/b");
 
   private static Operation put(String key, String value) {
     return Operation.put(EtcdClient.bytes(key), EtcdClient.bytes(value));
@@ -35,7 +35,7 @@ class EchoTest {
   private static Entry entry(String log, String... settings) {
     List<Event> events =
         Stream.concat(
-                Stream.of(Operation.put(MARK, EtcdClient.bytes("17"))),
+                Stream.of(Operation.put(CHECKPOINT, EtcdClient.bytes("17"))),
                 Stream.of(put("k", "1"), delete("l"), put("skipped/k", "2")))
             .map(EchoTest::event)
             .toList();
@@ -61,16 +61,16 @@ class EchoTest {
   }
 
   @Test
-  void theLogWhoseNameIsFirstSendsAllChangesBackAndTheOtherDeletions() {
+  void theLogThatSortsFirstEchoesAllChangesAndTheOtherOnlyDeletions() {
     assertThat(sentBack(entry("a", EtcdConfig.EXCLUDE, "skipped/")))
         .containsExactly(put("k", "1"), delete("l"));
     assertThat(sentBack(entry("c"))).containsExactly(delete("l"));
   }
 
   @Test
-  void longValuesAreOnlyRecognized() {
+  void longValuesAreReplacedByDigests() {
     Operation change = put("k", "x".repeat(2_000));
-    EtcdRevision payload = Echo.wrap(MARK, List.of(change, delete("l")));
+    EtcdRevision payload = Echo.wrap(CHECKPOINT, List.of(change, delete("l")));
     assertThat(payload.encode().length).isLessThan(100);
     List<Operation> sent = Echo.unwrap(payload).operations();
     assertThat(sent.get(1)).isEqualTo(delete("l"));
@@ -83,19 +83,21 @@ class EchoTest {
   }
 
   @Test
-  void othersStayQuiet() {
+  void otherLogsSendNoEcho() {
     assertEmpty(entry("b"));
     assertEmpty(entry(null));
     assertEmpty(entry("a", EtcdConfig.ON_COMPACTION, "fail"));
     assertEmpty(entry("a", EtcdConfig.INCLUDE, "none/"));
   }
 
-  /** They apply such an entry as any other, but leave out what is below the prefix of marks. */
+  /**
+ * Older appliers treat an echo like any other entry, and skip its key because that is reserved.
+ */
   @Test
   void appliersOfOldVersionsLeaveItOut() {
     assertThat(EtcdRevision.decode(entry("a").payload()).operations())
         .extracting(Operation::key)
-        .containsExactly(MARK);
+        .containsExactly(CHECKPOINT);
   }
 
   @Test

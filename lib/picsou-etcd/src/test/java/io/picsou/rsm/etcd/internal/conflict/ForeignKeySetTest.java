@@ -13,7 +13,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class ForeignKeySetTest {
-  private static final int MOST_CHARACTERS = 300_000;
+  private static final int MAX_CHARACTERS = 300_000;
 
   private static ByteString key(Random random, int form) {
     return switch (form) {
@@ -34,34 +34,34 @@ class ForeignKeySetTest {
       @ForAll @IntRange(max = 2) int form,
       @ForAll @IntRange(max = 4_000) int n) {
     Random random = new Random(seed);
-    ForeignKeySet others = new ForeignKeySet();
+    ForeignKeySet set = new ForeignKeySet();
     Set<ByteString> added = new HashSet<>();
     for (int i = 0; i < n; i++) {
       ByteString key = key(random, form);
-      others.add(key);
+      set.add(key);
       added.add(key);
     }
-    String text = others.toString();
-    assertThat(text.length()).isLessThan(MOST_CHARACTERS);
+    String text = set.toString();
+    assertThat(text.length()).isLessThan(MAX_CHARACTERS);
     ForeignKeySet read = ForeignKeySet.parse(text);
     assertThat(read).hasToString(text);
-    assertThat(added).allMatch(others::contains).allMatch(read::contains);
+    assertThat(added).allMatch(set::contains).allMatch(read::contains);
   }
 
   @Test
-  void aKeyThatIsGoneIsForgotten() {
-    ForeignKeySet others = new ForeignKeySet();
+  void aRemovedKeyIsForgotten() {
+    ForeignKeySet set = new ForeignKeySet();
     ByteString key = ByteString.copyFromUtf8("/local/x");
-    assertThat(others.add(key)).isTrue();
-    assertThat(others.add(key)).isFalse();
-    assertThat(others.contains(ByteString.copyFromUtf8("/local/x2"))).isFalse();
-    assertThat(others.remove(key)).isTrue();
-    assertThat(others.isEmpty()).isTrue();
-    assertThat(others).hasToString("v1");
+    assertThat(set.add(key)).isTrue();
+    assertThat(set.add(key)).isFalse();
+    assertThat(set.contains(ByteString.copyFromUtf8("/local/x2"))).isFalse();
+    assertThat(set.remove(key)).isTrue();
+    assertThat(set.isEmpty()).isTrue();
+    assertThat(set).hasToString("v1");
   }
 
   @Test
-  void anotherTextIsRefused() {
+  void malformedTextIsRefused() {
     for (String text : new String[] {"", "v2 =x", "v1 x", "v1  =x", "v1 =%zz"}) {
       assertThatThrownBy(() -> ForeignKeySet.parse(text))
           .isInstanceOf(IllegalArgumentException.class);

@@ -23,17 +23,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Log a gives way to log b, whose changes come back to the cluster where they were made. */
+/**
+ * Log a loses conflicts to log b, so it echoes b's changes back to the cluster where they were made.
+ */
 class TwoWayConflictResolverIT {
   private static final int MANY = 300;
 
   private static TwoWayConflictResolver checks(EtcdRequests target) {
-    SinkCheckpoint mark = SinkCheckpoint.of(EtcdConfig.DEFAULT_APPLIED_PREFIX, "a");
-    return new TwoWayConflictResolver(target, mark, "a", 128, 1 << 19);
+    SinkCheckpoint checkpoint = SinkCheckpoint.of(EtcdConfig.DEFAULT_APPLIED_PREFIX, "a");
+    return new TwoWayConflictResolver(target, checkpoint, "a", 128, 1 << 19);
   }
 
-  private static EtcdRequests requests(String endpoint, Duration patience) {
-    return new EtcdRequests(ReaderRun.config(endpoint), patience);
+  private static EtcdRequests requests(String endpoint, Duration timeout) {
+    return new EtcdRequests(ReaderRun.config(endpoint), timeout);
   }
 
   private static EtcdRevision puts(int count, String value) {
@@ -43,9 +45,11 @@ class TwoWayConflictResolverIT {
             .toList());
   }
 
-  /** Nobody can tell who has written the keys, so all are put once more. */
+  /**
+ * The last writer of the keys is unknown, so all of them are republished.
+ */
   @Test
-  void anyNumberOfKeysMayNeedToBePutAgain(@TempDir Path directory) throws InterruptedException {
+  void republishesAnyNumberOfKeys(@TempDir Path directory) throws InterruptedException {
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
         EtcdClient client = new EtcdClient(cluster.endpoint(0));
         EtcdRequests target = requests(cluster.endpoint(0), Duration.ofMinutes(1))) {
@@ -62,17 +66,17 @@ class TwoWayConflictResolverIT {
 
   /** The first entry was left to another applier while etcd was slow. */
   @Test
-  void answersForOneEntryDoNotCountForTheNext() throws Exception {
+  void doesNotReuseCachedReadsForTheNextEntry() throws Exception {
     AtomicBoolean slow = new AtomicBoolean(true);
     try (FakeMember member =
             new FakeMember(
                 observer -> {},
                 (read, observer) -> {
-                  boolean ofMark = read.getKey().equals(EtcdClient.bytes("picsou/applied/a"));
+                  boolean ofCheckpoint = read.getKey().equals(EtcdClient.bytes("picsou/applied/a"));
                   if (read.getRevision() == 0) {
-                    written(observer, ofMark ? 12 : slow.get() ? 7 : 12, "theirs");
+                    written(observer, ofCheckpoint ? 12 : slow.get() ? 7 : 12, "theirs");
                   } else if (!slow.get()) {
-                    written(observer, ofMark ? 8 : 9, "new");
+                    written(observer, ofCheckpoint ? 8 : 9, "new");
                   }
                 });
         EtcdRequests target = requests(member.endpoint(), Duration.ofSeconds(1))) {

@@ -31,7 +31,9 @@ final class ModelCommand {
     FAILED
   }
 
-  /** Is told about each step before it runs. */
+  /**
+ * Is notified before each step runs.
+ */
   interface Observer {
     void before(Step step, ModelCommand command);
   }

@@ -47,7 +47,7 @@ class RevisionSequencerTest {
   }
 
   @Test
-  void aMissingRevisionIsAnErrorAndStaysOne() {
+  void aMissingRevisionIsAPermanentError() {
     RevisionSequencer log = log(0);
     log.next(revision(2, "a"));
     for (int i = 0; i < 2; i++) {

@@ -23,31 +23,33 @@ class MirrorCheckpointTest {
 
   @Example
   void isALineThatPeopleCanRead() {
-    MirrorCheckpoint mark = MirrorCheckpoint.parse(TEXT);
-    assertThat(mark.revision().revision()).isEqualTo(812);
-    assertThat(mark.copied()).isEqualTo(ByteString.copyFromUtf8("app/\n"));
-    assertThat(mark.complete()).isFalse();
-    assertThat(mark.lease()).isEqualTo(0x694d81);
-    assertThat(mark.from()).containsExactly("a0:2379", "a1:2379");
-    assertThat(mark).hasToString(TEXT);
-    assertThat(mark.copiedBelow(null))
+    MirrorCheckpoint checkpoint = MirrorCheckpoint.parse(TEXT);
+    assertThat(checkpoint.revision().revision()).isEqualTo(812);
+    assertThat(checkpoint.copied()).isEqualTo(ByteString.copyFromUtf8("app/\n"));
+    assertThat(checkpoint.complete()).isFalse();
+    assertThat(checkpoint.lease()).isEqualTo(0x694d81);
+    assertThat(checkpoint.from()).containsExactly("a0:2379", "a1:2379");
+    assertThat(checkpoint).hasToString(TEXT);
+    assertThat(checkpoint.copiedBelow(null))
         .hasToString(TEXT.replace("<app/%0A", "all").replace(" partial", ""));
   }
 
   @Property(seed = "33")
-  void comesBackAsItWent(@ForAll("marks") MirrorCheckpoint mark) {
-    assertThat(MirrorCheckpoint.parse(mark.toString())).isEqualTo(mark);
+  void survivesEncoding(@ForAll("marks") MirrorCheckpoint checkpoint) {
+    assertThat(MirrorCheckpoint.parse(checkpoint.toString())).isEqualTo(checkpoint);
   }
 
-  /** A damaged mark is refused, or it is another mark in its one form. */
+  /**
+ * A damaged checkpoint is either refused, or is the canonical form of another checkpoint.
+ */
   @Property(seed = "33")
-  void nothingElseIsTakenForAMark(
-      @ForAll("marks") MirrorCheckpoint mark,
+  void acceptsOnlyTheCanonicalForm(
+      @ForAll("marks") MirrorCheckpoint checkpoint,
       @ForAll @IntRange(max = 300) int place,
       @ForAll char other) {
-    StringBuilder damaged = new StringBuilder(mark.toString());
+    StringBuilder damaged = new StringBuilder(checkpoint.toString());
     damaged.setCharAt(place % damaged.length(), other);
-    for (String text : List.of(damaged.toString(), mark.toString().substring(1), mark + " ")) {
+    for (String text : List.of(damaged.toString(), checkpoint.toString().substring(1), checkpoint + " ")) {
       try {
         assertThat(MirrorCheckpoint.parse(text)).hasToString(text);
       } catch (IllegalArgumentException e) {
@@ -64,7 +66,7 @@ class MirrorCheckpointTest {
   }
 
   @Provide
-  static Arbitrary<MirrorCheckpoint> marks() {
+  static Arbitrary<MirrorCheckpoint> checkpoints() {
     Arbitrary<ByteString> keys =
         Arbitraries.bytes().array(byte[].class).ofMaxSize(30).map(ByteString::copyFrom);
     Arbitrary<Long> numbers = Arbitraries.longs();

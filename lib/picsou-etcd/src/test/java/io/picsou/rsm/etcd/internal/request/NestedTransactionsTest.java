@@ -52,7 +52,9 @@ class NestedTransactionsTest {
     }
   }
 
-  /** What etcd holds against its limit: the sizes of all transactions around an operation. */
+  /**
+ * Returns what etcd compares with its limit: the summed sizes of the transactions that enclose an operation.
+ */
   private static int longestPath(List<RequestOp> operations) {
     int deepest = 0;
     for (RequestOp operation : operations) {

@@ -27,7 +27,7 @@ class WatchErrorsTest {
 
   @ParameterizedTest
   @CsvSource({"''", "mvcc: watcher range is empty"})
-  void triesAgainAfterAReasonWithoutAStatus(String reason) {
+  void retriesAfterAReasonWithoutAStatus(String reason) {
     Status status = cancelled(reason);
     assertThat(status.getDescription()).endsWith(reason);
     assertThat(EtcdErrors.hopeless(status)).isFalse();

@@ -6,7 +6,7 @@ import io.picsou.rsm.internal.Backoff;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class RetryTest {
+class BackoffTest {
   private final Backoff retry =
       ReaderRun.config(
               "a:1",
@@ -24,8 +24,8 @@ class RetryTest {
 
   @Test
   void pausesDoubleUpToTheirLimitAndStartAgainAfterASuccess() {
-    for (long most : new long[] {100, 200, 400, 800, 1000, 1000}) {
-      assertThat(retry.failed(0)).isBetween(ms(most / 2), ms(most));
+    for (long max : new long[] {100, 200, 400, 800, 1000, 1000}) {
+      assertThat(retry.failed(0)).isBetween(ms(max / 2), ms(max));
     }
     for (int i = 0; i < 100; i++) {
       assertThat(retry.failed(0)).isBetween(ms(500), ms(1000));

@@ -22,12 +22,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Reads keys of many shapes, and counts what that costs etcd. */
-class NearEndsTest {
+/**
+ * Scans keys of many patterns, and counts how many keys etcd would have to walk over.
+ */
+class RangeMemoryTest {
   private static final int KEYS = 50_000;
   private static final int PAGE = 1_000;
 
-  /** Answers as etcd does, and walks over the same keys. */
+  /**
+ * Responds to range requests as etcd does, and counts the keys that etcd would walk over.
+ */
   private static final class Keys {
     private final List<ByteString> keys;
     private long walked;
@@ -140,7 +144,7 @@ class NearEndsTest {
   }
 
   @Test
-  void readsNothingOutsideOfItsRange() throws InterruptedException {
+  void readsNothingOutsideItsRange() throws InterruptedException {
     Random random = new Random(8);
     Keys keys = new Keys(uneven(random));
     for (int i = 0; i < 100; i++) {
