@@ -12,9 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/**
- * Clients that keep writing new keys to a cluster without a pause.
- */
+/** Clients that keep writing new keys to a cluster without a pause. */
 public final class BusyClients implements AutoCloseable {
   static final String VALUE = "kept";
 
@@ -26,9 +24,7 @@ public final class BusyClients implements AutoCloseable {
   private final List<CompletableFuture<Void>> clients = new ArrayList<>();
   private volatile boolean closed;
 
-  /**
- * Starts the clients, and returns once they are writing.
- */
+  /** Starts the clients, and returns once they are writing. */
   public BusyClients(EtcdClient client, String prefix) {
     this.prefix = prefix;
     for (int i = 0; i < CLIENTS; i++) {
@@ -43,9 +39,7 @@ public final class BusyClients implements AutoCloseable {
     }
   }
 
-  /**
- * Returns all keys that they have written.
- */
+  /** Returns all keys that they have written. */
   public List<String> keys() {
     assertThat(closed).as("the clients have ended").isTrue();
     return IntStream.rangeClosed(1, written.get()).mapToObj(i -> prefix + i).toList();

@@ -13,7 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A TCP proxy that cuts connections, either on demand or after a random number of bytes. It can also freeze the existing connections, so that they stay open but silent. Thread-safe.
+ * A TCP proxy that cuts connections, either on demand or after a random number of bytes. It can
+ * also freeze the existing connections, so that they stay open but silent. Thread-safe.
  */
 public final class CuttingProxy implements AutoCloseable {
   private final ServerSocket server;
@@ -25,9 +26,7 @@ public final class CuttingProxy implements AutoCloseable {
   private final Random random;
   private volatile int cutAfterBytes;
 
-  /**
- * A client's connection, and the matching connection to the target.
- */
+  /** A client's connection, and the matching connection to the target. */
   private record Pair(Socket client, Socket target, long[] budget, boolean[] frozen) {
     void cut() {
       try (client;
@@ -41,9 +40,7 @@ public final class CuttingProxy implements AutoCloseable {
     }
   }
 
-  /**
- * Starts a proxy to a local port. It cuts nothing yet.
- */
+  /** Starts a proxy to a local port. It cuts nothing yet. */
   public CuttingProxy(int targetPort, long seed) throws IOException {
     this.targetPort = targetPort;
     this.random = new Random(seed);
@@ -56,9 +53,7 @@ public final class CuttingProxy implements AutoCloseable {
     return "http://127.0.0.1:" + server.getLocalPort();
   }
 
-  /**
- * Cuts each new connection after at most this many bytes from the target. 0 disables that.
- */
+  /** Cuts each new connection after at most this many bytes from the target. 0 disables that. */
   public void cutAfter(int bytes) {
     cutAfterBytes = bytes;
   }
@@ -68,9 +63,7 @@ public final class CuttingProxy implements AutoCloseable {
     pairs.forEach(this::drop);
   }
 
-  /**
- * Keeps the existing connections open, but stops forwarding their data.
- */
+  /** Keeps the existing connections open, but stops forwarding their data. */
   public void freezeAll() {
     pairs.forEach(pair -> pair.frozen()[0] = true);
   }

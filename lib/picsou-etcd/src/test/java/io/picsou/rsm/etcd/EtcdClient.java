@@ -21,9 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/**
- * A small synchronous etcd client for tests, with strings as keys and values.
- */
+/** A small synchronous etcd client for tests, with strings as keys and values. */
 public final class EtcdClient implements AutoCloseable {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
@@ -34,9 +32,7 @@ public final class EtcdClient implements AutoCloseable {
     this(endpoint, Map.of());
   }
 
-  /**
- * Connects to one member with additional settings, such as a user.
- */
+  /** Connects to one member with additional settings, such as a user. */
   public EtcdClient(String endpoint, Map<String, String> settings) {
     member = EtcdCluster.connect(endpoint, settings);
   }
@@ -65,13 +61,12 @@ public final class EtcdClient implements AutoCloseable {
 
   /** Reads one key; its version is 0 if it is absent. */
   public KeyValue get(String key) {
-    RangeResponse response = member.kv().range(RangeRequest.newBuilder().setKey(bytes(key)).build());
+    RangeResponse response =
+        member.kv().range(RangeRequest.newBuilder().setKey(bytes(key)).build());
     return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
   }
 
-  /**
- * Returns the granted TTL of a lease in seconds, or 0 if it has expired.
- */
+  /** Returns the granted TTL of a lease in seconds, or 0 if it has expired. */
   public long grantedTtl(long lease) {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
     return Futures.getUnchecked(member.leaseAsync().leaseTimeToLive(request)).getGrantedTTL();
@@ -93,40 +88,30 @@ public final class EtcdClient implements AutoCloseable {
         .getRevision();
   }
 
-  /**
- * Grants a lease, and returns its ID.
- */
+  /** Grants a lease, and returns its ID. */
   public long grant(long seconds) {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
     return Futures.getUnchecked(member.leaseAsync().leaseGrant(request)).getID();
   }
 
-  /**
- * Renews a lease. Returns false if it has expired.
- */
+  /** Renews a lease. Returns false if it has expired. */
   public boolean renew(long lease) {
     return Futures.getUnchecked(member.keepAlive(lease)).getTTL() > 0;
   }
 
-  /**
- * Returns whether a lease exists and has not expired.
- */
+  /** Returns whether a lease exists and has not expired. */
   public boolean isAlive(long lease) {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
     return Futures.getUnchecked(member.leaseAsync().leaseTimeToLive(request)).getTTL() > 0;
   }
 
-  /**
- * Revokes a live lease, which deletes its keys.
- */
+  /** Revokes a live lease, which deletes its keys. */
   public void revoke(long lease) {
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
     Futures.getUnchecked(member.leaseAsync().leaseRevoke(request));
   }
 
-  /**
- * Puts a key with a lease.
- */
+  /** Puts a key with a lease. */
   public void put(String key, String value, long lease) {
     PutRequest.Builder put = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value));
     member.kv().put(put.setLease(lease).build());
@@ -167,9 +152,7 @@ public final class EtcdClient implements AutoCloseable {
         .compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 
-  /**
- * Returns the current revision of this member.
- */
+  /** Returns the current revision of this member. */
   public long revision() {
     return member
         .kv()
@@ -190,8 +173,8 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
- * Passes all events after a revision to the consumer, and returns the revision of the last one.
- */
+   * Passes all events after a revision to the consumer, and returns the revision of the last one.
+   */
   public long events(long after, Consumer<Event> consumer) {
     RangeRequest anyKey = RangeRequest.newBuilder().setKey(ALL).build();
     long last = member.kv().range(anyKey).getHeader().getRevision();
@@ -219,9 +202,7 @@ public final class EtcdClient implements AutoCloseable {
     return content;
   }
 
-  /**
- * Passes all keys to the consumer, and returns the revision at which they were read.
- */
+  /** Passes all keys to the consumer, and returns the revision at which they were read. */
   public long read(Consumer<KeyValue> consumer) {
     RangeRequest all = RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
     RangeResponse response = member.kv().range(all);

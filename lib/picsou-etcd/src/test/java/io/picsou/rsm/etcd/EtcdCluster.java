@@ -24,14 +24,14 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * A real etcd cluster of local processes, with free ports and its own directory. {@code scripts/install-etcd.sh} installs etcd. The output of member I is in {@code DIRECTORY/mI.log}. The processes exit with this JVM at the latest. Not thread-safe.
+ * A real etcd cluster of local processes, with free ports and its own directory. {@code
+ * scripts/install-etcd.sh} installs etcd. The output of member I is in {@code DIRECTORY/mI.log}.
+ * The processes exit with this JVM at the latest. Not thread-safe.
  */
 public final class EtcdCluster implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-  /**
- * Real servers on a busy machine need more than Awaitility's default timeout of ten seconds.
- */
+  /** Real servers on a busy machine need more than Awaitility's default timeout of ten seconds. */
   static {
     Awaitility.setDefaultTimeout(START_TIMEOUT);
   }
@@ -66,9 +66,10 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   /**
- * Starts a cluster that authenticates its clients.
- * @param clientSettings the {@link EtcdConfig} settings with which an operator connects
- */
+   * Starts a cluster that authenticates its clients.
+   *
+   * @param clientSettings the {@link EtcdConfig} settings with which an operator connects
+   */
   public static EtcdCluster start(
       Path directory, int members, Map<String, String> clientSettings, String... flags) {
     return start(new EtcdCluster(directory, members, clientSettings, List.of(flags)));
@@ -91,8 +92,9 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   /**
- * Finds one of etcd's programs: in the folder that {@code -Dpicsou.etcd} or {@code PICSOU_ETCD} names, on PATH, or where the install script of this checkout puts it.
- */
+   * Finds one of etcd's programs: in the folder that {@code -Dpicsou.etcd} or {@code PICSOU_ETCD}
+   * names, on PATH, or where the install script of this checkout puts it.
+   */
   public static Path program(String name) {
     String folder = System.getProperty("picsou.etcd", System.getenv("PICSOU_ETCD"));
     Path chosen = folder == null ? null : Path.of(folder, name);
@@ -116,9 +118,7 @@ public final class EtcdCluster implements AutoCloseable {
     return new EtcdClient(endpoint(member), clientSettings);
   }
 
-  /**
- * Returns the settings that an operator needs in addition to the endpoint.
- */
+  /** Returns the settings that an operator needs in addition to the endpoint. */
   Map<String, String> clientSettings() {
     return clientSettings;
   }
@@ -128,23 +128,17 @@ public final class EtcdCluster implements AutoCloseable {
     return IntStream.range(0, size()).mapToObj(this::endpoint).collect(Collectors.joining(","));
   }
 
-  /**
- * Returns the client port of a member.
- */
+  /** Returns the client port of a member. */
   public int port(int member) {
     return clientPorts.get(member);
   }
 
-  /**
- * Suspends a member's process. Its connections stay open.
- */
+  /** Suspends a member's process. Its connections stay open. */
   public void pause(int member) {
     signal(member, "STOP");
   }
 
-  /**
- * Resumes a suspended member.
- */
+  /** Resumes a suspended member. */
   public void resume(int member) {
     signal(member, "CONT");
   }
@@ -155,9 +149,10 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   /**
- * Restores all members from a backup.
- * @param sameId whether the cluster keeps its ID, as one that is restored in place does
- */
+   * Restores all members from a backup.
+   *
+   * @param sameId whether the cluster keeps its ID, as one that is restored in place does
+   */
   public void restore(Path backup, boolean sameId) {
     killAll();
     String newToken = sameId ? token : UUID.randomUUID().toString();
@@ -194,9 +189,7 @@ public final class EtcdCluster implements AutoCloseable {
     restartAll(member);
   }
 
-  /**
- * Restarts killed members together, because none of them becomes ready without a quorum.
- */
+  /** Restarts killed members together, because none of them becomes ready without a quorum. */
   public void restartAll(int... members) {
     for (int member : members) {
       if (processes[member].isAlive()) {
@@ -251,9 +244,7 @@ public final class EtcdCluster implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /**
- * Waits until the member's own process is alive and answers a linearizable read.
- */
+  /** Waits until the member's own process is alive and answers a linearizable read. */
   private void awaitReady(int member) {
     try (EtcdMember connection = connect(endpoint(member), clientSettings)) {
       Awaitility.await("etcd member " + member + ", see " + output(member))
@@ -270,7 +261,8 @@ public final class EtcdCluster implements AutoCloseable {
       return true;
     } catch (StatusRuntimeException e) {
       connection.reconnect(e.getStatus());
-      // With authentication enabled, a complaint about the missing user also shows that it is ready.
+      // With authentication enabled, a complaint about the missing user also shows that it is
+      // ready.
       return e.getStatus().getCode() == Status.Code.INVALID_ARGUMENT;
     }
   }

@@ -30,9 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class EtcdHistoryIT {
-  /**
- * The last revision that {@link #writeAndRead} writes. It has both a put and a delete.
- */
+  /** The last revision that {@link #writeAndRead} writes. It has both a put and a delete. */
   private static final int LAST = 6;
 
   @TempDir Path directory;
@@ -76,9 +74,7 @@ class EtcdHistoryIT {
     }
   }
 
-  /**
- * Replaces the data of the only member with a backup, or wipes it if there is no backup.
- */
+  /** Replaces the data of the only member with a backup, or wipes it if there is no backup. */
   private void restore(Path backup) throws IOException {
     cluster.kill(0);
     Path data = directory.resolve("a/m0");

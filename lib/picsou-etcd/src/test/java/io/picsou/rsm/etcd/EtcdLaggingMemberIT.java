@@ -24,9 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A member lags behind what was read from it, although its cluster has lost no history.
- */
+/** A member lags behind what was read from it, although its cluster has lost no history. */
 @Tag("slow")
 class EtcdLaggingMemberIT {
   @TempDir Path directory;
@@ -138,9 +136,7 @@ class EtcdLaggingMemberIT {
         .until(() -> request.call() != null);
   }
 
-  /**
- * The position of a reader, as in a source's offset.
- */
+  /** The position of a reader, as in a source's offset. */
   private record Position(EtcdCluster cluster, long sequence, String clusterId, String digest) {
     EtcdLogReader open(int member, String... settings) {
       EtcdConfig config = ReaderRun.config(cluster.endpoint(member), settings);
@@ -155,9 +151,7 @@ class EtcdLaggingMemberIT {
     }
   }
 
-  /**
- * Waits until another member is the leader, in case the old leader has stopped.
- */
+  /** Waits until another member is the leader, in case the old leader has stopped. */
   private void awaitLeaderOf(int member) {
     try (EtcdClient client = new EtcdClient(cluster.endpoint(member))) {
       awaitAccepted(client::content);

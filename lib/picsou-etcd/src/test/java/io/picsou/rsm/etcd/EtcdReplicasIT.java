@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clusters of three members. Each member must produce the same log, and that log must reach another cluster intact.
+ * Clusters of three members. Each member must produce the same log, and that log must reach another
+ * cluster intact.
  */
 @Tag("slow")
 class EtcdReplicasIT {
@@ -164,8 +165,9 @@ class EtcdReplicasIT {
   }
 
   /**
- * Replicates with many short-lived readers and appliers, each of which resumes from the target's checkpoint.
- */
+   * Replicates with many short-lived readers and appliers, each of which resumes from the target's
+   * checkpoint.
+   */
   private static Callable<Void> copy(String from, String to, AtomicLong last) {
     return () -> {
       EtcdConfig target = ReaderRun.config(to, EtcdConfig.REQUEST_TIMEOUT, "2000");

@@ -28,9 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Targets that refuse requests, respond slowly, or fail temporarily.
- */
+/** Targets that refuse requests, respond slowly, or fail temporarily. */
 @Tag("slow")
 class EtcdRequestsIT {
   private static final Duration TIMEOUT = Duration.ofMillis(300);
@@ -77,9 +75,7 @@ class EtcdRequestsIT {
     }
   }
 
-  /**
- * A login costs etcd more than many requests, which an overloaded member cannot afford.
- */
+  /** A login costs etcd more than many requests, which an overloaded member cannot afford. */
   @Test
   void logsInAgainOnlyIfTheMemberForgotTheToken() throws Exception {
     Queue<Status> failures = new ConcurrentLinkedQueue<>();

@@ -18,16 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Authentication with users and passwords, and with mutual TLS.
- */
+/** Authentication with users and passwords, and with mutual TLS. */
 @Tag("slow")
 class EtcdSecurityIT {
   @TempDir Path directory;
 
-  /**
- * Enables authentication, and also adds a user that may read all keys but write none.
- */
+  /** Enables authentication, and also adds a user that may read all keys but write none. */
   static void enableAuthentication(EtcdCluster cluster) {
     Etcdctl.addUser(cluster, "reader", List.of(), List.of(""));
     Etcdctl.enableAuthentication(cluster);

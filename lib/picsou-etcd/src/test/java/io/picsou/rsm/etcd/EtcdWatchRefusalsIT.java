@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Watches that etcd or this client refuses permanently. No retry helps, so the reader fails.
- */
+/** Watches that etcd or this client refuses permanently. No retry helps, so the reader fails. */
 @Tag("slow")
 class EtcdWatchRefusalsIT {
   @TempDir Path directory;

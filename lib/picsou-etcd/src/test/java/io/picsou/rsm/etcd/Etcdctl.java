@@ -12,15 +12,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * Administers a test cluster with etcd's own command-line tools.
- */
+/** Administers a test cluster with etcd's own command-line tools. */
 public final class Etcdctl {
   private static final int LIMIT_SECONDS = 60;
 
-  /**
- * The flags of etcdctl that correspond to the {@link EtcdConfig} settings.
- */
+  /** The flags of etcdctl that correspond to the {@link EtcdConfig} settings. */
   private static final Map<String, String> FLAGS =
       Map.of(
           EtcdConfig.USER, "user",
@@ -37,10 +33,11 @@ public final class Etcdctl {
   }
 
   /**
- * Adds a user whose password is {@code secret}.
- * @param written the prefixes of the keys that it may read and write
- * @param read the prefixes of the keys that it may only read
- */
+   * Adds a user whose password is {@code secret}.
+   *
+   * @param written the prefixes of the keys that it may read and write
+   * @param read the prefixes of the keys that it may only read
+   */
   public static void addUser(
       EtcdCluster cluster, String name, List<String> written, List<String> read) {
     ctl(cluster, "user", "add", name + ":secret");
@@ -59,18 +56,14 @@ public final class Etcdctl {
     return ctl(cluster, "user", "list").lines().anyMatch(name::equals);
   }
 
-  /**
- * Enables authentication.
- */
+  /** Enables authentication. */
   public static void enableAuthentication(EtcdCluster cluster) {
     ctl(cluster, "user", "add", "root:secret");
     // This also gives root its role.
     ctl(cluster, "auth", "enable");
   }
 
-  /**
- * Restores a backup into the data directory of a stopped member.
- */
+  /** Restores a backup into the data directory of a stopped member. */
   static void restore(Path backup, Path data, List<String> flags) {
     delete(data);
     List<String> command = new ArrayList<>(restoring());
@@ -79,9 +72,7 @@ public final class Etcdctl {
     run(command);
   }
 
-  /**
- * Returns the restore command. Newer releases of etcd have a separate program for it.
- */
+  /** Returns the restore command. Newer releases of etcd have a separate program for it. */
   private static List<String> restoring() {
     try {
       return List.of(EtcdCluster.program("etcdutl").toString());
@@ -95,9 +86,7 @@ public final class Etcdctl {
     return ctl(cluster, "alarm", "list").contains("NOSPACE");
   }
 
-  /**
- * Frees space in a full cluster whose history was compacted.
- */
+  /** Frees space in a full cluster whose history was compacted. */
   public static void makeRoom(EtcdCluster cluster) {
     for (int member = 0; member < cluster.size(); member++) {
       ctl(cluster, member, "defrag");

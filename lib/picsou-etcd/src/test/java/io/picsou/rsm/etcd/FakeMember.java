@@ -28,9 +28,7 @@ public final class FakeMember extends KVGrpc.KVImplBase implements AutoCloseable
   private final BiConsumer<RangeRequest, StreamObserver<RangeResponse>> reads;
   private final Server server;
 
-  /**
- * Creates a member that serves only reads.
- */
+  /** Creates a member that serves only reads. */
   FakeMember(Consumer<StreamObserver<RangeResponse>> reads) throws IOException {
     this(observer -> {}, (request, observer) -> reads.accept(observer));
   }

@@ -9,9 +9,7 @@ class IdlePaceTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private final IdlePace pace = new IdlePace(Duration.ofSeconds(1), Duration.ofSeconds(5));
 
-  /**
- * Returns how many seconds pass until a checkpoint without changes is due.
- */
+  /** Returns how many seconds pass until a checkpoint without changes is due. */
   private long pause(long from) {
     for (long second = 0; ; second++) {
       if (pace.due((from + second) * SECOND)) {

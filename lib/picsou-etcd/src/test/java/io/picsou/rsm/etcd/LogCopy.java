@@ -11,14 +11,16 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Replicates the log of one cluster to another in a background thread, without a topic. It keeps its offset when it is stopped.
+ * Replicates the log of one cluster to another in a background thread, without a topic. It keeps
+ * its offset when it is stopped.
  */
 public final class LogCopy implements AutoCloseable {
   static final String LOG = "a";
 
   /**
- * The entries that were read, by sequence number. Replicas may share this map to verify that they read the same entries.
- */
+   * The entries that were read, by sequence number. Replicas may share this map to verify that they
+   * read the same entries.
+   */
   final Map<Long, Entry> entries;
 
   private final String log;
@@ -55,9 +57,7 @@ public final class LogCopy implements AutoCloseable {
     return EtcdConfig.of(settings);
   }
 
-  /**
- * Returns a new instance with other settings that resumes from this one's offset.
- */
+  /** Returns a new instance with other settings that resumes from this one's offset. */
   LogCopy with(EtcdCluster from, int member, EtcdCluster to, String... more) {
     LogCopy next = new LogCopy(log, from, member, to, more);
     next.offset = offset;
@@ -73,9 +73,7 @@ public final class LogCopy implements AutoCloseable {
     return this;
   }
 
-  /**
- * Entries that were read but not applied are delivered again, as they would be from a topic.
- */
+  /** Entries that were read but not applied are delivered again, as they would be from a topic. */
   private void run() {
     NavigableMap<Long, EtcdPlace> places = new TreeMap<>(Map.of(offset.sequence(), offset));
     EtcdApplier applier = null;
@@ -140,9 +138,7 @@ public final class LogCopy implements AutoCloseable {
     }
   }
 
-  /**
- * Returns why it has failed, or null.
- */
+  /** Returns why it has failed, or null. */
   public Throwable failure() {
     return failure;
   }
@@ -158,16 +154,12 @@ public final class LogCopy implements AutoCloseable {
     return offset;
   }
 
-  /**
- * Returns the reader's outage, or null.
- */
+  /** Returns the reader's outage, or null. */
   String outage() {
     return outage;
   }
 
-  /**
- * Stops. {@link #start} resumes from there.
- */
+  /** Stops. {@link #start} resumes from there. */
   @Override
   public void close() {
     stopped = true;

@@ -17,9 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * Verifies when a log carries leases, and that its replicas agree on every entry.
- */
+/** Verifies when a log carries leases, and that its replicas agree on every entry. */
 @Execution(ExecutionMode.CONCURRENT)
 class LogLeasesIT {
   private static final String NAME = "picsou/applied/sources/a";

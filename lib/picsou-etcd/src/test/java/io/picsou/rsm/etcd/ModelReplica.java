@@ -41,9 +41,7 @@ final class ModelReplica {
     restart();
   }
 
-  /**
- * Restarts from the stored offset.
- */
+  /** Restarts from the stored offset. */
   void restart() {
     revisions = new RevisionSequencer(config, "a", offset);
     rounds = new Rounds(replicatedKeys.digest(), PART_BYTES);
@@ -57,9 +55,7 @@ final class ModelReplica {
     return !lost && resumed && next == null && revisions.last().revision() == source.revision();
   }
 
-  /**
- * Reads a revision, writes a marker, or looks for a snapshot to resume from.
- */
+  /** Reads a revision, writes a marker, or looks for a snapshot to resume from. */
   void step(long micros) {
     try {
       if (lost) {
@@ -119,9 +115,7 @@ final class ModelReplica {
     }
   }
 
-  /**
- * Starts a periodic snapshot, although no history is missing.
- */
+  /** Starts a periodic snapshot, although no history is missing. */
   void beginRegularly() {
     if (!lost && resumed && next == null) {
       next = Marker.first(revisions.shift(), PART_BYTES, replicatedKeys.digest());
@@ -137,7 +131,8 @@ final class ModelReplica {
       }
       next = marker.isEnd() ? null : marker.again(found.getModRevision());
     }
-    expectedMarkerRevision = found == null ? 0 : found.getModRevision() <= last ? found.getModRevision() : -1;
+    expectedMarkerRevision =
+        found == null ? 0 : found.getModRevision() <= last ? found.getModRevision() : -1;
     resumed = true;
   }
 
@@ -164,7 +159,8 @@ final class ModelReplica {
   private SnapshotPart cut(long revision, Marker marker) {
     int page = 1 + random.nextInt(5);
     try {
-      return new PartCutter(replicatedKeys, marker, keys -> source.pages(keys, revision, page)).cut();
+      return new PartCutter(replicatedKeys, marker, keys -> source.pages(keys, revision, page))
+          .cut();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -82,9 +82,10 @@ final class ModelSource {
   }
 
   /**
- * Restores a backup.
- * @param bump by how much to raise the revision, which also compacts all earlier history
- */
+   * Restores a backup.
+   *
+   * @param bump by how much to raise the revision, which also compacts all earlier history
+   */
   void restore(ModelSource backup, long bump) {
     history.clear();
     history.putAll(backup.history);
@@ -121,9 +122,7 @@ final class ModelSource {
     };
   }
 
-  /**
- * Returns the keys that a log replicates.
- */
+  /** Returns the keys that a log replicates. */
   Map<ByteString, ByteString> content(KeyIntervals replicatedKeys) {
     Map<ByteString, ByteString> content = new TreeMap<>(KeyInterval.ORDER);
     history

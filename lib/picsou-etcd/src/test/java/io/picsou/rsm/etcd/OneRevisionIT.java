@@ -87,9 +87,7 @@ class OneRevisionIT {
     }
   }
 
-  /**
- * Generates up to 300 operations on few or many keys, and records their result.
- */
+  /** Generates up to 300 operations on few or many keys, and records their result. */
   private static List<Operation> events(Random random, Map<String, String> content) {
     int count = random.nextInt(10) == 0 ? 300 : random.nextInt(8);
     int keys = 1 + random.nextInt(random.nextBoolean() ? 4 : 400);
@@ -114,7 +112,8 @@ class OneRevisionIT {
       Operation checkpoint =
           Operation.put(EtcdClient.bytes("picsou/applied/own"), EtcdClient.bytes("99"));
       Operation data = Operation.put(EtcdClient.bytes("k"), EtcdClient.bytes("v"));
-      applier.apply(Frame.of(List.of(Entry.of(1, new EtcdRevision(List.of(checkpoint, data)).encode()))));
+      applier.apply(
+          Frame.of(List.of(Entry.of(1, new EtcdRevision(List.of(checkpoint, data)).encode()))));
       applier.flush();
       assertThat(client.content())
           .isEqualTo(

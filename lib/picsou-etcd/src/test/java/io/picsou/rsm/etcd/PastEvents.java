@@ -14,9 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * Reads the past events of a member, with a watch that is closed after the last one.
- */
+/** Reads the past events of a member, with a watch that is closed after the last one. */
 final class PastEvents implements StreamObserver<WatchResponse> {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
   private static final int LIMIT_SECONDS = 60;

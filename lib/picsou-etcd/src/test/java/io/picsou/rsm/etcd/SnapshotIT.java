@@ -19,9 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * A log that resumes with snapshots, from one real cluster to another.
- */
+/** A log that resumes with snapshots, from one real cluster to another. */
 @Execution(ExecutionMode.CONCURRENT)
 class SnapshotIT {
   @TempDir Path directory;
@@ -156,9 +154,7 @@ class SnapshotIT {
     awaitEqual();
   }
 
-  /**
- * Uses the largest value that fits into a transaction, and more deletes than fit into one.
- */
+  /** Uses the largest value that fits into a transaction, and more deletes than fit into one. */
   @Tag("slow")
   @Test
   void chunksMayBeLargerThanATransaction() {
@@ -192,9 +188,7 @@ class SnapshotIT {
     awaitEqual();
   }
 
-  /**
- * The older source has treated the markers as empty entries, and kept its numbering.
- */
+  /** The older source has treated the markers as empty entries, and kept its numbering. */
   @Tag("slow")
   @Test
   void aSourceOfAnOlderVersionJoinsTheOthersOnceItIsUpgraded() throws Exception {

@@ -20,15 +20,14 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Several replicas read one cluster that is compacted and restored, and coordinate their snapshots through it. A failure can be reproduced from its seed.
+ * Several replicas read one cluster that is compacted and restored, and coordinate their snapshots
+ * through it. A failure can be reproduced from its seed.
  */
 class SnapshotModelTest {
   private static final int STEPS = 400;
   private static final int MAX_REPLICAS = 3;
 
-  /**
- * The model's keys are tiny, so its chunks are far smaller than real ones.
- */
+  /** The model's keys are tiny, so its chunks are far smaller than real ones. */
   private static final EtcdConfig CONFIG = ReaderRun.config("a:1", EtcdConfig.EXCLUDE, "k3");
 
   private static final KeyIntervals REPLICATED_KEYS =
@@ -39,9 +38,7 @@ class SnapshotModelTest {
   private ModelSource backup;
   private List<ModelReplica> replicas;
 
-  /**
- * Replicas that were replaced by new ones without their offsets.
- */
+  /** Replicas that were replaced by new ones without their offsets. */
   private List<ModelReplica> gone;
 
   private long micros;
@@ -160,8 +157,9 @@ class SnapshotModelTest {
   }
 
   /**
- * Verifies that gaps occur only before the start of a snapshot, and that applying the log from any such start leads to the source's state.
- */
+   * Verifies that gaps occur only before the start of a snapshot, and that applying the log from
+   * any such start leads to the source's state.
+   */
   private void check(ModelReplica replica) {
     Map<ByteString, ByteString> expected = source.content(REPLICATED_KEYS);
     long last = 0;

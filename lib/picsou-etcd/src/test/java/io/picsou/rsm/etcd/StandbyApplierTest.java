@@ -99,9 +99,7 @@ class StandbyApplierTest {
     assertThat(checkpoint).isEqualTo(2);
   }
 
-  /**
- * The checkpoint of an idle log has not moved for a long time when an entry arrives.
- */
+  /** The checkpoint of an idle log has not moved for a long time when an entry arrives. */
   @Test
   void aStandbyLeavesTheFirstEntryAfterAPauseToTheActiveApplier() throws InterruptedException {
     StandbyApplier first = replica(0);

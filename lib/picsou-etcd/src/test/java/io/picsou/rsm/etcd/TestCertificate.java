@@ -29,9 +29,7 @@ public record TestCertificate(Path certificate, Path key) {
         Files.writeString(directory.resolve("key.pem"), bundle.getPrivateKeyPEM()));
   }
 
-  /**
- * Creates a new certificate, which replaces any that is in the directory.
- */
+  /** Creates a new certificate, which replaces any that is in the directory. */
   public static TestCertificate renew(Path directory) {
     try {
       return create(directory, Algorithm.ecp256);
@@ -41,8 +39,8 @@ public record TestCertificate(Path certificate, Path key) {
   }
 
   /**
- * Returns the {@link EtcdConfig} settings of a client that uses and trusts only this certificate.
- */
+   * Returns the {@link EtcdConfig} settings of a client that uses and trusts only this certificate.
+   */
   public Map<String, String> settings() {
     return Map.of(
         EtcdConfig.SSL_CA, certificate.toString(),
@@ -50,9 +48,7 @@ public record TestCertificate(Path certificate, Path key) {
         EtcdConfig.SSL_KEY, key.toString());
   }
 
-  /**
- * Returns the flags of an etcd that uses and trusts only this certificate.
- */
+  /** Returns the flags of an etcd that uses and trusts only this certificate. */
   public String[] flags() {
     return new String[] {
       "--client-cert-auth",

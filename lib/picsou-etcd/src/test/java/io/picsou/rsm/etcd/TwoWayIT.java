@@ -15,9 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * Two real clusters replicate to each other, and clients change the same keys on both sides.
- */
+/** Two real clusters replicate to each other, and clients change the same keys on both sides. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class TwoWayIT {

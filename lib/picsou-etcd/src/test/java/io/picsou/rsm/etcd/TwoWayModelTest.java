@@ -17,22 +17,19 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/**
- * Models of two clusters replicate to each other, while clients write to both.
- */
+/** Models of two clusters replicate to each other, while clients write to both. */
 class TwoWayModelTest {
   private static final EtcdConfig CONFIG = ReaderRun.config("a:1");
   private static final ByteString APPLIED_PREFIX = bytes(CONFIG.appliedPrefix());
-  private static final KeyIntervals REPLICATED_KEYS = CONFIG.replicatedKeys().without(APPLIED_PREFIX);
+  private static final KeyIntervals REPLICATED_KEYS =
+      CONFIG.replicatedKeys().without(APPLIED_PREFIX);
 
   private Random random;
   private ModelSource a;
   private ModelSource b;
   private long written;
 
-  /**
- * One direction of the replication.
- */
+  /** One direction of the replication. */
   private final class Way {
     private final String id;
     private final ModelSource from;
@@ -57,8 +54,8 @@ class TwoWayModelTest {
     }
 
     /**
- * A log that lacks history would resume with a snapshot, which two-way replication rules out.
- */
+     * A log that lacks history would resume with a snapshot, which two-way replication rules out.
+     */
     void compactSource() {
       from.compact(log.last().revision());
     }
@@ -85,9 +82,7 @@ class TwoWayModelTest {
       }
     }
 
-    /**
- * Models the decision of the two-way conflict resolver.
- */
+    /** Models the decision of the two-way conflict resolver. */
     private boolean mustReapply(String author, Operation change) {
       KeyValue found = to.get(change.key());
       if (found == null) {
@@ -107,9 +102,7 @@ class TwoWayModelTest {
       return repeats && (change.deletes() || change.value().equals(before(change.key(), revision)));
     }
 
-    /**
- * Returns whether a compaction hides what a client wrote before the log did.
- */
+    /** Returns whether a compaction hides what a client wrote before the log did. */
     private boolean isCompacted(ByteString key, long revision) {
       long at = revision;
       while (at > to.compacted() && ours.contains(at)) {

@@ -18,9 +18,7 @@ public final class Writers implements AutoCloseable {
   private final ExecutorService threads;
   private final List<Future<Void>> work = new ArrayList<>();
 
-  /**
- * Starts threads that each make a fixed number of writes. Failed writes are not retried.
- */
+  /** Starts threads that each make a fixed number of writes. Failed writes are not retried. */
   public Writers(EtcdCluster cluster, int count, int writesEach, long seed) {
     threads = Executors.newFixedThreadPool(count);
     for (int i = 0; i < count; i++) {

@@ -12,8 +12,9 @@ import net.jqwik.api.Provide;
 
 class KeyIntervalsTest {
   /**
- * Generates short keys from a few byte values, including the lowest and the highest, so that prefixes often match.
- */
+   * Generates short keys from a few byte values, including the lowest and the highest, so that
+   * prefixes often match.
+   */
   @Provide
   Arbitrary<ByteString> keys() {
     return Arbitraries.of((byte) 0, (byte) 'a', (byte) 'b', (byte) 0xFF)

@@ -22,16 +22,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Scans keys of many patterns, and counts how many keys etcd would have to walk over.
- */
+/** Scans keys of many patterns, and counts how many keys etcd would have to walk over. */
 class RangeMemoryTest {
   private static final int KEYS = 50_000;
   private static final int PAGE = 1_000;
 
-  /**
- * Responds to range requests as etcd does, and counts the keys that etcd would walk over.
- */
+  /** Responds to range requests as etcd does, and counts the keys that etcd would walk over. */
   private static final class Keys {
     private final List<ByteString> keys;
     private long walked;

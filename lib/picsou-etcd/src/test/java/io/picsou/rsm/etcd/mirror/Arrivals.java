@@ -17,9 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Writes new keys to a source, and measures how long each takes to reach the target.
- */
+/** Writes new keys to a source, and measures how long each takes to reach the target. */
 final class Arrivals {
   private static final Duration POLL = Duration.ofMillis(100);
 
@@ -34,9 +32,7 @@ final class Arrivals {
     this.prefix = prefix;
   }
 
-  /**
- * Returns the sorted latencies in nanoseconds of keys that concurrent writers put.
- */
+  /** Returns the sorted latencies in nanoseconds of keys that concurrent writers put. */
   List<Long> measure(int writers, int keysEach) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(writers);
     try (EtcdClient client = new EtcdClient(to.endpoint(0));

@@ -113,7 +113,8 @@ class LimitedUserIT {
       source = new EtcdClient(both.from.endpoint(0), login("root"));
       Awaitility.await()
           .atMost(TwoClusters.LIMIT)
-          .until(() -> mirror.messages().stream().anyMatch(line -> line.contains("these keys only")));
+          .until(
+              () -> mirror.messages().stream().anyMatch(line -> line.contains("these keys only")));
       source.put("shop/7", "again");
       awaitEqual();
     }

@@ -14,9 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Compares two clusters that connectors replicate through a log.
- */
+/** Compares two clusters that connectors replicate through a log. */
 class LogCheckIT {
   @TempDir Path directory;
 

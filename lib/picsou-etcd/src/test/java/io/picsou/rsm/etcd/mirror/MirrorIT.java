@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Mirrors one etcd cluster into another. The tests share both clusters, and each uses its own prefix.
+ * Mirrors one etcd cluster into another. The tests share both clusters, and each uses its own
+ * prefix.
  */
 class MirrorIT {
   private static final int BATCH = 100;
@@ -149,8 +150,8 @@ class MirrorIT {
   }
 
   /**
- * The mirror checks only once per second, so it usually writes again before it detects the key.
- */
+   * The mirror checks only once per second, so it usually writes again before it detects the key.
+   */
   @Test
   void stopsAgainAfterACompactionOfTheTarget() throws Exception {
     fill("again/", 10);

@@ -49,25 +49,19 @@ final class MirrorRun implements AutoCloseable {
         settings.source(), settings.target(), settings.prefix(), settings.toPrefix(), true);
   }
 
-  /**
- * Starts a mirror that runs until it is closed.
- */
+  /** Starts a mirror that runs until it is closed. */
   static MirrorRun start(MirrorSettings settings) {
     return new MirrorRun(settings, false);
   }
 
-  /**
- * Runs a mirror until the target has what the source has now, and returns its messages.
- */
+  /** Runs a mirror until the target has what the source has now, and returns its messages. */
   static List<String> sync(MirrorSettings settings) throws Exception {
     MirrorRun mirror = new MirrorRun(settings, true);
     mirror.await();
     return mirror.messages;
   }
 
-  /**
- * Waits until the mirror stops by itself, and rethrows its failure.
- */
+  /** Waits until the mirror stops by itself, and rethrows its failure. */
   void await() throws Exception {
     try {
       run.get(LIMIT_SECONDS, TimeUnit.SECONDS);

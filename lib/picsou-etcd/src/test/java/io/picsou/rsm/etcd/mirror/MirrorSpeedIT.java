@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the speed of the mirror with that of {@code etcdctl make-mirror}, on the same source and in the same run. {@code -Dpicsou.mirror.keys} sets the number of keys.
+ * Compares the speed of the mirror with that of {@code etcdctl make-mirror}, on the same source and
+ * in the same run. {@code -Dpicsou.mirror.keys} sets the number of keys.
  */
 @Tag("slow")
 class MirrorSpeedIT {

@@ -31,23 +31,17 @@ final class TwoClusters implements AutoCloseable {
         EtcdCluster.start(directory.resolve("to"), members));
   }
 
-  /**
- * Returns settings that mirror all keys.
- */
+  /** Returns settings that mirror all keys. */
   MirrorSettings all() {
     return MirrorRun.settings(from.endpoints(), to.endpoints(), "", "");
   }
 
-  /**
- * Returns settings that mirror a prefix to the same prefix.
- */
+  /** Returns settings that mirror a prefix to the same prefix. */
   MirrorSettings below(String prefix) {
     return MirrorRun.settings(from.endpoints(), to.endpoints(), prefix, prefix);
   }
 
-  /**
- * Returns the keys with a prefix, without the reserved ones.
- */
+  /** Returns the keys with a prefix, without the reserved ones. */
   static Map<String, String> data(EtcdClient client, String prefix) {
     Map<String, String> content = client.content();
     content.keySet().removeIf(key -> !key.startsWith(prefix) || key.startsWith("picsou/"));

@@ -39,8 +39,7 @@ class SnapshotPartTest {
   }
 
   @Property(seed = "35")
-  void markersSurviveEncoding(
-      @ForAll long shift, @ForAll byte[] from, @ForAll boolean end) {
+  void markersSurviveEncoding(@ForAll long shift, @ForAll byte[] from, @ForAll boolean end) {
     Marker marker =
         new Marker(
             end ? 812 : 0, shift, 262_144, "5d0c1f3a", end ? null : ByteString.copyFrom(from));

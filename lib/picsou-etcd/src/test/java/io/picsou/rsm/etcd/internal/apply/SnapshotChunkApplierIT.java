@@ -26,13 +26,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Applies snapshot chunks to one target cluster. Each test has its own log and its own keys.
- */
+/** Applies snapshot chunks to one target cluster. Each test has its own log and its own keys. */
 class SnapshotChunkApplierIT {
-  /**
- * More keys than fit into one transaction.
- */
+  /** More keys than fit into one transaction. */
   private static final int MANY = 12_000;
 
   private static final long START = 1_000_000;
@@ -57,9 +53,7 @@ class SnapshotChunkApplierIT {
     return EtcdApplier.open(ReaderRun.config(cluster.endpoint(0)), log);
   }
 
-  /**
- * Returns a chunk with all keys of a log. They have the log's name as their prefix.
- */
+  /** Returns a chunk with all keys of a log. They have the log's name as their prefix. */
   private static Frame chunk(String log, long sequence, boolean start, int keys) {
     List<Page.Item> items =
         IntStream.range(0, keys)
@@ -81,9 +75,7 @@ class SnapshotChunkApplierIT {
     return client.member().kv().range(request).getKvs(0);
   }
 
-  /**
- * Without the checkpoint, another applier would treat the first keys as foreign, and stop.
- */
+  /** Without the checkpoint, another applier would treat the first keys as foreign, and stop. */
   @Test
   void everyTransactionOfTheFirstChunkWritesTheCheckpoint() throws InterruptedException {
     try (EtcdApplier applier = open("first")) {
@@ -97,8 +89,8 @@ class SnapshotChunkApplierIT {
   }
 
   /**
- * The target lacks the entries since the restored state, and the chunk does not cover them all.
- */
+   * The target lacks the entries since the restored state, and the chunk does not cover them all.
+   */
   @Test
   void aChunkIsNotAppliedToARestoredTarget() throws InterruptedException {
     try (EtcdApplier applier = open("back")) {

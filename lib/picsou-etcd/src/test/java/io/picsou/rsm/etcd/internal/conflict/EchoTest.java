@@ -91,8 +91,8 @@ class EchoTest {
   }
 
   /**
- * Older appliers treat an echo like any other entry, and skip its key because that is reserved.
- */
+   * Older appliers treat an echo like any other entry, and skip its key because that is reserved.
+   */
   @Test
   void appliersOfOldVersionsLeaveItOut() {
     assertThat(EtcdRevision.decode(entry("a").payload()).operations())

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Log a loses conflicts to log b, so it echoes b's changes back to the cluster where they were made.
+ * Log a loses conflicts to log b, so it echoes b's changes back to the cluster where they were
+ * made.
  */
 class TwoWayConflictResolverIT {
   private static final int MANY = 300;
@@ -45,9 +46,7 @@ class TwoWayConflictResolverIT {
             .toList());
   }
 
-  /**
- * The last writer of the keys is unknown, so all of them are republished.
- */
+  /** The last writer of the keys is unknown, so all of them are republished. */
   @Test
   void republishesAnyNumberOfKeys(@TempDir Path directory) throws InterruptedException {
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1);

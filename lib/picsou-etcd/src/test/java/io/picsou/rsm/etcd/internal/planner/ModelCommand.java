@@ -31,9 +31,7 @@ final class ModelCommand {
     FAILED
   }
 
-  /**
- * Is notified before each step runs.
- */
+  /** Is notified before each step runs. */
   interface Observer {
     void before(Step step, ModelCommand command);
   }

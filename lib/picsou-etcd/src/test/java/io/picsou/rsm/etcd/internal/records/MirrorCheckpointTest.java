@@ -39,9 +39,7 @@ class MirrorCheckpointTest {
     assertThat(MirrorCheckpoint.parse(checkpoint.toString())).isEqualTo(checkpoint);
   }
 
-  /**
- * A damaged checkpoint is either refused, or is the canonical form of another checkpoint.
- */
+  /** A damaged checkpoint is either refused, or is the canonical form of another checkpoint. */
   @Property(seed = "33")
   void acceptsOnlyTheCanonicalForm(
       @ForAll("marks") MirrorCheckpoint checkpoint,
@@ -49,7 +47,8 @@ class MirrorCheckpointTest {
       @ForAll char other) {
     StringBuilder damaged = new StringBuilder(checkpoint.toString());
     damaged.setCharAt(place % damaged.length(), other);
-    for (String text : List.of(damaged.toString(), checkpoint.toString().substring(1), checkpoint + " ")) {
+    for (String text :
+        List.of(damaged.toString(), checkpoint.toString().substring(1), checkpoint + " ")) {
       try {
         assertThat(MirrorCheckpoint.parse(text)).hasToString(text);
       } catch (IllegalArgumentException e) {

@@ -53,8 +53,9 @@ class NestedTransactionsTest {
   }
 
   /**
- * Returns what etcd compares with its limit: the summed sizes of the transactions that enclose an operation.
- */
+   * Returns what etcd compares with its limit: the summed sizes of the transactions that enclose an
+   * operation.
+   */
   private static int longestPath(List<RequestOp> operations) {
     int deepest = 0;
     for (RequestOp operation : operations) {
