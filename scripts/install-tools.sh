@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs everything the tests need on a fresh Debian machine: JDK, Maven, iproute2, container engine, etcd, Prometheus. Only what is missing.
+# Installs whatever the tests need and a Debian machine lacks: a JDK, Maven, ShellCheck, iproute2, a container engine, etcd
+# and Prometheus.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."
@@ -8,6 +9,7 @@ cd "$(dirname "$0")/.."
 packages=()
 command -v javac >/dev/null || packages+=(default-jdk-headless)
 command -v mvn >/dev/null || packages+=(maven)
+command -v shellcheck >/dev/null || packages+=(shellcheck)
 { command -v ip && command -v tc; } >/dev/null || packages+=(iproute2)
 [ ${#packages[@]} -eq 0 ] || install_packages "${packages[@]}"
 
