@@ -32,7 +32,7 @@
     <module>tools/picsou-cli</module>
     <module>tools/picsou-testcontainers</module>
     <module>kafka-baseline-shim</module>
-    <!-- Before the measurements, whose tests start brokers. -->
+    <!-- These come before picsou-bench, whose tests start brokers. -->
     <module>integration-tests/kafka-dist</module>
     <module>integration-tests/kafka-newest</module>
     <module>tools/picsou-bench</module>
@@ -44,16 +44,16 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Every version of the project stands here, once. -->
+    <!-- Each version is declared here, and only here. -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>3.25.8</protobuf.version>
     <netty.version>4.2.17.Final</netty.version>
     <kafka.version>3.7.0</kafka.version>
-    <!-- The plugins are compiled against the one above, and also tested in a worker of this one. -->
+    <!-- The plugins are compiled against the version above, and also tested in a worker of this version. -->
     <kafka.newest.version>4.4.0</kafka.newest.version>
     <scala.version>2.13.12</scala.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <!-- The one that this jetcd depends on; only tests use it. -->
+    <!-- The version that this jetcd depends on. Only tests use it. -->
     <vertx.version>5.1.2</vertx.version>
     <jmx-exporter.version>1.0.1</jmx-exporter.version>
     <slf4j.version>1.7.36</slf4j.version>
@@ -80,7 +80,7 @@
     <!-- Its successor needs Maven 3.9.6; Debian has 3.8.7. -->
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
 
-    <!-- Options of test JVMs; modules may add to them. Most end before thorough compilation pays. -->
+    <!-- Options of test JVMs; modules may add to them. Most tests end before the optimizing JIT compiler pays off. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</test.jvm>
   </properties>
 
@@ -444,6 +444,11 @@
           </executions>
         </plugin>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.7.0</version>
+        </plugin>
+        <plugin>
           <groupId>org.xolstice.maven.plugins</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>
@@ -514,7 +519,7 @@
 
   <profiles>
     <profile>
-      <!-- Every build checks the code. The launcher leaves that out by -Dunchecked, which is three times as fast. -->
+      <!-- Every build runs Error Prone. The launcher skips it with -Dunchecked, which builds three times as fast. -->
       <id>checked</id>
       <activation>
         <property>

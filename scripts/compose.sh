@@ -65,7 +65,7 @@ check() {
   # Any free port, so that it runs beside an `up`.
   export PICSOU_A_PORT='' PICSOU_B_PORT='' PICSOU_WORKER_A_PORT='' PICSOU_WORKER_B_PORT=''
   export PICSOU_JMX_A_PORT='' PICSOU_JMX_B_PORT=''
-  # Thorough compilation costs so short a run more than it gains.
+  # In such a short run, the optimizing JIT compiler costs more than it gains.
   export PICSOU_JAVA_OPTIONS=-XX:TieredStopAtLevel=1
   project=picsou-check
   trap down EXIT

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# with-containers.sh COMMAND... runs a command with an engine answering at DOCKER_HOST and with ETCD_IMAGE, KAFKA_IMAGE and
-# PROMETHEUS_IMAGE naming images that are there: the ones the user named, else the public ones, else ones built locally.
+# with-containers.sh COMMAND... runs a command in the current directory, with a container engine at DOCKER_HOST. It sets
+# ETCD_IMAGE, KAFKA_IMAGE and PROMETHEUS_IMAGE to images that exist: those that the user named, or else the public ones,
+# or else ones that it builds locally.
 set -euo pipefail
 unset CDPATH
-repository="$(dirname "$0")/.."
-cd "$repository"
+caller="$PWD"
+cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
 public_etcd=quay.io/coreos/etcd:v3.5.16
@@ -29,6 +30,9 @@ if [ -z "${ETCD_IMAGE:-}" ] || [ -z "${KAFKA_IMAGE:-}" ]; then
     scripts/build-images.sh
     export ETCD_IMAGE="${ETCD_IMAGE:-picsou-local/etcd}" KAFKA_IMAGE="${KAFKA_IMAGE:-picsou-local/kafka}"
     export PROMETHEUS_IMAGE="${PROMETHEUS_IMAGE:-picsou-local/prometheus}"
+    # Testcontainers would try to pull two helper images: one that cleans up, and one that finds the Docker host.
+    export TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_HOST_OVERRIDE="${TESTCONTAINERS_HOST_OVERRIDE:-localhost}"
   fi
 fi
+cd "$caller"
 exec "$@"

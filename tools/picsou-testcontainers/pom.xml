@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>picsou-testcontainers</artifactId>
-  <description>For tests of users: two etcd clusters in containers, and a link between them.</description>
+  <description>Testcontainers for two replicated etcd clusters, with fault injection and failover.</description>
 
   <dependencies>
     <dependency>
@@ -25,6 +25,12 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- The example in docs/testing.md uses this client. -->
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -37,8 +43,30 @@
           <include>compose/broker.*</include>
           <include>compose/worker.*</include>
           <include>connect/*/*.json</include>
+          <include>pair.properties</include>
         </includes>
       </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <!-- Users install this library alone, so its published POM must not refer to the parent. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>standalone-pom</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>oss</flattenMode>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -1,8 +1,7 @@
 package io.picsou.testcontainers;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import static org.awaitility.Awaitility.await;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,38 +12,49 @@ import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.MountableFile;
 
 /**
- * A Kafka Connect worker with plugins, in a group of its own. It needs a {@link #broker} in the
- * same network.
+ * A distributed Kafka Connect worker with plugins, and the only member of its group. It needs a
+ * {@link #broker} in the same network.
  */
-public final class ConnectContainer extends GenericContainer<ConnectContainer> {
-  /** The public image, for workers and brokers. */
+public final class ConnectContainer extends RestartableContainer<ConnectContainer> {
+  /** The default image for workers and brokers. */
   public static final String IMAGE = "apache/kafka:3.7.0";
 
   private static final int PORT = 8083;
   private static final int EXECUTABLE = 0755;
-  private static final Duration START = Duration.ofMinutes(3);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+
+  /** The JVM and gRPC must not cache DNS answers, because a restart can change an IP address. */
+  private static final String WORKER_OPTIONS =
+      "-Xmx512m -Dsun.net.inetaddr.ttl=0 -Dnetworkaddress.cache.ttl=0";
 
   /**
-   * Describes a worker, which others in the network reach as {@code worker-NAME}.
+   * Describes a worker, which other containers in the network reach as {@code worker-NAME}.
    *
-   * @param plugins unpacked plugin archives, a directory each
+   * @param plugins each is a plugin's zip archive, or the directory that it unpacks to
    */
   public ConnectContainer(String image, Network network, String name, List<Path> plugins) {
     super(image);
     withNetwork(network);
     withNetworkAliases("worker-" + name);
-    withEnv("KAFKA_HEAP_OPTS", "-Xmx512m");
+    withEnv("KAFKA_HEAP_OPTS", WORKER_OPTIONS);
     copyExample(this, "worker.sh");
     copyExample(this, "worker.properties");
-    for (Path plugin : plugins) {
-      withCopyToContainer(MountableFile.forHostPath(plugin), "/plugins/" + plugin.getFileName());
-    }
+    plugins.forEach(this::addPlugin);
     withCommand("/picsou/worker.sh", name);
     withExposedPorts(PORT);
-    waitingFor(Wait.forHttp("/connectors").forPort(PORT).withStartupTimeout(START));
+    waitingFor(Wait.forHttp("/connectors").forPort(PORT).withStartupTimeout(START_TIMEOUT));
   }
 
-  /** Describes a single Kafka broker, which others in the network reach as {@code kafka:9092}. */
+  private void addPlugin(Path plugin) {
+    String name = plugin.getFileName().toString();
+    if (name.endsWith(".zip")) {
+      withCopyToContainer(new ArchiveContent(plugin), "/plugins/" + name.replace(".zip", ""));
+    } else {
+      withCopyToContainer(MountableFile.forHostPath(plugin), "/plugins/" + name);
+    }
+  }
+
+  /** Describes a single Kafka broker, which other containers reach as {@code kafka:9092}. */
   public static GenericContainer<?> broker(String image, Network network) {
     GenericContainer<?> broker =
         new GenericContainer<>(image)
@@ -53,27 +63,31 @@ public final class ConnectContainer extends GenericContainer<ConnectContainer> {
             .withEnv("KAFKA_HEAP_OPTS", "-Xmx512m")
             .withCommand("/picsou/broker.sh")
             .waitingFor(
-                Wait.forLogMessage(".*Kafka Server started.*", 1).withStartupTimeout(START));
+                Wait.forLogMessage(".*Kafka Server started.*", 1)
+                    .withStartupTimeout(START_TIMEOUT));
     copyExample(broker, "broker.sh");
     copyExample(broker, "broker.properties");
     return broker;
   }
 
   private static void copyExample(GenericContainer<?> container, String file) {
-    Transferable content = Transferable.of(example("compose/" + file), EXECUTABLE);
+    Transferable content = Transferable.of(Examples.read("compose/" + file), EXECUTABLE);
     container.withCopyToContainer(content, "/picsou/" + file);
   }
 
-  /** A file of the project's examples. */
-  static byte[] example(String path) {
-    try (InputStream in = ConnectContainer.class.getResourceAsStream(path)) {
-      return in.readAllBytes();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /**
+   * Restarts the worker after {@link #kill}, and waits until its REST API answers. The worker
+   * resumes its connectors by itself.
+   */
+  @Override
+  public void restart() {
+    super.restart();
+    await("the restarted worker is ready").atMost(START_TIMEOUT).until(rest()::isReady);
   }
 
-  /** Its REST interface, once it runs. */
+  /**
+   * Returns a client for the REST API of the running worker. It is valid until the next restart.
+   */
   public ConnectRest rest() {
     return new ConnectRest("http://" + getHost() + ":" + getMappedPort(PORT));
   }

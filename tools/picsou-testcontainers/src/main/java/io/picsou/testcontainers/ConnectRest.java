@@ -18,30 +18,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
 
-/** The REST interface of one Connect worker. Every call has a deadline. Thread-safe. */
+/** A client for the REST API of one Connect worker. Every call has a deadline. Thread-safe. */
 public final class ConnectRest {
-  private static final Duration CONNECT = Duration.ofSeconds(15);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
-  /** A busy worker answers late. It gives a request up by itself after 90 s, and says so. */
-  private static final Duration CALL = Duration.ofSeconds(100);
+  /** Longer than the worker's own timeout of 90 s, after which it answers with a reason. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(100);
 
-  private static final Duration BUSY = Duration.ofSeconds(180);
-  private static final Duration RUNNING = Duration.ofSeconds(180);
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(180);
+  private static final Duration STATE_TIMEOUT = Duration.ofSeconds(180);
   private static final int BAD_REQUEST = 400;
   private static final int CONFLICT = 409;
 
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT).build();
+  private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
   private final ObjectMapper json = new ObjectMapper();
   private final String base;
 
   /**
-   * @param base such as {@code http://localhost:8083}
+   * Creates a client.
+   *
+   * @param base the worker's URL, such as {@code http://localhost:8083}
    */
   public ConnectRest(String base) {
     this.base = base;
   }
 
-  /** Whether the worker takes requests that need its group, not only ones about itself. */
+  /**
+   * Returns true if the worker has joined its group, and so can answer requests about connectors.
+   */
   public boolean isReady() {
     try {
       return get("/connectors").statusCode() == 200;
@@ -50,7 +54,7 @@ public final class ConnectRest {
     }
   }
 
-  /** The class names of the connectors that the worker found on its plugin path. */
+  /** Returns the class names of the connectors that the worker found on its plugin path. */
   public List<String> plugins() {
     JsonNode plugins = parse(successful(get("/connector-plugins")));
     return StreamSupport.stream(plugins.spliterator(), false)
@@ -58,12 +62,12 @@ public final class ConnectRest {
         .toList();
   }
 
-  /** Creates the connector, or gives the one of this name a new configuration. */
+  /** Creates a connector, or replaces its configuration if it exists. */
   public void put(String name, Map<String, String> config) {
     successful(tryPut(name, config));
   }
 
-  /** Gives a connector a configuration that the worker refuses; returns why. */
+  /** Submits a configuration that the worker must reject, and returns the worker's reason. */
   public String refusal(String name, Map<String, String> config) {
     HttpResponse<String> response = tryPut(name, config);
     if (response.statusCode() != BAD_REQUEST) {
@@ -79,26 +83,26 @@ public final class ConnectRest {
             .PUT(body(config));
     // A worker refuses changes while its group rebalances, as it does after each new connector.
     return await()
-        .atMost(BUSY)
+        .atMost(RETRY_TIMEOUT)
         .until(() -> send(request), answer -> answer.statusCode() != CONFLICT);
   }
 
-  /** Removes a connector. */
+  /** Deletes a connector. */
   public void delete(String name) {
     successful(send(request("/connectors/" + name).DELETE()));
   }
 
-  /** Stops a connector, and has it forget how far it was. */
+  /** Stops a connector, and deletes its offsets. */
   public void reset(String name) {
     successful(send(request("/connectors/" + name + "/stop").PUT(BodyPublishers.noBody())));
-    HttpRequest.Builder forget = request("/connectors/" + name + "/offsets").DELETE();
-    // Refused until its tasks have stopped.
-    await("the offsets of " + name + " are gone")
-        .atMost(BUSY)
-        .until(() -> send(forget).statusCode() / 100 == 2);
+    HttpRequest.Builder deleteOffsets = request("/connectors/" + name + "/offsets").DELETE();
+    // The worker rejects this request until the connector's tasks have stopped.
+    await("the offsets of " + name + " are deleted")
+        .atMost(RETRY_TIMEOUT)
+        .until(() -> send(deleteOffsets).statusCode() / 100 == 2);
   }
 
-  /** Lets a stopped connector go on. */
+  /** Resumes a stopped connector. */
   public void resume(String name) {
     successful(send(request("/connectors/" + name + "/resume").PUT(BodyPublishers.noBody())));
   }
@@ -106,20 +110,20 @@ public final class ConnectRest {
   /** Waits until the connector and all of its tasks, at least one, are running. */
   public void awaitRunning(String name) {
     await("connector " + name + " is running")
-        .atMost(RUNNING)
-        // There is no status, 404, until the worker has taken the connector up.
+        .atMost(STATE_TIMEOUT)
+        // The status request returns 404 until the worker has started the connector.
         .until(() -> parse(get("/connectors/" + name + "/status")), ConnectRest::isRunning);
   }
 
-  /** The traces of the connector's failed tasks. */
+  /** Returns the stack traces of the connector's failed tasks. */
   public List<String> failures(String name) {
     return parse(get("/connectors/" + name + "/status")).findValuesAsText("trace");
   }
 
-  /** Waits until the connector's only task has failed; returns its trace. */
+  /** Waits until the connector's only task has failed, and returns its stack trace. */
   public String awaitFailure(String name) {
     return await("the task of " + name + " fails")
-        .atMost(RUNNING)
+        .atMost(STATE_TIMEOUT)
         .until(
             () -> {
               JsonNode task = parse(get("/connectors/" + name + "/status")).path("tasks").path(0);
@@ -131,9 +135,10 @@ public final class ConnectRest {
   }
 
   /**
-   * The last entry of a log that all replicas of a source have in its topic and have committed.
+   * Returns the highest sequence number that all replicas of a source connector have committed as
+   * their offset, or 0 if one has no offset yet.
    *
-   * @param replicas how many it runs
+   * @param replicas the number of replicas that the connector runs
    */
   public long entry(String source, int replicas) {
     JsonNode offsets = parse(get("/connectors/" + source + "/offsets")).path("offsets");
@@ -148,13 +153,13 @@ public final class ConnectRest {
 
   private static boolean isRunning(JsonNode status) {
     JsonNode tasks = status.path("tasks");
-    return isUp(status.path("connector"))
+    return hasStateRunning(status.path("connector"))
         && !tasks.isEmpty()
-        && StreamSupport.stream(tasks.spliterator(), false).allMatch(ConnectRest::isUp);
+        && StreamSupport.stream(tasks.spliterator(), false).allMatch(ConnectRest::hasStateRunning);
   }
 
-  private static boolean isUp(JsonNode part) {
-    return part.path("state").asText().equals("RUNNING");
+  private static boolean hasStateRunning(JsonNode connectorOrTask) {
+    return connectorOrTask.path("state").asText().equals("RUNNING");
   }
 
   private HttpResponse<String> get(String path) {
@@ -162,7 +167,7 @@ public final class ConnectRest {
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create(base + path)).timeout(CALL);
+    return HttpRequest.newBuilder(URI.create(base + path)).timeout(REQUEST_TIMEOUT);
   }
 
   private HttpResponse<String> send(HttpRequest.Builder request) {

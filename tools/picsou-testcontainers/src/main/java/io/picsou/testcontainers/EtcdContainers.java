@@ -1,13 +1,21 @@
 package io.picsou.testcontainers;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -16,22 +24,22 @@ import org.testcontainers.lifecycle.Startable;
 import org.testcontainers.lifecycle.Startables;
 
 /**
- * An etcd cluster, one container for each member. Within its network, member i is at {@code
- * http://NAMEi:2379}.
+ * An etcd cluster with one container for each member. Other containers in the network reach member
+ * i at {@code http://NAMEi:2379}.
  */
 public final class EtcdContainers implements Startable {
-  /** The public image. */
+  /** The default image. */
   public static final String IMAGE = "quay.io/coreos/etcd:v3.5.16";
 
   private static final int PORT = 2379;
-  private static final Duration START = Duration.ofMinutes(3);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
-  private final List<GenericContainer<?>> members = new ArrayList<>();
+  private final List<RestartableContainer<?>> members = new ArrayList<>();
 
   /**
    * Describes a cluster; {@link #start} starts it.
    *
-   * @param name names the members: a has a0, a1 and so on
+   * @param name the prefix of the members' host names: cluster a has a0, a1 and so on
    */
   public EtcdContainers(String image, Network network, String name, int size) {
     String peers =
@@ -43,8 +51,9 @@ public final class EtcdContainers implements Startable {
     }
   }
 
-  private static GenericContainer<?> member(String image, String name, String token, String peers) {
-    return new GenericContainer<>(image)
+  private static RestartableContainer<?> member(
+      String image, String name, String token, String peers) {
+    return new RestartableContainer<>(image)
         .withNetworkAliases(name)
         .withEnv("ETCDCTL_API", "3")
         .withEnv("ETCD_NAME", name)
@@ -57,18 +66,54 @@ public final class EtcdContainers implements Startable {
         .withEnv("ETCD_INITIAL_ADVERTISE_PEER_URLS", "http://" + name + ":2380")
         .withCommand("/usr/local/bin/etcd")
         .withExposedPorts(PORT)
-        .waitingFor(Wait.forHttp("/health").forPort(PORT).withStartupTimeout(START));
+        .waitingFor(Wait.forHttp("/health").forPort(PORT).withStartupTimeout(START_TIMEOUT));
   }
 
-  /** The containers, to be changed before the start or to be stopped one by one. */
+  /** Returns the members' containers, for example to customize them before the start. */
   public List<GenericContainer<?>> members() {
     return List.copyOf(members);
   }
 
-  /** Where a client outside of the containers reaches a member. */
+  /** Returns the URL at which the test reaches a running member. A restart changes it. */
   public String endpoint(int member) {
     GenericContainer<?> container = members.get(member);
     return "http://" + container.getHost() + ":" + container.getMappedPort(PORT);
+  }
+
+  /** Returns the {@link #endpoint} of each running member. */
+  public String[] endpoints() {
+    return IntStream.range(0, members.size())
+        .filter(member -> members.get(member).isRunning())
+        .mapToObj(this::endpoint)
+        .toArray(String[]::new);
+  }
+
+  /** Kills members with SIGKILL. They keep their data. */
+  public void kill(int... memberIndexes) {
+    for (int member : memberIndexes) {
+      members.get(member).kill();
+    }
+  }
+
+  /**
+   * Restarts killed members. If a majority of the cluster is then running, waits until the
+   * restarted members serve requests.
+   *
+   * <p>Docker may give a member the IP address of another killed container. Restart the members of
+   * one cluster before you kill members of another, or clients may connect to the wrong cluster.
+   */
+  public void restart(int... memberIndexes) {
+    for (int member : memberIndexes) {
+      members.get(member).restart();
+    }
+    if (endpoints().length > members.size() / 2) {
+      for (int member : memberIndexes) {
+        await("the restarted etcd member " + member + " is healthy")
+            .atMost(START_TIMEOUT)
+            .ignoreException(IllegalStateException.class)
+            .untilAsserted(() -> etcdctl(members.get(member), "endpoint", "health"));
+      }
+    }
   }
 
   /** Writes a key. */
@@ -81,35 +126,56 @@ public final class EtcdContainers implements Startable {
     etcdctl("del", "--", key);
   }
 
-  /** The value of a key, or an empty text if there is none. */
+  /** Returns the value of a key, or an empty string if the key does not exist. */
   public String get(String key) {
     return etcdctl("get", "--print-value-only", "--", key).stripTrailing();
   }
 
-  /** The number of the last change. */
+  /** Returns the current revision of the cluster. */
   public long revision() {
+    return range("/").path("header").path("revision").asLong();
+  }
+
+  /** Returns all keys and values, with one character for each byte. */
+  Map<String, String> content() {
+    Map<String, String> content = new HashMap<>();
+    for (JsonNode pair : range("", "--prefix").path("kvs")) {
+      content.put(decode(pair.path("key")), decode(pair.path("value")));
+    }
+    return content;
+  }
+
+  private static String decode(JsonNode base64) {
+    return new String(Base64.getDecoder().decode(base64.asText()), ISO_8859_1);
+  }
+
+  private JsonNode range(String... arguments) {
     try {
-      String answer = etcdctl("get", "--write-out=json", "/");
-      return new ObjectMapper().readTree(answer).path("header").path("revision").asLong();
+      return new ObjectMapper().readTree(etcdctl(concat("get", "--write-out=json", arguments)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
+  private static String[] concat(String first, String second, String[] rest) {
+    return Stream.concat(Stream.of(first, second), Stream.of(rest)).toArray(String[]::new);
+  }
+
   /**
-   * Runs etcdctl in the first member that runs, and returns what it printed.
+   * Runs etcdctl in the first running member, and returns its output.
    *
-   * @throws IllegalStateException if it failed
+   * @throws IllegalStateException if the command fails
    */
   public String etcdctl(String... arguments) {
-    String[] command = new String[arguments.length + 2];
-    command[0] = "/usr/local/bin/etcdctl";
-    command[1] = "--command-timeout=10s";
-    System.arraycopy(arguments, 0, command, 2, arguments.length);
     GenericContainer<?> running =
         members.stream().filter(GenericContainer::isRunning).findFirst().orElseThrow();
+    return etcdctl(running, arguments);
+  }
+
+  private static String etcdctl(GenericContainer<?> member, String... arguments) {
+    String[] command = concat("/usr/local/bin/etcdctl", "--command-timeout=10s", arguments);
     try {
-      ExecResult result = running.execInContainer(command);
+      ExecResult result = member.execInContainer(command);
       if (result.getExitCode() != 0) {
         throw new IllegalStateException(String.join(" ", command) + ": " + result);
       }

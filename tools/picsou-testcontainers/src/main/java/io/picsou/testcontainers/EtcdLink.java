@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -16,12 +15,11 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
-import org.testcontainers.lifecycle.Startable;
-import org.testcontainers.lifecycle.Startables;
 
 /**
- * Two etcd clusters of three members each, a and b, and a link that brings every change of a to b:
- * a Kafka broker, a Connect worker for each side, and the connectors of the project's examples.
+ * Replication from etcd cluster a to etcd cluster b by the connectors of the project's examples.
+ * {@link #start} returns when all connectors run. It needs only the plugins; for a failover, use
+ * {@link EtcdPair}.
  *
  * <pre>{@code
  * try (EtcdLink link = new EtcdLink(List.of(sourcePlugin, sinkPlugin))) {
@@ -32,107 +30,53 @@ import org.testcontainers.lifecycle.Startables;
  * }
  * }</pre>
  */
-public final class EtcdLink implements Startable {
-  private static final int MEMBERS = 3;
-  private static final Duration POLL = Duration.ofMillis(500);
-
-  /** The connectors of each side in the examples; the receivers come first. */
-  private static final List<String> OF_B = List.of("picsou-source", "etcd-sink");
-
-  private static final List<String> OF_A = List.of("etcd-source", "picsou-sink");
-
-  private final List<Path> plugins;
-  private String etcdImage = EtcdContainers.IMAGE;
-  private String kafkaImage = ConnectContainer.IMAGE;
-  private Consumer<GenericContainer<?>> changes = container -> {};
-  private Network given;
-  private Network network;
-  private EtcdContainers a;
-  private EtcdContainers b;
-  private ConnectContainer workerA;
-  private ConnectContainer workerB;
-  private GenericContainer<?> kafka;
+public final class EtcdLink extends EtcdSites<EtcdLink> {
+  private static final List<String> CONNECTORS_OF_A = List.of("etcd-source", "picsou-sink");
+  private static final List<String> CONNECTORS_OF_B = List.of("picsou-source", "etcd-sink");
 
   /**
    * Describes a link; {@link #start} starts it.
    *
-   * @param plugins the unpacked archives of the source and the sink plugins
+   * @param plugins the source and the sink plugin, each as a zip archive or an unpacked directory
    */
   public EtcdLink(List<Path> plugins) {
-    this.plugins = List.copyOf(plugins);
+    super(plugins);
   }
 
-  /** Uses other images than the public ones. */
-  public EtcdLink withImages(String etcd, String kafkaAndConnect) {
-    etcdImage = etcd;
-    kafkaImage = kafkaAndConnect;
-    return this;
-  }
-
-  /** Uses a network of the caller's own, which the caller closes. */
-  public EtcdLink withNetwork(Network own) {
-    given = own;
-    return this;
-  }
-
-  /** Has every container changed before it starts: for labels, log consumers or limits. */
-  public EtcdLink withChanges(Consumer<GenericContainer<?>> toEach) {
-    changes = toEach;
-    return this;
-  }
-
-  /** The cluster that is followed. */
-  public EtcdContainers a() {
-    return a;
-  }
-
-  /** The cluster that follows. */
-  public EtcdContainers b() {
-    return b;
-  }
-
-  /** The worker with the connectors of a. */
-  public ConnectContainer workerA() {
-    return workerA;
-  }
-
-  /** The worker with the connectors of b. */
-  public ConnectContainer workerB() {
-    return workerB;
-  }
-
-  /** Starts everything, and returns when all connectors run. */
   @Override
-  public void start() {
-    if (kafka == null) {
-      startServers();
-    }
-    register(workerB.rest(), "b", OF_B);
-    register(workerA.rest(), "a", OF_A);
+  EtcdLink self() {
+    return this;
   }
 
-  /** Starts the servers alone: what is written to a now is older than the link. */
-  public void startServers() {
-    network = given == null ? Network.newNetwork() : given;
-    a = new EtcdContainers(etcdImage, network, "a", MEMBERS);
-    b = new EtcdContainers(etcdImage, network, "b", MEMBERS);
-    kafka = ConnectContainer.broker(kafkaImage, network);
-    workerA = new ConnectContainer(kafkaImage, network, "a", plugins).dependsOn(kafka);
-    workerB = new ConnectContainer(kafkaImage, network, "b", plugins).dependsOn(kafka);
-    List<GenericContainer<?>> all = containers();
-    all.forEach(changes);
-    Startables.deepStart(all).join();
+  // Compiled programs link against these three methods with EtcdLink as the return type.
+
+  @Override
+  public EtcdLink withImages(String etcd, String kafkaAndConnect) {
+    return super.withImages(etcd, kafkaAndConnect);
   }
 
-  private List<GenericContainer<?>> containers() {
-    List<GenericContainer<?>> all = new ArrayList<>(List.of(kafka, workerA, workerB));
-    Stream.of(a, b).map(EtcdContainers::members).forEach(all::addAll);
-    return all;
+  @Override
+  public EtcdLink withNetwork(Network network) {
+    return super.withNetwork(network);
+  }
+
+  @Override
+  public EtcdLink withChanges(Consumer<GenericContainer<?>> customizer) {
+    return super.withChanges(customizer);
+  }
+
+  @Override
+  void startReplication() {
+    // The receivers start first, so that the senders can connect at once.
+    register(workerB().rest(), "b", CONNECTORS_OF_B);
+    register(workerA().rest(), "a", CONNECTORS_OF_A);
   }
 
   private static void register(ConnectRest worker, String side, List<String> names) {
     for (String name : names) {
-      byte[] settings = ConnectContainer.example("connect/" + side + "/" + name + ".json");
+      String settings =
+          Examples.read("connect/" + side + "/" + name + ".json")
+              .replace("worker-b:", LinkNetwork.host("b") + ":");
       try {
         worker.put(name, new ObjectMapper().readValue(settings, new TypeReference<>() {}));
       } catch (IOException e) {
@@ -142,29 +86,33 @@ public final class EtcdLink implements Startable {
     names.forEach(worker::awaitRunning);
   }
 
-  /** The number of the last entry: entry 1 is revision 2, the first change of a new cluster. */
+  /**
+   * Returns the sequence number of the last entry in the log of a. Entry 1 is revision 2, which is
+   * the first write to a new cluster.
+   */
   public long lastEntry() {
-    return a.revision() - 1;
+    return a().revision() - 1;
   }
 
-  /** Waits until everything that a has now is everywhere. */
+  /** Like {@link #awaitEverywhere(long, Duration)}, for the entry that is the last one now. */
   public void awaitEverywhere(Duration timeout) {
     awaitEverywhere(lastEntry(), timeout);
   }
 
   /**
-   * Waits until every receiver has all entries up to one in its topic, and b has applied them.
+   * Waits until every receiver has written all entries up to the given one to its partition, and b
+   * has applied them.
    *
-   * @throws ConditionTimeoutException if that takes longer; it says how far entries have got, and
-   *     why tasks have failed
+   * @throws ConditionTimeoutException if the timeout expires. The message says how far replication
+   *     has got, and why tasks have failed.
    */
   public void awaitEverywhere(long entry, Duration timeout) {
     try {
-      // Offsets come last, because a worker starts a consumer each time that it tells them.
+      // The offsets are checked last, because the worker starts a consumer for each such request.
       await()
           .atMost(timeout)
           .pollDelay(Duration.ZERO)
-          .pollInterval(POLL)
+          .pollInterval(POLL_INTERVAL)
           .until(() -> applied() >= entry && received() >= entry);
     } catch (ConditionTimeoutException e) {
       throw new ConditionTimeoutException(
@@ -174,9 +122,15 @@ public final class EtcdLink implements Startable {
     }
   }
 
-  /** Why tasks have failed, a line for each. A link goes on while enough other tasks run. */
+  /**
+   * Returns one line for each failed task, with the cause. A link keeps working while enough other
+   * tasks run, so successful replication does not imply that this list is empty.
+   */
   public List<String> failures() {
-    return Stream.concat(failures(workerA.rest(), OF_A), failures(workerB.rest(), OF_B)).toList();
+    return Stream.concat(
+            failures(workerA().rest(), CONNECTORS_OF_A),
+            failures(workerB().rest(), CONNECTORS_OF_B))
+        .toList();
   }
 
   private static Stream<String> failures(ConnectRest worker, List<String> names) {
@@ -190,7 +144,7 @@ public final class EtcdLink implements Startable {
 
   private String state() {
     try {
-      long read = workerA.rest().entry("etcd-source", MEMBERS);
+      long read = workerA().rest().entry("etcd-source", MEMBERS);
       return "read up to %d, received up to %d, applied up to %d; failed tasks: %s"
           .formatted(read, received(), applied(), failures());
     } catch (RuntimeException e) {
@@ -199,21 +153,11 @@ public final class EtcdLink implements Startable {
   }
 
   private long received() {
-    return workerB.rest().entry("picsou-source", MEMBERS);
+    return workerB().rest().entry("picsou-source", MEMBERS);
   }
 
   private long applied() {
-    String mark = b.get("picsou/applied/a");
-    return mark.isEmpty() ? 0 : Long.parseLong(mark);
-  }
-
-  @Override
-  public void stop() {
-    if (kafka != null) {
-      containers().forEach(GenericContainer::stop);
-    }
-    if (given == null && network != null) {
-      network.close();
-    }
+    String checkpoint = b().get("picsou/applied/a");
+    return checkpoint.isEmpty() ? 0 : Long.parseLong(checkpoint);
   }
 }

@@ -1,0 +1,66 @@
+package io.picsou.testcontainers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks that the example project in docs/testing.md matches this library. */
+class TestingPageTest {
+  private static final Path ROOT = Path.of("..", "..");
+  private static final Path PAGE = ROOT.resolve("docs/testing.md");
+
+  @Test
+  void theExampleTestCompiles(@TempDir Path directory) throws IOException {
+    Path source = directory.resolve("FailoverTest.java");
+    Files.writeString(source, onlyMatch("(?s)```java\n(.*?)```", PAGE));
+    String[] arguments = {
+      "-proc:none",
+      "-Xlint:deprecation",
+      "-Werror",
+      "-classpath",
+      System.getProperty("java.class.path"),
+      source.toString()
+    };
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+
+    int exitCode = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments);
+
+    assertThat(exitCode).as(errors.toString(UTF_8)).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "picsou-testcontainers, (?m)^  <version>(.*)</version>",
+    "jetcd-core, <jetcd.version>(.*)</jetcd.version>",
+    "netty-bom, <netty.version>(.*)</netty.version>",
+    "junit-jupiter, <junit.version>(.*)</junit.version>"
+  })
+  void theExampleUsesTheVersionsOfTheBuild(String artifact, String versionInBuild)
+      throws IOException {
+    String shown = onlyMatch(artifact + "</artifactId>\\s*<version>(.*)</version>", PAGE);
+
+    assertThat(shown).isEqualTo(onlyMatch(versionInBuild, ROOT.resolve("pom.xml")));
+  }
+
+  private static String onlyMatch(String regex, Path file) throws IOException {
+    List<String> matches =
+        Pattern.compile(regex)
+            .matcher(Files.readString(file))
+            .results()
+            .map(match -> match.group(1))
+            .toList();
+    assertThat(matches).as("matches of %s in %s", regex, file).hasSize(1);
+    return matches.get(0);
+  }
+}
