@@ -9,7 +9,7 @@
     <version>1.0.0</version>
   </parent>
   <artifactId>integration-tests</artifactId>
-  <description>Built plugin archives in real Connect workers, real etcd, Testcontainers; architecture rules over all rooms.</description>
+  <description>Tests of the built plugins and the command with real servers, and checks of the architecture, the public API and the docs.</description>
 
   <dependencies>
     <dependency>
@@ -22,7 +22,7 @@
       <artifactId>picsou-testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Clients that move from one cluster to another. -->
+    <!-- The command's test helpers. -->
     <dependency>
       <groupId>io.picsou</groupId>
       <artifactId>picsou-cli</artifactId>
@@ -45,7 +45,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Only the order of the build: its jars run in processes of their own. -->
+    <!-- These two only determine the build order. Their jars run in separate processes. -->
     <dependency>
       <groupId>io.picsou</groupId>
       <artifactId>kafka-dist</artifactId>
@@ -78,11 +78,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.testcontainers</groupId>
-      <artifactId>testcontainers-junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -110,7 +105,7 @@
             <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- The helper image that would clean up cannot be pulled everywhere; the test does it. -->
+            <!-- Testcontainers' clean-up image cannot be pulled everywhere, so ContainerFixture does its job. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
           </environmentVariables>

@@ -6,7 +6,6 @@ import static io.picsou.rsm.etcd.EtcdClient.putOp;
 import io.etcd.jetcd.api.RequestOp;
 import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,9 +18,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /**
- * Writers that put, delete and run transactions on a cluster until it has got to a revision, and go
- * on at another member when theirs is away. A transaction treats the keys of one group alike: it
- * puts the same value into all of them, or deletes them all. Seeded.
+ * Writers that send puts, deletes and transactions to a cluster until it reaches a given revision.
+ * A writer moves to the next member when its own is unreachable. A transaction either puts the same
+ * value into all keys of a group, or deletes them all. The seed determines each writer's requests.
  */
 final class EtcdWorkload implements AutoCloseable {
   /** Keys under this prefix are written by transactions only: group/NUMBER/MEMBER. */
@@ -31,16 +30,16 @@ final class EtcdWorkload implements AutoCloseable {
   private static final int WRITERS = 8;
   private static final int KEYS = 2_000;
 
-  private final EtcdCluster cluster;
+  private final List<String> endpoints;
   private final long lastRevision;
   private final ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
   private final List<Future<?>> writers = new ArrayList<>();
 
   /**
-   * @param lastRevision the writers stop as soon as the cluster has got here
+   * @param lastRevision the writers stop as soon as the cluster reaches this revision
    */
-  EtcdWorkload(EtcdCluster cluster, long lastRevision, long seed) {
-    this.cluster = cluster;
+  EtcdWorkload(List<String> endpoints, long lastRevision, long seed) {
+    this.endpoints = endpoints;
     this.lastRevision = lastRevision;
     for (int i = 0; i < WRITERS; i++) {
       int writer = i;
@@ -48,7 +47,7 @@ final class EtcdWorkload implements AutoCloseable {
     }
   }
 
-  /** Waits until all have stopped writing, and fails if one could not write. */
+  /** Waits until all writers have finished, and fails if one of them failed. */
   void await(int seconds) throws InterruptedException, ExecutionException, TimeoutException {
     threads.shutdown();
     for (Future<?> writer : writers) {
@@ -62,15 +61,15 @@ final class EtcdWorkload implements AutoCloseable {
   }
 
   private void write(int writer, Random random) {
-    int member = writer % cluster.size();
+    int member = writer % endpoints.size();
     long revision = 0;
     while (revision < lastRevision && !Thread.currentThread().isInterrupted()) {
-      try (EtcdClient client = new EtcdClient(cluster.endpoint(member))) {
+      try (EtcdClient client = new EtcdClient(endpoints.get(member))) {
         while (revision < lastRevision) {
           revision = writeOnce(client, random);
         }
-      } catch (StatusRuntimeException memberIsAway) {
-        member = (member + 1) % cluster.size();
+      } catch (StatusRuntimeException memberUnreachable) {
+        member = (member + 1) % endpoints.size();
       }
     }
   }

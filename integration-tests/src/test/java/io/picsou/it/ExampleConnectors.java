@@ -36,9 +36,9 @@ final class ExampleConnectors {
     return new ExampleConnectors(TestFiles.examples().resolve("connect"), addresses, omitted);
   }
 
-  /** The same with a connector for each replica, as every release accepts them. */
-  static ExampleConnectors oneByOne(Map<String, String> addresses, Set<String> omitted) {
-    return new ExampleConnectors(TestFiles.resource("one-by-one"), addresses, omitted);
+  /** The older layout with one connector per replica, which every release must still accept. */
+  static ExampleConnectors connectorPerReplica() {
+    return new ExampleConnectors(TestFiles.resource("connector-per-replica"), Map.of(), Set.of());
   }
 
   /** Gives a worker all connectors of side a or b and waits until they run. */

@@ -41,7 +41,7 @@ class MirrorStatusIT {
       String workers = workerA.address() + "," + workerB.address();
       String jmx = "localhost:" + jmxA + ",localhost:" + jmxB;
       put(a, 1);
-      Copies.awaitSameContent(a, b);
+      ReplicationAssertions.awaitSameContent(a.endpoint(0), b.endpoint(2));
 
       expect(0, "Everything keeps up.", workers, "--jmx", jmx);
       expect(3, "how far worker " + workerB.address(), workers, "--jmx", "localhost:" + jmxA);

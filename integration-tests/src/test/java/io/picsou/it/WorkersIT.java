@@ -75,9 +75,10 @@ class WorkersIT {
       }
 
       for (int i = 0; i < REPLICAS; i++) {
-        Copies.awaitWholeLog(new TopicLog(kafka.bootstrap(), "b", i), revisions - 1, EXACTLY_ONCE);
+        ReplicationAssertions.awaitWholeLog(
+            new TopicLog(kafka.bootstrap(), "b", i), revisions - 1, EXACTLY_ONCE);
       }
-      Copies.awaitSameContent(source, target);
+      ReplicationAssertions.awaitSameContent(source.endpoint(0), target.endpoint(2));
       connectors.of("a").keySet().forEach(workersA.get(0).rest()::awaitRunning);
       connectors.of("b").keySet().forEach(workersB.get(0).rest()::awaitRunning);
     } finally {
@@ -94,7 +95,8 @@ class WorkersIT {
   }
 
   private void during(Trouble trouble) throws Exception {
-    try (EtcdWorkload workload = new EtcdWorkload(a, revisions + REVISIONS, revisions);
+    try (EtcdWorkload workload =
+            new EtcdWorkload(List.of(a.endpoints().split(",")), revisions + REVISIONS, revisions);
         EtcdClient observer = new EtcdClient(a.endpoint(0))) {
       trouble.make();
       workload.await(WRITING_SECONDS);

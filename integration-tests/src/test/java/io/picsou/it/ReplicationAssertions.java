@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.time.Duration;
 import java.util.List;
@@ -12,38 +11,39 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** Whether what arrived at cluster B is what cluster A has. */
-final class Copies {
-  private static final Duration ARRIVAL = Duration.ofSeconds(180);
+/** Assertions that the receiving side has everything that the sending side has. */
+final class ReplicationAssertions {
+  private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
-  private Copies() {}
+  private ReplicationAssertions() {}
 
   /**
    * Waits until a topic has every entry, and none before its predecessor.
    *
-   * @param exactlyOnce whether an entry may not come again
+   * @param exactlyOnce whether duplicates are an error
    */
   static void awaitWholeLog(TopicLog log, long last, boolean exactlyOnce) {
     List<Long> expected = LongStream.rangeClosed(1, last).boxed().toList();
     await()
-        .atMost(ARRIVAL)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               List<Long> all = log.sequences();
-              List<Long> fresh = exactlyOnce ? all : all.stream().distinct().toList();
-              assertThat(fresh).isEqualTo(expected);
+              List<Long> actual = exactlyOnce ? all : all.stream().distinct().toList();
+              assertThat(actual).isEqualTo(expected);
             });
   }
 
-  static void awaitSameContent(EtcdCluster a, EtcdCluster b) {
-    try (EtcdClient from = new EtcdClient(a.endpoint(0));
-        EtcdClient to = new EtcdClient(b.endpoint(2))) {
+  /** Waits until the target has the keys and values that the source has now. */
+  static void awaitSameContent(String sourceEndpoint, String targetEndpoint) {
+    try (EtcdClient from = new EtcdClient(sourceEndpoint);
+        EtcdClient to = new EtcdClient(targetEndpoint)) {
       Map<String, String> expected = data(from);
-      await().atMost(ARRIVAL).untilAsserted(() -> assertThat(data(to)).isEqualTo(expected));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(data(to)).isEqualTo(expected));
     }
   }
 
-  /** All keys but the ones in which the applier keeps its progress. */
+  /** Returns all keys except the sink's checkpoints. */
   static Map<String, String> data(EtcdClient client) {
     Map<String, String> data = new TreeMap<>(client.content());
     data.keySet().removeIf(key -> key.startsWith(EtcdConfig.DEFAULT_APPLIED_PREFIX));

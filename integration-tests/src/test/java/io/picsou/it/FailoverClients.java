@@ -1,0 +1,90 @@
+package io.picsou.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.testcontainers.EtcdContainers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Clients that write to the current primary, and remember every acknowledged write. Each client has
+ * its own keys, so the order of their writes does not matter.
+ */
+final class FailoverClients implements AutoCloseable {
+  private static final int KEYS_PER_CLIENT = 300;
+
+  private final Map<String, String> expected = new ConcurrentHashMap<>();
+  private final List<CompletableFuture<Void>> writers = new ArrayList<>();
+  private volatile boolean stopped = true;
+  private int generation;
+
+  /** Writes one key, which all clusters must have in the end. */
+  void put(EtcdClient etcd, String key, String value) {
+    etcd.put(key, value);
+    expected.put(key, value);
+  }
+
+  /** Starts one client for each member of a cluster. */
+  synchronized void writeTo(EtcdContainers cluster) {
+    stopped = false;
+    int seed = ++generation;
+    String[] endpoints = cluster.endpoints();
+    for (int i = 0; i < endpoints.length; i++) {
+      int client = i;
+      Runnable writer = () -> write(endpoints[client], client, seed);
+      writers.add(CompletableFuture.runAsync(writer, task -> new Thread(task).start()));
+    }
+  }
+
+  private void write(String endpoint, int client, int seed) {
+    Random random = new Random(seed * 100L + client);
+    try (EtcdClient etcd = new EtcdClient(endpoint)) {
+      for (int i = 0; !stopped; i++) {
+        String key = "client/" + client + "/" + random.nextInt(KEYS_PER_CLIENT);
+        if (random.nextInt(5) == 0) {
+          etcd.delete(key);
+          expected.remove(key);
+        } else {
+          put(etcd, key, seed + "." + i);
+        }
+      }
+    }
+  }
+
+  /** Stops the clients after their current writes. Fails if any write has ever failed. */
+  synchronized void stop() {
+    stopped = true;
+    writers.forEach(writer -> writer.orTimeout(30, TimeUnit.SECONDS).join());
+  }
+
+  /** Stops the clients, and waits until each cluster has exactly the keys that they wrote. */
+  void assertNothingIsLostOrStale(EtcdContainers... clusters) {
+    stop();
+    for (EtcdContainers cluster : clusters) {
+      try (EtcdClient etcd = new EtcdClient(cluster.endpoint(0))) {
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .untilAsserted(() -> assertThat(clientKeys(etcd)).isEqualTo(expected));
+      }
+    }
+  }
+
+  private static Map<String, String> clientKeys(EtcdClient etcd) {
+    Map<String, String> content = etcd.content();
+    content.keySet().removeIf(key -> key.startsWith("picsou/"));
+    return content;
+  }
+
+  @Override
+  public void close() {
+    stopped = true;
+  }
+}
