@@ -1,28 +1,29 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
-.PHONY: test test-all build dist format docs install images up down compose-check clean
+.PHONY: test test-all build dist format docs api install images up down compose-check clean
 
 MVN := mvn -B -ntp
 
-test: install            ## format, warnings, rules, unit tests, and the main paths with real servers
+test: install            ## formatting, static checks, the public API, unit tests, and the main paths with real servers
+	scripts/check-shell.sh
 	$(MVN) -T2 $(if $(wildcard target/unchecked),clean) verify -DskipTests
-	$(MVN) -T2 verify -DexcludedGroups=slow $(DRAW) $(BUILT)
+	$(MVN) -T2 verify -DexcludedGroups=slow $(SEED) $(BUILT)
 
-test-all: test           ## then everything else: long rounds, benchmarks, every version, compose
+test-all: test           ## then everything else: long rounds, benchmarks, every version, containers
 	scripts/install-kubernetes.sh
-	scripts/with-containers.sh $(MVN) -T2 verify -Dgroups='slow|random' -Dpicsou.rounds=5 -Dpicsou.histories=1000 $(DRAW) $(BUILT)
+	scripts/with-containers.sh $(MVN) -T2 verify -Dgroups='slow|random' -Dpicsou.rounds=5 -Dpicsou.histories=1000 $(SEED) $(BUILT)
 	scripts/with-containers.sh scripts/compose.sh check
 
-# What the first line of `make test` has compiled and checked stays as it is.
+# Later Maven runs reuse what the first run of `make test` has compiled and checked.
 BUILT := -Dmaven.compiler.useIncrementalCompilation=false -Dspotless.check.skip -Denforcer.skip -Dprotoc.skip
 
-# Continuous integration draws the histories of its commit, so that a failure can be repeated.
-DRAW := $(if $(CI),-Dpicsou.first=$(shell printf %d 0x$$(git rev-parse HEAD | cut -c1-7)))
+# Continuous integration derives the seeds of random tests from the commit, so that a failure can be reproduced.
+SEED := $(if $(CI),-Dpicsou.first=$(shell printf %d 0x$$(git rev-parse HEAD | cut -c1-7)))
 
 build:                   ## jars and plugin archives, unpacked in build/plugins, without tests
 	$(MVN) -DskipTests package
 	scripts/unpack-plugins.sh
 
-dist: build              ## build/dist: the picsou command for any machine with Java 17, the plugin archives, and their checksums
+dist: build              ## build/dist: the picsou command for any machine with Java 17, the plugin archives, picsou-testcontainers, and checksums
 	scripts/dist.sh
 
 format:                  ## rewrites the sources in the project's format
@@ -31,6 +32,10 @@ format:                  ## rewrites the sources in the project's format
 docs:                    ## rewrites docs/configuration.md from the connectors' definitions
 	$(MVN) -q -pl integration-tests -am test -Dtest=ConfigurationDocTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
+
+api:                     ## adds new public types and members to integration-tests/public-api.txt
+	$(MVN) -q -pl integration-tests -am test -Dtest=PublicApiTest \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.api.write=true
 
 install:                 ## what the tests need on a Debian machine; only what is missing
 	scripts/install-tools.sh
