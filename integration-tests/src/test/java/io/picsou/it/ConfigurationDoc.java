@@ -20,8 +20,8 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.connect.connector.Connector;
 
 /**
- * Writes the reference of all settings from what the connectors define. A setting that several
- * connectors define alike stands there once.
+ * Generates docs/configuration.md from the connectors' definitions. A setting that several
+ * connectors define identically appears only once.
  */
 final class ConfigurationDoc {
   private static final String HEAD =
@@ -100,7 +100,8 @@ final class ConfigurationDoc {
   static String text() {
     StringBuilder out = new StringBuilder(HEAD);
     sections()
-        .forEach((group, tables) -> tables.forEach((who, rows) -> append(group, who, rows, out)));
+        .forEach(
+            (group, tables) -> tables.forEach((names, rows) -> append(group, names, rows, out)));
     out.append(METRICS);
     for (Meaning each : Meaning.ALL) {
       String types = String.join(", ", each.types());
@@ -109,35 +110,38 @@ final class ConfigurationDoc {
     return out.toString();
   }
 
-  private static void append(String group, String who, List<String> rows, StringBuilder out) {
-    out.append("\n## ").append(group).append(": ").append(who).append("\n\n");
+  private static void append(String group, String names, List<String> rows, StringBuilder out) {
+    out.append("\n## ").append(group).append(": ").append(names).append("\n\n");
     out.append("| Setting | Values | Default | Description |\n| --- | --- | --- | --- |\n");
     rows.forEach(out::append);
   }
 
-  /** The rows by their group and the connectors that have them, in the order of the connectors. */
+  /** Returns the rows by group, and then by the names of the connectors that have them. */
   private static Map<String, Map<String, List<String>>> sections() {
     Map<String, Map<String, List<String>>> sections = new LinkedHashMap<>();
-    users()
+    connectorsByRow()
         .forEach(
             (row, connectors) ->
                 sections
                     .computeIfAbsent(row.group(), group -> new LinkedHashMap<>())
-                    .computeIfAbsent(String.join(", ", connectors), who -> new ArrayList<>())
+                    .computeIfAbsent(String.join(", ", connectors), names -> new ArrayList<>())
                     .add(row.text()));
     return sections;
   }
 
-  /** Which connectors have each row. A setting that two of them define differently has two rows. */
-  private static Map<SettingRow, List<String>> users() {
-    Map<SettingRow, List<String>> users = new LinkedHashMap<>();
+  /**
+   * Returns the connectors that have each row. Different definitions of a setting are separate
+   * rows.
+   */
+  private static Map<SettingRow, List<String>> connectorsByRow() {
+    Map<SettingRow, List<String>> connectorsByRow = new LinkedHashMap<>();
     for (Connector connector : CONNECTORS) {
       String name = connector.getClass().getSimpleName().replace("Connector", "");
       for (SettingRow row : rows(connector)) {
-        users.computeIfAbsent(row, r -> new ArrayList<>()).add(name);
+        connectorsByRow.computeIfAbsent(row, r -> new ArrayList<>()).add(name);
       }
     }
-    return users;
+    return connectorsByRow;
   }
 
   private static List<SettingRow> rows(Connector connector) {

@@ -11,7 +11,7 @@ class ConfigurationDocTest {
   private static final Path DOC = Path.of("..", "docs", "configuration.md");
 
   @Test
-  void tellsWhatTheConnectorsDefine() throws IOException {
+  void thePageMatchesTheConnectorDefinitions() throws IOException {
     String text = ConfigurationDoc.text();
     if (Boolean.getBoolean("picsou.docs.write")) {
       Files.writeString(DOC, text);

@@ -10,11 +10,11 @@ import java.util.Properties;
 
 /**
  * One distributed Connect worker in its own process, configured like the worker of the examples.
- * Restarts keep the REST port and the group, so a restarted worker takes its connectors up again.
- * Not thread-safe.
+ * Restarts keep the REST port and the group, so a restarted worker resumes its connectors. Not
+ * thread-safe.
  */
 final class ConnectProcess implements AutoCloseable {
-  private static final Duration START = Duration.ofSeconds(240);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(240);
 
   private final int port = LocalPorts.next();
   private final ConnectRest rest = new ConnectRest("http://localhost:" + port);
@@ -42,10 +42,10 @@ final class ConnectProcess implements AutoCloseable {
   }
 
   /**
-   * Starts a worker and waits until it is in its group and its REST interface answers.
+   * Starts a worker and waits until it is in its group and its REST API answers.
    *
    * @param directory where its configuration and log go
-   * @param side what tells the worker's group and internal topics from other workers'
+   * @param side distinguishes the worker's group and internal topics from those of other workers
    * @param pluginPath a directory with one directory per unpacked plugin archive
    */
   static ConnectProcess start(Path directory, String side, String bootstrap, Path pluginPath) {
@@ -62,7 +62,7 @@ final class ConnectProcess implements AutoCloseable {
     return start(directory, side, bootstrap, pluginPath, overrides, JavaProcess.Jvm.USUAL);
   }
 
-  /** The same from other jars, or in a JVM with more options. */
+  /** Starts a worker from other jars, or with more JVM options. */
   static ConnectProcess start(
       Path directory,
       String side,
@@ -76,7 +76,7 @@ final class ConnectProcess implements AutoCloseable {
     return worker;
   }
 
-  /** Where its REST interface is, as host:port. */
+  /** Returns the address of its REST API, as host:port. */
   String address() {
     return "localhost:" + port;
   }
@@ -90,7 +90,7 @@ final class ConnectProcess implements AutoCloseable {
   }
 
   void restart() {
-    process.start(START, rest::isReady);
+    process.start(START_TIMEOUT, rest::isReady);
   }
 
   @Override
@@ -104,12 +104,12 @@ final class ConnectProcess implements AutoCloseable {
     properties.put("listeners", "http://localhost:" + port);
     properties.put("rest.advertised.host.name", "localhost");
     properties.put("plugin.path", pluginPath.toString());
-    forgetTheDeadSoon(properties);
+    shortenSessionTimeouts(properties);
     return properties;
   }
 
-  /** The defaults keep a killed worker's place in its groups for up to 45 s; tests cannot wait. */
-  private static void forgetTheDeadSoon(Properties properties) {
+  /** By default, a killed worker stays a member of its groups for up to 45 s. */
+  private static void shortenSessionTimeouts(Properties properties) {
     properties.put("session.timeout.ms", "6000");
     properties.put("heartbeat.interval.ms", "2000");
     properties.put("consumer.session.timeout.ms", "6000");

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Proves the harness with connectors that are not ours: what the other tests ask of a broker and a
- * worker (archives on the plugin path, exactly-once sources, kill -9 and restart) works by itself.
+ * Tests the broker and worker fixtures with Kafka's own file connectors. The other tests rely on
+ * what it covers: the plugin path, exactly-once sources, and a restart after SIGKILL.
  */
 @Tag("slow")
 class ConnectWorkerIT {
@@ -76,7 +76,7 @@ class ConnectWorkerIT {
     return IntStream.rangeClosed(first, last).mapToObj(i -> "line " + i).toList();
   }
 
-  /** The sink may write a line again after a crash, as any sink of a file; none may be missing. */
+  /** Kafka's file sink may repeat lines after a crash, but no line may be missing. */
   private void awaitOutput(int last) {
     await()
         .atMost(Duration.ofSeconds(60))

@@ -18,36 +18,38 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The dashboard and the alerts ask for figures that the workers have, by the exporter's names. */
+/** Checks that the dashboard and the alerts query only metrics that the JMX exporter publishes. */
 class DashboardTest {
   private static final Path EXAMPLES = Path.of("..", "examples");
   private static final Pattern RULE =
       Pattern.compile("pattern: '(.+)'\\n(?:.*\\n)*?    name: (\\S+)\\n    type: (\\w+)");
-  private static final Pattern FIGURE = Pattern.compile("\\b(?:picsou|kafka)_\\w+");
+  private static final Pattern METRIC = Pattern.compile("\\b(?:picsou|kafka)_\\w+");
 
   @Test
-  void theDashboardAsksForWhatThereIs() throws IOException {
+  void theDashboardQueriesOnlyExportedMetrics() throws IOException {
     JsonNode board = new ObjectMapper().readTree(EXAMPLES.resolve("grafana/link.json").toFile());
     String expressions = String.join("\n", board.findValuesAsText("expr"));
 
-    assertThat(figures(expressions)).hasSizeGreaterThan(10).isSubsetOf(exported());
-    assertThat(figures(board.findValuesAsText("query").toString())).isSubsetOf(exported());
+    assertThat(metricNames(expressions)).hasSizeGreaterThan(10).isSubsetOf(exported());
+    assertThat(metricNames(board.findValuesAsText("query").toString())).isSubsetOf(exported());
   }
 
   @Test
-  void theAlertsAskForWhatThereIs() throws IOException {
+  void theAlertsQueryOnlyExportedMetrics() throws IOException {
     String alerts = Files.readString(EXAMPLES.resolve("prometheus/alerts.yml"));
 
-    assertThat(figures(alerts.substring(0, alerts.indexOf("- name: picsou-mirror"))))
+    assertThat(metricNames(alerts.substring(0, alerts.indexOf("- name: picsou-mirror"))))
         .hasSizeGreaterThan(4)
         .isSubsetOf(exported());
   }
 
-  private static Set<String> figures(String text) {
-    return FIGURE.matcher(text).results().map(MatchResult::group).collect(Collectors.toSet());
+  private static Set<String> metricNames(String text) {
+    return METRIC.matcher(text).results().map(MatchResult::group).collect(Collectors.toSet());
   }
 
-  /** What the exporter makes of each figure by its first rule that fits. */
+  /**
+   * Returns the Prometheus name of each metric, according to the exporter's first matching rule.
+   */
   private static Set<String> exported() throws IOException {
     List<MatchResult> rules =
         RULE.matcher(Files.readString(EXAMPLES.resolve("prometheus/jmx-exporter.yml")))
@@ -71,7 +73,7 @@ class DashboardTest {
     return rule.group(3).equals("COUNTER") ? name + "_total" : name;
   }
 
-  /** Every figure as the exporter compares it with its rules. */
+  /** Returns each metric in the form that the exporter matches against its rules. */
   private static Stream<String> beans() {
     Stream<String> own =
         Meaning.ALL.stream()
@@ -86,14 +88,14 @@ class DashboardTest {
             "kafka.connect<type=connector-metrics, connector=c><>status: stopped"));
   }
 
-  private static String bean(String type, String figure) {
-    String of =
+  private static String bean(String type, String metric) {
+    String labels =
         switch (type) {
           case "source", "sink", "stall" -> "connector=\"c\", partition=0";
           case "sender", "receiver" -> "link=\"l\", replica=0";
           default -> "link=\"l\", replica=0, peer=receiver-1";
         };
-    String name = figure.replaceAll("(?<=[a-z0-9])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
-    return "io.picsou<type=%s, %s><>%s: 0".formatted(type, of, name);
+    String name = metric.replaceAll("(?<=[a-z0-9])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+    return "io.picsou<type=%s, %s><>%s: 0".formatted(type, labels, name);
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The archive of {@code make dist}, unpacked elsewhere, works without Maven and the sources. */
+/** Checks that the files of {@code make dist} work without Maven and without the sources. */
 @Tag("slow")
 class DistIT {
   private static final Path WORK = TestFiles.workDirectory(DistIT.class);
@@ -92,6 +92,17 @@ class DistIT {
       brokers.waitFor(60, TimeUnit.SECONDS);
       brokers.destroyForcibly();
     }
+  }
+
+  @Test
+  void theTestcontainersLibraryCanBeInstalledWithoutOtherModules() throws IOException {
+    Path dist = ROOT.resolve("build/dist");
+
+    assertThat(dist).isDirectoryContaining("glob:**/picsou-testcontainers-*.jar");
+    assertThat(only(dist, "picsou-testcontainers-*.pom"))
+        .content()
+        .doesNotContain("<parent>", "${")
+        .containsOnlyOnce("<groupId>io.picsou</groupId>");
   }
 
   @Test

@@ -37,11 +37,11 @@ class DocsTest {
   private static final Pattern MAKE_TARGET = Pattern.compile("(?m)^([a-z][a-z-]*):");
 
   @Test
-  void linksLeadSomewhere() throws IOException {
+  void linkTargetsExist() throws IOException {
     List<String> broken = new ArrayList<>();
     for (MarkdownPage page : pages()) {
       for (String link : page.links()) {
-        if (!link.matches("https?:.*") && !leadsSomewhere(page, link)) {
+        if (!link.matches("https?:.*") && !targetExists(page, link)) {
           broken.add(name(page) + ": " + link);
         }
       }
@@ -50,7 +50,7 @@ class DocsTest {
     assertThat(broken).as("links to a page or heading that is not there").isEmpty();
   }
 
-  private static boolean leadsSomewhere(MarkdownPage page, String link) throws IOException {
+  private static boolean targetExists(MarkdownPage page, String link) throws IOException {
     String[] parts = link.split("#", 2);
     Path target = parts[0].isEmpty() ? page.file() : page.file().resolveSibling(parts[0]);
     return Files.exists(target)
@@ -74,7 +74,7 @@ class DocsTest {
     assertThat(unknown).as("calls of picsou with a command or option that it lacks").isEmpty();
   }
 
-  /** The first mistake in the words after 'picsou', or null if there is none. */
+  /** Returns the first mistake in the words after 'picsou', or null if there is none. */
   private static String problem(String[] words) {
     CommandLine command = Picsou.commandLine();
     for (String word : words) {

@@ -22,7 +22,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tasks of an etcd source and an etcd sink, with a topic in memory between them. */
+/** Connects an etcd source task to an etcd sink task through an in-memory topic. */
 class EtcdSnapshotIT {
   private static final TopicPartition TOPIC = new TopicPartition("a", 0);
   private static final int KEYS = 400;
@@ -40,13 +40,13 @@ class EtcdSnapshotIT {
         source.put("k" + i, i + "x".repeat(2_000));
       }
       source.compact(source.revision());
-      EtcdSourceTask reads = new EtcdSourceTask();
-      reads.initialize(new TaskContexts.Source());
-      reads.start(settings(a, Map.of("topic", "a")));
-      EtcdSinkTask writes = new EtcdSinkTask();
-      writes.initialize(new TaskContexts.Sink(TOPIC));
-      writes.start(settings(b, Map.of("topics", "a")));
-      writes.open(Set.of(TOPIC));
+      EtcdSourceTask sourceTask = new EtcdSourceTask();
+      sourceTask.initialize(new TaskContexts.Source());
+      sourceTask.start(settings(a, Map.of("topic", "a")));
+      EtcdSinkTask sinkTask = new EtcdSinkTask();
+      sinkTask.initialize(new TaskContexts.Sink(TOPIC));
+      sinkTask.start(settings(b, Map.of("topics", "a")));
+      sinkTask.open(Set.of(TOPIC));
       int[] round = {0};
       await()
           .atMost(Duration.ofSeconds(60))
@@ -57,11 +57,11 @@ class EtcdSnapshotIT {
                   source.put("k" + round[0], "new");
                   source.delete("k" + 2 * round[0]);
                 }
-                carry(reads, writes);
+                transfer(sourceTask, sinkTask);
                 assertThat(data(target)).isEqualTo(data(source));
               });
-      reads.stop();
-      writes.stop();
+      sourceTask.stop();
+      sinkTask.stop();
     }
     assertThat(topic.get(0).headers().lastWithName("picsou.gap").value()).isEqualTo("0");
     assertThat(topic.get(0).headers().lastWithName("picsou.header.picsou.start")).isNotNull();
@@ -71,14 +71,15 @@ class EtcdSnapshotIT {
     assertThat(topic.get(0).sourceOffset()).containsKey("shift");
   }
 
-  private void carry(EtcdSourceTask reads, EtcdSinkTask writes) throws InterruptedException {
-    List<SourceRecord> read = reads.poll();
+  private void transfer(EtcdSourceTask sourceTask, EtcdSinkTask sinkTask)
+      throws InterruptedException {
+    List<SourceRecord> read = sourceTask.poll();
     List<SinkRecord> batch = new ArrayList<>();
     for (SourceRecord each : read == null ? List.<SourceRecord>of() : read) {
       batch.add(record(topic.size(), each));
       topic.add(each);
     }
-    writes.put(batch);
+    sinkTask.put(batch);
   }
 
   private static SinkRecord record(long offset, SourceRecord record) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Connectors of both sides of a link, in a file each. */
+/** Loads the connectors of both sides of a link from JSON files, one for each connector. */
 final class ExampleConnectors {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -27,9 +27,9 @@ final class ExampleConnectors {
   }
 
   /**
-   * The connectors of {@code examples/connect}, which newcomers and compose use too.
+   * The connectors of {@code examples/connect}, which docker-compose.yml also uses.
    *
-   * @param addresses what stands in this run for an address of the examples
+   * @param addresses maps addresses in the examples to the addresses that this test uses
    * @param omitted the settings that are left at their defaults
    */
   static ExampleConnectors wholeSides(Map<String, String> addresses, Set<String> omitted) {
@@ -41,14 +41,14 @@ final class ExampleConnectors {
     return new ExampleConnectors(TestFiles.resource("connector-per-replica"), Map.of(), Set.of());
   }
 
-  /** Gives a worker all connectors of side a or b and waits until they run. */
+  /** Registers all connectors of side a or b with a worker, and waits until they run. */
   void register(String side, ConnectRest worker) {
     Map<String, Map<String, String>> connectors = of(side);
     connectors.forEach(worker::put);
     connectors.keySet().forEach(worker::awaitRunning);
   }
 
-  /** The settings of each connector of a side, by name. */
+  /** Returns the settings of a side's connectors, by connector name. */
   Map<String, Map<String, String>> of(String side) {
     Map<String, Map<String, String>> connectors = new TreeMap<>();
     try (DirectoryStream<Path> files =

@@ -17,8 +17,8 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
 
 /**
- * A main class of the Kafka distribution in a JVM of its own; its output goes to a file. It dies
- * with the test JVM at the latest, however that ends. Not thread-safe.
+ * Runs a main class of the Kafka distribution in a separate JVM, with its output in a file. The
+ * process never outlives the test JVM, even if that is killed. Not thread-safe.
  */
 final class JavaProcess implements AutoCloseable {
   private static final int EXIT_SECONDS = 30;
@@ -29,15 +29,15 @@ final class JavaProcess implements AutoCloseable {
 
   /**
    * @param mainClass a class of {@link TestFiles#kafkaLibs()}
-   * @param log the file that takes standard output and error, appended to at every start
-   * @param heap the largest heap in the JVM's notation, such as {@code 512m}
+   * @param log the file to which each start appends standard output and standard error
+   * @param heap the maximum heap size in the JVM's notation, such as {@code 512m}
    */
   JavaProcess(String mainClass, Path log, String heap, List<String> arguments) {
     this(mainClass, log, heap, Jvm.USUAL, arguments);
   }
 
   /**
-   * What a process has besides its own arguments.
+   * The class path and the JVM options of a process.
    *
    * @param libs the directory with its jars
    * @param options more options for the JVM, such as {@code -Dname=value}
@@ -45,7 +45,7 @@ final class JavaProcess implements AutoCloseable {
   record Jvm(Path libs, List<String> options) {
     static final Jvm USUAL = new Jvm(TestFiles.kafkaLibs(), List.of());
 
-    /** The same, and JMX at a port of this machine. */
+    /** Returns a copy that also serves JMX on a local port. */
     Jvm withJmx(int port) {
       List<String> all = new ArrayList<>(options);
       all.addAll(
@@ -60,7 +60,7 @@ final class JavaProcess implements AutoCloseable {
     }
   }
 
-  /** The same with other jars or more options. */
+  /** Describes a process with other jars or more JVM options. */
   JavaProcess(String mainClass, Path log, String heap, Jvm jvm, List<String> arguments) {
     this.log = log;
     command = new ArrayList<>();
@@ -85,7 +85,7 @@ final class JavaProcess implements AutoCloseable {
     }
   }
 
-  /** Starts it and waits until it is {@code ready}; fails as soon as it ended instead. */
+  /** Starts the process and waits until it is {@code ready}. Fails at once if it exits. */
   void start(Duration timeout, Callable<Boolean> ready) {
     start();
     try {
@@ -95,7 +95,7 @@ final class JavaProcess implements AutoCloseable {
     }
   }
 
-  /** Starts it and waits until it ended by itself with exit code 0. */
+  /** Starts the process and waits until it exits. Fails unless the exit code is 0. */
   void run() {
     start();
     if (awaitExit() != 0) {
@@ -107,20 +107,20 @@ final class JavaProcess implements AutoCloseable {
     return process != null && process.isAlive();
   }
 
-  /** SIGKILL: nothing gets a chance to flush or say goodbye. */
+  /** Sends SIGKILL, so the process cannot flush data or leave its groups. */
   void kill() {
     destroy();
     awaitExit();
   }
 
-  /** SIGTERM, and SIGKILL if that is not enough. */
+  /** Sends SIGTERM, and SIGKILL if the process does not exit in time. */
   @Override
   public void close() {
     if (isAlive()) {
       process.destroy();
       try {
         awaitExit();
-      } catch (IllegalStateException stubborn) {
+      } catch (IllegalStateException stillRunning) {
         kill();
       }
     }

@@ -16,12 +16,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * One Kafka broker in KRaft mode, broker and controller in one process, on loopback. Restarts keep
+ * One Kafka process on loopback that is both the broker and the KRaft controller. Restarts keep
  * data and ports. Not thread-safe.
  */
 final class KafkaProcess implements AutoCloseable {
-  private static final Duration START = Duration.ofSeconds(240);
-  private static final Duration CALL = Duration.ofSeconds(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(240);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final int port = LocalPorts.next();
   private final int controllerPort = LocalPorts.next();
@@ -54,7 +54,7 @@ final class KafkaProcess implements AutoCloseable {
       admin
           .createTopics(List.of(new NewTopic(name, partitions, (short) 1)))
           .all()
-          .get(CALL.toSeconds(), TimeUnit.SECONDS);
+          .get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("topic " + name + " was not created", e);
     } catch (InterruptedException e) {
@@ -70,7 +70,7 @@ final class KafkaProcess implements AutoCloseable {
       admin
           .deleteRecords(Map.of(first, RecordsToDelete.beforeOffset(beforeOffset)))
           .all()
-          .get(CALL.toSeconds(), TimeUnit.SECONDS);
+          .get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("records of " + topic + " were not deleted", e);
     } catch (InterruptedException e) {
@@ -84,7 +84,7 @@ final class KafkaProcess implements AutoCloseable {
   }
 
   void restart() {
-    process.start(START, this::answers);
+    process.start(START_TIMEOUT, this::answers);
   }
 
   @Override
@@ -94,7 +94,11 @@ final class KafkaProcess implements AutoCloseable {
 
   private boolean answers() throws InterruptedException {
     try (Admin admin = admin()) {
-      return !admin.describeCluster().nodes().get(CALL.toSeconds(), TimeUnit.SECONDS).isEmpty();
+      return !admin
+          .describeCluster()
+          .nodes()
+          .get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+          .isEmpty();
     } catch (ExecutionException | TimeoutException notYet) {
       return false;
     }
@@ -104,8 +108,8 @@ final class KafkaProcess implements AutoCloseable {
     return Admin.create(
         Map.of(
             "bootstrap.servers", bootstrap(),
-            "default.api.timeout.ms", "" + CALL.toMillis(),
-            "request.timeout.ms", "" + CALL.toMillis() / 2));
+            "default.api.timeout.ms", "" + REQUEST_TIMEOUT.toMillis(),
+            "request.timeout.ms", "" + REQUEST_TIMEOUT.toMillis() / 2));
   }
 
   private Properties properties(Path directory) {

@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The example of docs/own-state-machine.md: its class as a jar, and its settings. */
+/**
+ * Extracts the example of docs/own-state-machine.md: its class, built as a jar, and its settings.
+ */
 final class LedgerExample {
   private static final Path PAGE = Path.of("..", "docs", "own-state-machine.md");
   private static final Pattern BLOCK = Pattern.compile("(?s)```(java|properties)\n(.*?)```");
@@ -32,7 +34,7 @@ final class LedgerExample {
   /**
    * Compiles the class.
    *
-   * @param directory where everything goes that the example has in /data
+   * @param directory replaces /data in the example's settings
    * @param libraries the jars of a plugin
    */
   LedgerExample(Path directory, Path libraries) throws IOException {
@@ -59,7 +61,9 @@ final class LedgerExample {
     return settings;
   }
 
-  /** Runs a tool as from a shell: within this process javac takes no jars by a wildcard. */
+  /**
+   * Runs a JDK tool as a process, because an in-process javac does not expand class path wildcards.
+   */
   private static void run(String tool, String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", tool).toString());
@@ -74,8 +78,8 @@ final class LedgerExample {
   }
 
   /**
-   * The settings of the example's two connectors, and of a link between them from one replica to
-   * one.
+   * Returns the settings of the example's two connectors, and of a link with one sender and one
+   * receiver between them.
    */
   List<Map<String, String>> connectors() {
     String address = "0@localhost:" + LocalPorts.next();

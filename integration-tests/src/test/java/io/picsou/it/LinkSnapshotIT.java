@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Links of three senders and three receivers in a real worker. Their sources are etcd clusters, and
- * some history is missing.
+ * Checks that snapshots replace missing history on a link of three senders and three receivers. The
+ * connectors run in a real worker, and read an etcd cluster.
  */
 @Tag("slow")
 class LinkSnapshotIT {
@@ -66,9 +66,9 @@ class LinkSnapshotIT {
     connectors.forEach(worker::delete);
   }
 
-  /** The cluster is compacted before the link begins, and again while a source is away. */
+  /** The cluster is compacted before the link starts, and again while one source is offline. */
   @Test
-  void allReceiversTopicsAreEqual() throws Exception {
+  void allReceiversWriteTheSameRecordsDespiteCompaction() throws Exception {
     String log = "compacted";
     try (EtcdCluster a = EtcdCluster.start(WORK.resolve(log), REPLICAS);
         EtcdClient client = new EtcdClient(a.endpoint(0))) {
@@ -77,8 +77,8 @@ class LinkSnapshotIT {
       startSources(log, a);
       startLink(log, Map.of());
       worker.awaitRunning(log + "-etcd-2");
-      TopicLog away = new TopicLog(kafka.bootstrap(), log + "-2");
-      await().atMost(Duration.ofSeconds(30)).until(() -> !away.records().isEmpty());
+      TopicLog offlineSourceTopic = new TopicLog(kafka.bootstrap(), log + "-2");
+      await().atMost(Duration.ofSeconds(30)).until(() -> !offlineSourceTopic.records().isEmpty());
       worker.delete(log + "-etcd-2");
       write(client);
       client.compact(client.revision());
@@ -87,8 +87,8 @@ class LinkSnapshotIT {
 
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(() -> away.records().stream().anyMatch(each -> each.contains(LAST)));
-      assertThat(away.records())
+          .until(() -> offlineSourceTopic.records().stream().anyMatch(each -> each.contains(LAST)));
+      assertThat(offlineSourceTopic.records())
           .filteredOn(each -> each.contains("picsou.header.picsou.start"))
           .as("snapshots")
           .hasSizeGreaterThan(1);
@@ -97,11 +97,11 @@ class LinkSnapshotIT {
   }
 
   /**
-   * The topics have lost their oldest entries before the link begins. So senders hold as many later
-   * ones as they may when the snapshot comes that helps.
+   * The topics lose their oldest entries before the link starts. The senders' windows are therefore
+   * full of later entries when the snapshot that replaces the lost ones is written.
    */
   @Test
-  void aSnapshotBehindFullWindowsHelps() throws Exception {
+  void aSnapshotUnblocksSendersWithFullWindows() throws Exception {
     String log = "shortened";
     try (EtcdCluster a = EtcdCluster.start(WORK.resolve(log), REPLICAS);
         EtcdClient client = new EtcdClient(a.endpoint(0))) {
@@ -113,7 +113,7 @@ class LinkSnapshotIT {
         kafka.deleteRecords(log + "-" + i, KEYS / 10);
       }
       startLink(log, Map.of("picsou.send.window.bytes", "65536"));
-      await().atMost(Duration.ofSeconds(90)).until(LinkSnapshotIT::allSendersMissASnapshot);
+      await().atMost(Duration.ofSeconds(90)).until(LinkSnapshotIT::allSendersWaitForASnapshot);
 
       client.put("picsou/applied/snapshot/" + log, "begin");
       client.put(LAST, "");
@@ -121,7 +121,7 @@ class LinkSnapshotIT {
     }
   }
 
-  private static boolean allSendersMissASnapshot() throws IOException {
+  private static boolean allSendersWaitForASnapshot() throws IOException {
     try (Stream<String> messages = Files.lines(WORK.resolve("worker-a.log"))) {
       return messages.filter(each -> each.contains("no snapshot starts after it")).count()
           >= REPLICAS;

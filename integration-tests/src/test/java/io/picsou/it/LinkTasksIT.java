@@ -26,8 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tasks at both ends of a link, over real sockets but without workers: two senders, and three
- * receivers of which one may fail, so that a QUACK takes two.
+ * Runs the tasks at both ends of a link over real sockets, but without workers. There are two
+ * senders and three receivers. One receiver may fail, so a QUACK needs two acknowledgments.
  */
 class LinkTasksIT {
   private static final TopicPartition PARTITION = new TopicPartition("a", 0);
@@ -65,7 +65,7 @@ class LinkTasksIT {
   }
 
   @Test
-  void commitsFollowWhatEnoughReceiversHaveInTheirTopics() {
+  void sendersCommitOnlyWhatAQuorumOfReceiversHasWritten() {
     List<SinkRecord> log = LongStream.rangeClosed(1, ENTRIES).mapToObj(this::record).toList();
     senders.forEach(sender -> sender.put(log));
 
@@ -75,7 +75,7 @@ class LinkTasksIT {
           .extracting(record -> (Long) record.sourceOffset().get("seq"))
           .containsExactlyElementsOf(LongStream.rangeClosed(1, ENTRIES).boxed().toList());
     }
-    // All have everything, but none of it durably.
+    // Every receiver has all entries, but has not yet written any to its topic.
     assertThat(senders).allSatisfy(sender -> assertThat(committed(sender)).isEmpty());
 
     commit(0, ENTRIES);

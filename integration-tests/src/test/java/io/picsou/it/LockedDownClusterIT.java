@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Replication and failover with all restrictions of docs/connect-clusters.md at once, and with no
- * other ACLs than that page lists.
+ * Replicates and fails over with all restrictions of docs/connect-clusters.md at once, and with
+ * only the ACLs that the page lists.
  */
 @Tag("slow")
 class LockedDownClusterIT {
@@ -53,7 +53,7 @@ class LockedDownClusterIT {
       try (EtcdClient atA = a.client();
           EtcdClient atB = b.client()) {
         put(atA, "old", "1");
-        checkFindsWhatIsMissing(a, b, atB);
+        assertCheckReportsMisconfiguration(a, b, atB);
         moveClients(atA, atB);
       }
       for (LockedDownSide side : List.of(a, b)) {
@@ -65,22 +65,23 @@ class LockedDownClusterIT {
     }
   }
 
-  private void checkFindsWhatIsMissing(LockedDownSide a, LockedDownSide b, EtcdClient atB)
-      throws Exception {
+  private void assertCheckReportsMisconfiguration(
+      LockedDownSide a, LockedDownSide b, EtcdClient atB) throws Exception {
     long revision = atB.revision();
-    describe();
+    writePairFile();
     assertThat(connect(1, "start", "a", "b"))
         .contains("topic picsou-a-sent does not exist", "topic picsou-b-received does not exist");
     a.createTopics();
     b.createTopics();
 
-    describe("a.workers.password=wrong", "b.etcd.user=reader", "b.command.etcd.password=reader");
+    writePairFile(
+        "a.workers.password=wrong", "b.etcd.user=reader", "b.command.etcd.password=reader");
     assertThat(connect(1, "check", "a")).contains("Check the REST user", "permission denied");
-    describe("b.etcd.password=${absent:key}", "a.producer.override.linger.ms=1");
+    writePairFile("b.etcd.password=${absent:key}", "a.producer.override.linger.ms=1");
     assertThat(connect(1, "check", "a"))
         .contains("config.providers", "producer.override.linger.ms");
 
-    describe();
+    writePairFile();
     assertThat(connect(0, "check"))
         .contains("no exactly-once support", "consumer.isolation.level=read_committed")
         .contains("ok: b: topic picsou-b-sent is suitable")
@@ -88,7 +89,9 @@ class LockedDownClusterIT {
     assertThat(atB.revision()).as("a check changes nothing").isEqualTo(revision);
   }
 
-  /** The third link finds the records of the first one in its topics. */
+  /**
+   * Fails over twice, so that the third link reuses topics that contain records of the first link.
+   */
   private void moveClients(EtcdClient atA, EtcdClient atB) {
     connect(0, "start", "a", "b");
     put(atA, "moved", "a");
@@ -123,8 +126,8 @@ class LockedDownClusterIT {
             });
   }
 
-  /** Writes the pair file. A later line replaces an earlier one. */
-  private void describe(String... changes) throws IOException {
+  /** Writes the pair file. Each change replaces the line with the same key. */
+  private void writePairFile(String... changes) throws IOException {
     Map<String, String> lines = new TreeMap<>();
     Stream.concat(settings.stream(), Stream.of(changes))
         .forEach(line -> lines.put(line.substring(0, line.indexOf('=')), line));

@@ -26,11 +26,11 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * One side of a pair as a strict company runs it: etcd with a login, and a worker that allows no
+ * One side of a pair with strict security. Its etcd requires a login. Its worker allows no client
  * overrides, creates no topics, has no exactly-once support, and is behind a gateway with a login.
  */
 final class LockedDownSide implements AutoCloseable {
-  /** A row of the manual's table of ACLs, which is written for side a. */
+  /** Matches a row of the manual's table of ACLs, which is written for side a. */
   private static final Pattern ACL =
       Pattern.compile("(?m)^\\| (Topic|Group) \\| `([\\w-]+)` \\| ([\\w, ]+) \\|");
 
@@ -61,7 +61,7 @@ final class LockedDownSide implements AutoCloseable {
     etcd = EtcdCluster.start(directory.resolve("etcd"), MEMBERS);
   }
 
-  /** Each side has its own. */
+  /** Returns the password for a service. It differs between the sides. */
   String password(String service) {
     return service + "-pa$$word-" + name;
   }
@@ -155,7 +155,7 @@ final class LockedDownSide implements AutoCloseable {
     return "${%s:%s:%s}".formatted(provider, secrets, key);
   }
 
-  /** Its lines of the pair file. */
+  /** Returns this side's lines of the pair file. */
   List<String> settings() {
     int first = LocalPorts.range(MEMBERS);
     String ports = "localhost:" + first + "-" + (first + MEMBERS - 1);

@@ -14,19 +14,19 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What {@code picsou status} says of a whole mirror on its bad days. */
+/** Checks what {@code picsou status} reports for an etcd mirror whose target and worker fail. */
 @Tag("slow")
 class MirrorStatusIT {
   private static final Path WORK = TestFiles.workDirectory(MirrorStatusIT.class);
   private static final int REPLICAS = 3;
   private static final int MISSING = 60;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final int jmxA = LocalPorts.next();
   private final int jmxB = LocalPorts.next();
 
   @Test
-  void saysWhatIsWrongAndWhatItCannotKnow() throws Exception {
+  void reportsFaultsAndMissingMetrics() throws Exception {
     Path plugins = WORK.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
@@ -71,13 +71,13 @@ class MirrorStatusIT {
     }
   }
 
-  private static void expect(int exitCode, String words, String... arguments) {
+  private static void expect(int exitCode, String message, String... arguments) {
     await()
-        .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(StatusIT.status(exitCode, arguments)).contains(words));
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(StatusIT.status(exitCode, arguments)).contains(message));
   }
 
-  /** Where this run has what the examples have in containers. */
+  /** Maps the container addresses in the examples to the addresses of this test's processes. */
   private static Map<String, String> addresses(EtcdCluster a, EtcdCluster b) {
     int first = LocalPorts.range(REPLICAS);
     String ports = first + "-" + (first + REPLICAS - 1);

@@ -17,12 +17,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A user's own state machine, as docs/own-state-machine.md shows it, is copied by a link. */
+/** Replicates the example state machine of docs/own-state-machine.md over a link. */
 class OwnStateMachineIT {
   private static final Path WORK = TestFiles.workDirectory(OwnStateMachineIT.class);
 
   @Test
-  void inConnect() throws IOException {
+  void replicatesInAConnectWorker() throws IOException {
     Path work = Files.createDirectories(WORK.resolve("connect"));
     Path plugins = work.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
@@ -46,7 +46,7 @@ class OwnStateMachineIT {
     }
   }
 
-  /** Puts a jar beside those of each plugin; returns one of these directories. */
+  /** Copies the jar, unless it is null, into each plugin's lib directory. Returns one of them. */
   private static Path install(Path plugins, Path jar) throws IOException {
     Path last = null;
     try (DirectoryStream<Path> directories = Files.newDirectoryStream(plugins)) {
@@ -69,7 +69,7 @@ class OwnStateMachineIT {
 
   @Tag("slow")
   @Test
-  void withoutABroker() throws Exception {
+  void replicatesWithPicsouRun() throws Exception {
     Path work = Files.createDirectories(WORK.resolve("run"));
     Path lib = Files.createDirectories(work.resolve("lib"));
     Files.copy(Path.of("..", "picsou"), work.resolve("picsou"));

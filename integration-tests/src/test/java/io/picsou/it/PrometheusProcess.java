@@ -21,17 +21,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/** A Prometheus that is set up as in the examples, but in more of a hurry. */
+/**
+ * A Prometheus server with the examples' configuration, but shorter intervals and no alert delays.
+ */
 final class PrometheusProcess implements AutoCloseable {
-  private static final Duration CALL = Duration.ofSeconds(10);
-  private static final Duration START = Duration.ofSeconds(60);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(CALL).build();
+  private final HttpClient http = HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build();
   private final String address = "127.0.0.1:" + LocalPorts.next();
   private final Process process;
 
   /**
-   * Starts it, and waits until it answers.
+   * Starts the server, and waits until it answers.
    *
    * @param exporter the host and port of a JMX exporter
    */
@@ -54,7 +56,7 @@ final class PrometheusProcess implements AutoCloseable {
                 "--storage.tsdb.path=" + home.resolve("data"),
                 "--web.listen-address=" + address),
             directory.resolve("prometheus.log"));
-    await().atMost(START).failFast(() -> !process.isAlive()).until(this::isReady);
+    await().atMost(START_TIMEOUT).failFast(() -> !process.isAlive()).until(this::isReady);
   }
 
   private boolean isReady() {
@@ -65,13 +67,13 @@ final class PrometheusProcess implements AutoCloseable {
     }
   }
 
-  /** How many series an expression has now. */
+  /** Returns the number of series that an expression currently yields. */
   int series(String expression) {
     String query = URLEncoder.encode(expression, StandardCharsets.UTF_8);
     return get("query?query=" + query).path("result").size();
   }
 
-  /** The summaries of the alerts that fire. */
+  /** Returns the summaries of the firing alerts. */
   List<String> alerts() {
     return StreamSupport.stream(get("alerts").path("alerts").spliterator(), false)
         .filter(alert -> alert.path("state").asText().equals("firing"))
@@ -83,7 +85,9 @@ final class PrometheusProcess implements AutoCloseable {
     URI uri = URI.create("http://" + address + "/api/v1/" + path);
     try {
       String answer =
-          http.send(HttpRequest.newBuilder(uri).timeout(CALL).build(), BodyHandlers.ofString())
+          http.send(
+                  HttpRequest.newBuilder(uri).timeout(REQUEST_TIMEOUT).build(),
+                  BodyHandlers.ofString())
               .body();
       return new ObjectMapper().readTree(answer).path("data");
     } catch (IOException e) {

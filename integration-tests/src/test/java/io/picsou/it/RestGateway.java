@@ -23,7 +23,9 @@ final class RestGateway implements AutoCloseable {
   private final String worker;
 
   /**
-   * @param worker its URL
+   * Starts the gateway.
+   *
+   * @param worker the worker's URL
    */
   RestGateway(String worker, String user, String password) throws IOException {
     this.worker = worker;

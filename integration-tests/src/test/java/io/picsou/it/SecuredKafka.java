@@ -21,8 +21,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 
 /**
- * A broker that creates no topics, and admits clients by SCRAM over TLS and by ACLs. Its
- * administrator has a plaintext listener of their own, on loopback.
+ * A broker that creates no topics, authenticates clients with SCRAM over TLS, and enforces ACLs.
+ * The test administers it through a separate plaintext listener on loopback.
  */
 final class SecuredKafka implements AutoCloseable {
   private static final String STORE_PASSWORD = "store-password";
@@ -101,7 +101,7 @@ final class SecuredKafka implements AutoCloseable {
     return "org.apache.kafka.common.security.scram.ScramLoginModule required " + options + ";";
   }
 
-  /** The client settings of a user. */
+  /** Returns the client settings for a user. */
   Map<String, String> client(String user, String password) {
     return Map.of(
         "bootstrap.servers",

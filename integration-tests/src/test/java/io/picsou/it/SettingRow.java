@@ -11,29 +11,31 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 
 /**
- * One setting as the reference shows it.
+ * One row of a table in docs/configuration.md.
  *
- * @param group the title that it stands under
- * @param text the row of the table
+ * @param group the heading under which the row appears
+ * @param text the row in Markdown
  */
 record SettingRow(String group, String text) {
   static final Comparator<ConfigKey> ORDER = Comparator.comparingInt(key -> key.orderInGroup);
 
-  /** How validators print a choice, such as {@code (case insensitive) [DURABLE, MEMORY]}. */
+  /**
+   * Matches how a validator prints a choice, such as {@code (case insensitive) [DURABLE, MEMORY]}.
+   */
   private static final Pattern CHOICE =
       Pattern.compile("(?:\\(.*\\) )?\\[([\\w-]+(?:, [\\w-]+)*)]");
 
-  /** How they print a range, such as {@code [1,...]} or {@code [0,...,100]}. */
+  /** Matches how a validator prints a range, such as {@code [1,...]} or {@code [0,...,100]}. */
   private static final Pattern RANGE = Pattern.compile("\\[(-?\\d+),\\.\\.\\.(?:,(-?\\d+))?]");
 
   static SettingRow of(ConfigKey key) {
     String text =
         "| `%s` | %s | %s | %s |\n"
-            .formatted(key.name, values(key), preset(key), cell(key.documentation));
+            .formatted(key.name, values(key), defaultValue(key), cell(key.documentation));
     return new SettingRow(key.group, text);
   }
 
-  /** What the setting can be. */
+  /** Describes the values that the setting accepts. */
   static String values(ConfigKey key) {
     String validator = String.valueOf(key.validator);
     Matcher choice = CHOICE.matcher(validator);
@@ -57,7 +59,7 @@ record SettingRow(String group, String text) {
     };
   }
 
-  private static String preset(ConfigKey key) {
+  private static String defaultValue(ConfigKey key) {
     if (!key.hasDefault()) {
       return "**required**";
     }

@@ -30,21 +30,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whether a user sees that a link keeps up: a whole one in a worker of the newest Kafka, and what
- * it shows to {@code picsou status}, to Prometheus and among the worker's own metrics.
+ * Runs a complete link in a worker of the newest Kafka, and checks what {@code picsou status},
+ * Prometheus and the worker's plugin metrics report about it.
  */
 @Tag("slow")
 class StatusIT {
   private static final Path WORK = TestFiles.workDirectory(StatusIT.class);
   private static final long ENTRIES = 1_000;
-  private static final Duration ARRIVAL = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
   private final String jmx = "localhost:" + LocalPorts.next();
   private final String exporter = "127.0.0.1:" + LocalPorts.next();
   private final int linkPort = LocalPorts.next();
 
   @Test
-  void tellsWhetherALinkKeepsUp() throws Exception {
+  void reportsWhetherALinkKeepsUp() throws Exception {
     append();
     Path plugins = WORK.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
@@ -58,11 +58,11 @@ class StatusIT {
       kafka.createTopic("received", 1);
       connectors().forEach(worker.rest()::put);
 
-      await().atMost(ARRIVAL).untilAsserted(() -> everythingKeepsUp(worker));
-      withoutJmxItCannotTellAndIsQuiet(worker);
-      await().atMost(ARRIVAL).untilAsserted(() -> committedOffsetsSayAsMuch(worker));
-      await().atMost(ARRIVAL).untilAsserted(() -> prometheusHasWhatTheAlertsUse(prometheus));
-      theWorkerShowsTheSameFigures();
+      await().atMost(TIMEOUT).untilAsserted(() -> assertEverythingKeepsUp(worker));
+      assertUnknownWithoutJmxAndLittleIsLogged(worker);
+      await().atMost(TIMEOUT).untilAsserted(() -> assertCommittedOffsetsAgree(worker));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertPrometheusHasTheAlertMetrics(prometheus));
+      assertPluginMetricsAgree();
 
       Map<String, String> wrong = Map.of("topics", "received", "rsm.id", "other");
       worker.rest().put("stray", settings("FileSink", wrong, file("stray.log")));
@@ -70,18 +70,18 @@ class StatusIT {
       assertThat(status(1, worker.address()))
           .startsWith("Not everything keeps up:\n* stray has failed: Record received-0@")
           .contains("(task 0 at " + worker.address() + ")");
-      aTargetThatIsDownIsNoticed(worker);
+      assertUnreachableTargetIsReported(worker);
       await()
-          .atMost(ARRIVAL)
+          .atMost(TIMEOUT)
           .until(
               prometheus::alerts,
               alerts -> alerts.contains("Connector stray has failed. Its status says why."));
-      await().atMost(ARRIVAL).until(() -> prometheus.series("picsou_stall_seconds") == 1);
+      await().atMost(TIMEOUT).until(() -> prometheus.series("picsou_stall_seconds") == 1);
       assertThat(status(1, worker.address(), "--jmx", jmx)).contains("down has made no progress");
     }
   }
 
-  private void everythingKeepsUp(ConnectProcess worker) {
+  private void assertEverythingKeepsUp(ConnectProcess worker) {
     assertThat(status(0, worker.address(), "--jmx", jmx))
         .startsWith("Everything keeps up.")
         .containsPattern("reader +localhost:\\d+ +running +1,000 +-")
@@ -92,8 +92,12 @@ class StatusIT {
         .containsPattern("a, \"b\" +receiver 0 +1,000 +0 +0 +- +1 of 1");
   }
 
-  /** Comes before any question for offsets: a worker goes on logging when it has answered one. */
-  private static void withoutJmxItCannotTellAndIsQuiet(ConnectProcess worker) throws IOException {
+  /**
+   * Must run before any request for offsets, because a worker keeps logging after it has answered
+   * one.
+   */
+  private static void assertUnknownWithoutJmxAndLittleIsLogged(ConnectProcess worker)
+      throws IOException {
     long before = logLines();
     assertThat(status(3, worker.address())).contains("it is unknown whether everything keeps up");
     assertThat(logLines() - before).as("lines in the worker's log").isLessThan(20);
@@ -105,12 +109,12 @@ class StatusIT {
     }
   }
 
-  /** Its topic has 1,000 entries, of which it has read what fits into one poll. */
-  private void aTargetThatIsDownIsNoticed(ConnectProcess worker) {
-    Map<String, String> nobody = Map.of("etcd.endpoints", "localhost:" + LocalPorts.next());
-    worker.rest().put("down", settings("EtcdSink", Map.of("topics", "received"), nobody));
+  /** The sink's topic has 1,000 entries, but the sink has read only one poll's worth of them. */
+  private void assertUnreachableTargetIsReported(ConnectProcess worker) {
+    Map<String, String> unreachable = Map.of("etcd.endpoints", "localhost:" + LocalPorts.next());
+    worker.rest().put("down", settings("EtcdSink", Map.of("topics", "received"), unreachable));
     await()
-        .atMost(ARRIVAL)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(status(1, worker.address(), "--jmx", jmx, "--max-lag-seconds=5"))
@@ -119,7 +123,7 @@ class StatusIT {
                     .containsPattern("down +localhost:\\d+ +running +0 +1,000"));
   }
 
-  private static void committedOffsetsSayAsMuch(ConnectProcess worker) throws IOException {
+  private static void assertCommittedOffsetsAgree(ConnectProcess worker) throws IOException {
     String json = status(3, worker.address(), "--committed", "--json");
     JsonNode status = new ObjectMapper().readTree(json);
     assertThat(status.path("keepsUp").isNull()).isTrue();
@@ -133,24 +137,24 @@ class StatusIT {
             });
   }
 
-  private static void prometheusHasWhatTheAlertsUse(PrometheusProcess prometheus)
+  private static void assertPrometheusHasTheAlertMetrics(PrometheusProcess prometheus)
       throws IOException {
     String alerts = Files.readString(TestFiles.examples().resolve("prometheus/alerts.yml"));
-    List<String> figures =
+    List<String> metrics =
         Pattern.compile("\\b(?:kafka|picsou)_(?!mirror|stall)\\w+")
             .matcher(alerts)
             .results()
             .map(each -> each.group())
             .toList();
-    assertThat(figures)
+    assertThat(metrics)
         .hasSizeGreaterThan(4)
-        .allSatisfy(figure -> assertThat(prometheus.series(figure)).as(figure).isPositive());
+        .allSatisfy(metric -> assertThat(prometheus.series(metric)).as(metric).isPositive());
     assertThat(prometheus.series("picsou_sink_last_entry{connector=\"writer\"} == 1000")).isOne();
     assertThat(prometheus.alerts()).isEmpty();
   }
 
   @SuppressWarnings("BanJNDI") // The worker is the test's own.
-  private void theWorkerShowsTheSameFigures() throws Exception {
+  private void assertPluginMetricsAgree() throws Exception {
     JMXServiceURL url = new JMXServiceURL("service:jmx:rmi:///jndi/rmi://" + jmx + "/jmxrmi");
     try (JMXConnector connector = JMXConnectorFactory.connect(url)) {
       ObjectName writer =
@@ -160,7 +164,7 @@ class StatusIT {
     }
   }
 
-  /** What the command prints. */
+  /** Runs {@code picsou status}, asserts its exit code, and returns its output. */
   static String status(int exitCode, String... arguments) {
     StringWriter out = new StringWriter();
     String[] all = new String[arguments.length + 1];

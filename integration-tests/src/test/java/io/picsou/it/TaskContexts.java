@@ -8,11 +8,11 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
-/** The least that tasks need of a worker when a test calls them itself. */
+/** Minimal task contexts, for tests that call tasks directly instead of through a worker. */
 final class TaskContexts {
   private TaskContexts() {}
 
-  /** No offsets are stored. */
+  /** A source context without stored offsets. */
   static final class Source implements SourceTaskContext, OffsetStorageReader {
     @Override
     public Map<String, String> configs() {
@@ -36,7 +36,7 @@ final class TaskContexts {
     }
   }
 
-  /** One partition; the test hands over every record once, so there is nothing to pause or seek. */
+  /** A sink context with one partition. The test passes each record once, so no seek is needed. */
   record Sink(TopicPartition partition) implements SinkTaskContext {
     @Override
     public Map<String, String> configs() {
@@ -49,13 +49,13 @@ final class TaskContexts {
     }
 
     @Override
-    public void offset(TopicPartition which, long offset) {
+    public void offset(TopicPartition topicPartition, long offset) {
       throw new UnsupportedOperationException("no seeking");
     }
 
     @Override
     public void timeout(long timeoutMs) {
-      // The test decides when to call.
+      // The test decides when to call the task.
     }
 
     @Override
@@ -65,12 +65,12 @@ final class TaskContexts {
 
     @Override
     public void pause(TopicPartition... partitions) {
-      // Nothing more comes anyway.
+      // The test has no further records to hold back or deliver.
     }
 
     @Override
     public void resume(TopicPartition... partitions) {
-      // Nothing more comes anyway.
+      // The test has no further records to hold back or deliver.
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.Properties;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Where the build put what the tests run, and where the tests may write. */
+/** Locates the build outputs that the tests run, and the directories to which tests may write. */
 final class TestFiles {
   private TestFiles() {}
 
@@ -25,7 +25,7 @@ final class TestFiles {
     return built("picsou.it.newest-kafka-libs");
   }
 
-  /** The agent that shows JMX to Prometheus. */
+  /** The Java agent that exports JMX metrics to Prometheus. */
   static Path jmxExporter() {
     return built("picsou.it.jmx-exporter");
   }
@@ -55,7 +55,7 @@ final class TestFiles {
     return Path.of("src", "test", "resources", name).toAbsolutePath();
   }
 
-  /** The configuration that compose gives to the worker of a side. */
+  /** The configuration of a side's worker in docker-compose.yml. */
   static Properties exampleWorker(String side) {
     Path file = examples().resolve("compose/worker.properties");
     try {
@@ -67,7 +67,9 @@ final class TestFiles {
     }
   }
 
-  /** An empty directory under target/ for one test; what an earlier run left there is gone. */
+  /**
+   * Returns an empty directory under target/ for one test class. Deletes the files of earlier runs.
+   */
   static Path workDirectory(Class<?> test) {
     Path directory = Path.of("target", "it", test.getSimpleName()).toAbsolutePath();
     try {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Reads the entries that a connector left in a partition of a topic. */
+/** Reads the entries that a connector wrote to a partition of a topic. */
 final class TopicLog {
   private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -31,12 +31,14 @@ final class TopicLog {
     this.partition = new TopicPartition(topic, partition);
   }
 
-  /** The sequences of all committed records, in the order of the topic. */
+  /** Returns the sequence numbers of all committed records, in offset order. */
   List<Long> sequences() {
     return read(TopicLog::sequence);
   }
 
-  /** All committed records as text, but for what may differ between replicas of a log. */
+  /**
+   * Returns all committed records as text. Omits the gap header, which may differ between replicas.
+   */
   List<String> records() {
     return read(
         record -> {
@@ -51,7 +53,7 @@ final class TopicLog {
         });
   }
 
-  private <T> List<T> read(Function<ConsumerRecord<byte[], byte[]>, T> part) {
+  private <T> List<T> read(Function<ConsumerRecord<byte[], byte[]>, T> mapper) {
     Map<String, Object> config =
         Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed");
     try (var consumer =
@@ -59,11 +61,11 @@ final class TopicLog {
       consumer.assign(List.of(partition));
       consumer.seekToBeginning(List.of(partition));
       long end = consumer.endOffsets(List.of(partition)).get(partition);
-      List<T> parts = new ArrayList<>();
+      List<T> results = new ArrayList<>();
       while (consumer.position(partition) < end) {
-        consumer.poll(POLL).forEach(record -> parts.add(part.apply(record)));
+        consumer.poll(POLL).forEach(record -> results.add(mapper.apply(record)));
       }
-      return parts;
+      return results;
     }
   }
 

@@ -15,7 +15,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A worker whose own converters keep no bytes, as in many Connect clusters. */
+/**
+ * Runs the connectors on a worker whose default converters are JSON, as in many Connect clusters.
+ */
 @Tag("slow")
 class WorkerDefaultsIT {
   private static final Path WORK = TestFiles.workDirectory(WorkerDefaultsIT.class);
@@ -23,7 +25,7 @@ class WorkerDefaultsIT {
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
   @Test
-  void noEntryIsDestroyedAndTheRemedyWorks() {
+  void aWrongConverterFailsTheTaskAndTheDocumentedFixWorks() {
     Path log = WORK.resolve("a.log");
     write(log);
     Path plugins = WORK.resolve("plugins");
@@ -47,8 +49,8 @@ class WorkerDefaultsIT {
       await()
           .atMost(Duration.ofSeconds(180))
           .untilAsserted(() -> assertThat(topic.sequences()).containsExactly(1L, 2L, 3L));
-      refusesWhatIsNotOneLog(worker.rest(), log);
-      aSpoiledTopicIsWrittenAnew(kafka, worker.rest(), log);
+      assertUnsafeSettingsAreRejected(worker.rest(), log);
+      assertTheLogCanBeWrittenToANewTopic(kafka, worker.rest(), log);
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(
@@ -59,8 +61,9 @@ class WorkerDefaultsIT {
     }
   }
 
-  /** As docs/troubleshooting.md says. */
-  private static void aSpoiledTopicIsWrittenAnew(KafkaProcess kafka, ConnectRest rest, Path log) {
+  /** Follows the steps in docs/troubleshooting.md for replacing a damaged topic. */
+  private static void assertTheLogCanBeWrittenToANewTopic(
+      KafkaProcess kafka, ConnectRest rest, Path log) {
     kafka.createTopic("log2", 1);
     rest.reset("source");
     rest.put("source", source(log, Map.of("value.converter", BYTES, "topic", "log2")));
@@ -72,7 +75,7 @@ class WorkerDefaultsIT {
     assertThat(new TopicLog(kafka.bootstrap(), "log2").sequences()).containsExactly(1L, 2L, 3L);
   }
 
-  private static void refusesWhatIsNotOneLog(ConnectRest rest, Path log) {
+  private static void assertUnsafeSettingsAreRejected(ConnectRest rest, Path log) {
     assertThat(rest.refusal("sink", sink(Map.of("topics", "log,other"))))
         .contains("topics: a log is one topic");
     assertThat(rest.refusal("source", source(log, Map.of("errors.tolerance", "all"))))

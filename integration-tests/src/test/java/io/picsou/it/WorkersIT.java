@@ -16,18 +16,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The four connectors of the examples on several workers a side, which die and return while A is
- * written to: Connect moves the replicas, and nobody does anything by hand.
+ * Runs the four example connectors on several workers per side, and kills and restarts workers
+ * while clients write to A. Connect must move the replicas without any manual step.
  *
  * <p>{@code -Dpicsou.workers=3} is more thorough: it also restarts all workers one after the other,
- * adds one, and stops the receiving side for {@code -Dpicsou.away.seconds=600}. With {@code
- * -Dpicsou.exactly.once=false} entries may come twice, but not to the target.
+ * adds one, and stops the receiving side for as long as {@code -Dpicsou.away.seconds} says. With
+ * {@code -Dpicsou.exactly.once=false} topics may contain duplicates, but the target still applies
+ * each entry once.
  */
 @Tag("slow")
 class WorkersIT {
   private static final Path WORK = TestFiles.workDirectory(WorkersIT.class);
   private static final int WORKERS = Integer.getInteger("picsou.workers", 2);
-  private static final int AWAY_SECONDS = Integer.getInteger("picsou.away.seconds", 0);
+  private static final int OFFLINE_SECONDS = Integer.getInteger("picsou.away.seconds", 0);
   private static final boolean EXACTLY_ONCE =
       Boolean.parseBoolean(System.getProperty("picsou.exactly.once", "true"));
   private static final int REPLICAS = 3;
@@ -40,13 +41,13 @@ class WorkersIT {
   private EtcdCluster a;
   private long revisions = 1;
 
-  /** What happens to workers while A is written to. */
-  private interface Trouble {
-    void make() throws InterruptedException;
+  /** A fault that is injected while clients write to A. */
+  private interface Fault {
+    void inject() throws InterruptedException;
   }
 
   @Test
-  void replicasGoOnAtOtherWorkers() throws Exception {
+  void replicasResumeOnOtherWorkers() throws Exception {
     plugins = WORK.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
@@ -64,14 +65,14 @@ class WorkersIT {
       connectors.register("b", workersB.get(0).rest());
       connectors.register("a", workersA.get(0).rest());
 
-      during(() -> workersB.get(0).kill());
-      during(() -> workersB.get(0).restart());
-      during(() -> workersA.get(1).kill());
-      during(() -> workersA.get(1).restart());
+      writeDuring(() -> workersB.get(0).kill());
+      writeDuring(() -> workersB.get(0).restart());
+      writeDuring(() -> workersA.get(1).kill());
+      writeDuring(() -> workersA.get(1).restart());
       if (WORKERS > 2) {
-        during(this::restartAll);
-        during(() -> workersB.add(worker("b", WORKERS, kafka)));
-        during(this::stopTheReceivingSide);
+        writeDuring(this::restartAll);
+        writeDuring(() -> workersB.add(worker("b", WORKERS, kafka)));
+        writeDuring(this::stopTheReceivingSide);
       }
 
       for (int i = 0; i < REPLICAS; i++) {
@@ -94,11 +95,11 @@ class WorkersIT {
     return ConnectProcess.start(directory, side, kafka.bootstrap(), plugins, overrides);
   }
 
-  private void during(Trouble trouble) throws Exception {
+  private void writeDuring(Fault fault) throws Exception {
     try (EtcdWorkload workload =
             new EtcdWorkload(List.of(a.endpoints().split(",")), revisions + REVISIONS, revisions);
         EtcdClient observer = new EtcdClient(a.endpoint(0))) {
-      trouble.make();
+      fault.inject();
       workload.await(WRITING_SECONDS);
       long now = observer.revision();
       assertThat(now).isGreaterThanOrEqualTo(revisions + REVISIONS);
@@ -117,11 +118,11 @@ class WorkersIT {
 
   private void stopTheReceivingSide() throws InterruptedException {
     workersB.forEach(ConnectProcess::close);
-    TimeUnit.SECONDS.sleep(AWAY_SECONDS);
+    TimeUnit.SECONDS.sleep(OFFLINE_SECONDS);
     workersB.forEach(ConnectProcess::restart);
   }
 
-  /** Where this run has what the examples have in containers. */
+  /** Maps the container addresses in the examples to the addresses of this test's processes. */
   private static Map<String, String> addresses(EtcdCluster a, EtcdCluster b) {
     int first = LocalPorts.range(WORKERS * REPLICAS);
     String ports = first + "-" + (first + WORKERS * REPLICAS - 1);

@@ -1,7 +1,10 @@
 /**
- * The built plugin archives in real Connect workers, over real Kafka and real etcd.
+ * Tests of the built plugins and the command with real Kafka, Connect and etcd servers, and checks
+ * of the architecture, the public API and the docs.
  *
- * <p>Servers run as processes of their own ({@link io.picsou.it.KafkaProcess}, {@link
- * io.picsou.it.ConnectProcess}) so that a test can kill them the hard way, or in containers.
+ * <p>Tests of faults and failover run the servers in containers, through {@link
+ * io.picsou.testcontainers} and {@link io.picsou.it.ContainerFixture}. Tests that need several
+ * workers per side, another Kafka version or special JVM options run them as processes: see {@link
+ * io.picsou.it.KafkaProcess} and {@link io.picsou.it.ConnectProcess}.
  */
 package io.picsou.it;
