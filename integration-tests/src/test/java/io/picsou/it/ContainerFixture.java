@@ -3,7 +3,9 @@ package io.picsou.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Container;
+import com.github.dockerjava.api.model.Volume;
 import io.picsou.testcontainers.ConnectContainer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.testcontainers.DockerClientFactory;
-import org.testcontainers.containers.BindMode;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.output.OutputFrame;
@@ -78,7 +79,9 @@ final class ContainerFixture implements AutoCloseable {
     Path log = work.resolve(name(container) + ".log");
     // In such short runs, the optimizing JIT compiler costs more than it gains.
     container.withEnv("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
-    container.withFileSystemBind(sharedDirectory().toString(), SHARED, BindMode.READ_WRITE);
+    // withFileSystemBind would pull a helper image, to probe whether mounts work.
+    Bind shared = new Bind(sharedDirectory().toString(), new Volume(SHARED));
+    container.withCreateContainerCmdModifier(create -> create.getHostConfig().withBinds(shared));
     container.withLabels(labels).withLogConsumer(frame -> append(log, frame));
   }
 
