@@ -1,4 +1,5 @@
 package io.picsou.connect.source;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;

@@ -1,4 +1,8 @@
 package io.picsou.connect.source;
+import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.connect.source.internal.records.EntryRecords;
+import io.picsou.connect.source.internal.monitor.SourceWatch;
+import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
 
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.PluginVersion;

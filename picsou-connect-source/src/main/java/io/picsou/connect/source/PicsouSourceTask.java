@@ -1,4 +1,9 @@
 package io.picsou.connect.source;
+import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.connect.source.internal.records.EntryRecords;
+import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
+import io.picsou.connect.source.internal.link.Receiver;
+import io.picsou.connect.source.internal.link.DurablePrefix;
 
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.RecordSettings;

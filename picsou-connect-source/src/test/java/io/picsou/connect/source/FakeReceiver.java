@@ -1,4 +1,5 @@
 package io.picsou.connect.source;
+import io.picsou.connect.source.internal.link.Receiver;
 
 import io.picsou.core.entry.Frame;
 import java.time.Duration;

@@ -1,4 +1,5 @@
 package io.picsou.connect.source;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,7 @@
 package io.picsou.connect.source;
+import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.connect.source.internal.records.EntryRecords;
+import io.picsou.connect.source.internal.checks.CheckedRecord;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,7 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.records;
+import io.picsou.connect.source.internal.checks.SendChecks;
+import io.picsou.connect.source.internal.checks.MessageLimit;
+import io.picsou.connect.source.internal.checks.CheckedRecord;
 
 import io.picsou.connect.config.ConverterSettings;
 import io.picsou.connect.config.RecordSettings;
@@ -21,7 +24,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  * Makes entries into records, one each or packed, as {@link EntryHeaders} says. Used by the
  * worker's thread alone.
  */
-final class EntryRecords {
+public final class EntryRecords {
   /** The most that is packed into one record: Kafka takes 1 MiB by default. */
   static final int PACKED_BYTES = 512_000;
 
@@ -52,7 +55,7 @@ final class EntryRecords {
   private final Map<String, String> sourcePartition;
   private final SendChecks checks;
 
-  EntryRecords(AbstractConfig config, String rsm, int replica) {
+  public EntryRecords(AbstractConfig config, String rsm, int replica) {
     MessageLimit limit = MessageLimit.of(config);
     this.topic = config.getString(RecordSettings.TOPIC);
     this.partition = replica;
@@ -74,7 +77,7 @@ final class EntryRecords {
    * @param before the entry before it in this replica's log; if that leaves a gap, the first record
    *     tells
    */
-  List<SourceRecord> of(Frame run, long before, Offsets offsets) {
+  public List<SourceRecord> of(Frame run, long before, Offsets offsets) {
     boolean packed = packedBytes != NOT_PACKED;
     List<SourceRecord> records = new ArrayList<>(packed ? 1 : run.count());
     for (Frame part : packed ? Frames.parts(run, packedBytes) : List.of(run)) {
@@ -94,7 +97,7 @@ final class EntryRecords {
   }
 
   /** The record of one entry. */
-  SourceRecord of(Entry entry, Map<String, ?> sourceOffset) {
+  public SourceRecord of(Entry entry, Map<String, ?> sourceOffset) {
     ConnectHeaders headers = headers(EntryHeaders.SEQUENCE, entry.sequence());
     for (Header own : entry.headers()) {
       headers.addString(EntryHeaders.OWN + own.name(), EntryHeaders.toText(own.value()));
@@ -141,6 +144,6 @@ final class EntryRecords {
             value,
             null,
             headers);
-    return checks.concern(key, value) ? new CheckedRecord(record, checks) : record;
+    return checks.concern(key, value) ? new CheckedRecord(record, OffsetFormat.sequence(sourceOffset), checks) : record;
   }
 }

@@ -1,9 +1,9 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.source.ProducerProbe.State;
+import io.picsou.connect.source.internal.monitor.ProducerProbe.State;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.checks;
 
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
  * Names entries that Kafka does not take for their size. The producer's own error names neither the
  * entry nor the setting. Used by the worker's thread alone.
  */
-final class MessageLimit {
+public final class MessageLimit {
   /** What this connector's producer sends at most; the worker may have a default of its own. */
   static final String SETTING = "producer.override.max.request.size";
 
@@ -38,7 +38,7 @@ final class MessageLimit {
   }
 
   /** Without a limit where the connector's own settings have none. */
-  static MessageLimit of(AbstractConfig config) {
+  public static MessageLimit of(AbstractConfig config) {
     Object text = config.originals().get(SETTING);
     if (text == null) {
       return new MessageLimit(Long.MAX_VALUE);
@@ -57,7 +57,7 @@ final class MessageLimit {
   }
 
   /** How many bytes a value may have, of as many as are wanted, with some room for headers. */
-  int value(int wanted) {
+  public int value(int wanted) {
     return (int) Math.max(1, Math.min(wanted, limit - HEADERS));
   }
 

@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.checks;
 
 import java.util.Map;
 import org.apache.kafka.connect.data.ConnectSchema;

@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.checks;
 
 import io.picsou.connect.config.ConverterSettings;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -7,7 +7,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  * Checks records before the worker sends them: that their converters keep bytes, and that Kafka
  * takes messages of their size. Used by the worker's thread alone.
  */
-final class SendChecks {
+public final class SendChecks {
   private final MessageLimit limit;
   private boolean keyConverterIsGood;
   private boolean valueConverterIsGood;
@@ -16,14 +16,14 @@ final class SendChecks {
    * @param keyConverterIsGood whether keys need no check
    * @param valueConverterIsGood whether values need no check
    */
-  SendChecks(boolean keyConverterIsGood, boolean valueConverterIsGood, MessageLimit limit) {
+  public SendChecks(boolean keyConverterIsGood, boolean valueConverterIsGood, MessageLimit limit) {
     this.keyConverterIsGood = keyConverterIsGood;
     this.valueConverterIsGood = valueConverterIsGood;
     this.limit = limit;
   }
 
   /** Whether a record with a key and a value must be a {@link CheckedRecord}. */
-  boolean concern(byte[] key, byte[] value) {
+  public boolean concern(byte[] key, byte[] value) {
     return (key != null && !keyConverterIsGood)
         || (value != null && !valueConverterIsGood)
         || limit.concerns(MessageLimit.bytes(key, value));

@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.monitor;
 
 import io.picsou.transport.metrics.Shown;
 import io.picsou.transport.metrics.TaskMetrics;
@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /** Knows how far a log was read, and shows it. The task's thread tells it; any thread may ask. */
-final class SourceWatch {
+public final class SourceWatch {
   /**
    * What every source of a log shows.
    *
@@ -29,7 +29,7 @@ final class SourceWatch {
    * @param after the last entry that was read before
    * @param more what only this kind of source knows
    */
-  void start(
+  public void start(
       SourceTaskContext context,
       Map<String, String> props,
       int partition,
@@ -42,12 +42,12 @@ final class SourceWatch {
   }
 
   /** The log has given an answer; everything up to a sequence was read. */
-  void succeeded(long sequence) {
+  public void succeeded(long sequence) {
     last = sequence;
     successNanos = System.nanoTime();
   }
 
-  long last() {
+  public long last() {
     return last;
   }
 
@@ -55,7 +55,7 @@ final class SourceWatch {
     return new Source(last, (System.nanoTime() - successNanos) / 1e9);
   }
 
-  void close() {
+  public void close() {
     shown.close();
   }
 }

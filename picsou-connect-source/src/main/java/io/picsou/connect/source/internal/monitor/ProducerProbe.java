@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.monitor;
 
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.checks;
 
 import java.lang.StackWalker.Option;
 import java.util.Map;
@@ -13,17 +13,18 @@ import org.apache.kafka.connect.source.SourceRecord;
  * <p>Only the worker itself is given a {@link WitnessSchema}. To transformations and predicates
  * this is a record like any other, so nothing that they do can fail a check.
  */
-final class CheckedRecord extends SourceRecord {
+public final class CheckedRecord extends SourceRecord {
   private static final StackWalker STACK = StackWalker.getInstance(Option.RETAIN_CLASS_REFERENCE);
   private static final String WORKER = "org.apache.kafka.connect.runtime.";
   private static final String WORKER_TASK = "WorkerSourceTask";
 
-  private final SendChecks checks;
+  private final long sequence;
+private final SendChecks checks;
   private WitnessSchema keyWitness;
   private WitnessSchema valueWitness;
   private boolean converted;
 
-  CheckedRecord(SourceRecord record, SendChecks checks) {
+  public CheckedRecord(SourceRecord record, long sequence, SendChecks checks) {
     super(
         record.sourcePartition(),
         record.sourceOffset(),
@@ -35,7 +36,7 @@ final class CheckedRecord extends SourceRecord {
         record.value(),
         record.timestamp(),
         record.headers());
-    this.checks = checks;
+    this.sequence = sequence; this.checks = checks;
   }
 
   @Override
@@ -82,13 +83,12 @@ final class CheckedRecord extends SourceRecord {
     SourceRecord copy =
         super.newRecord(
             topic, kafkaPartition, keySchema, key, valueSchema, value, timestamp, headers);
-    return new CheckedRecord(copy, checks);
+    return new CheckedRecord(copy, sequence, checks);
   }
 
   /** The sequence of the entry in this record. */
-  long sequence() {
-    Map<String, ?> offset = sourceOffset();
-    return OffsetFormat.sequence(offset);
+  public long sequence() {
+    return sequence;
   }
 
   /** Whether bytes are still as the entry has them; a transformation may have made text of them. */

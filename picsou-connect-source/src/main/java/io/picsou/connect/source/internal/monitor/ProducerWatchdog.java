@@ -1,7 +1,7 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.monitor;
 
 import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.source.ProducerProbe.State;
+import io.picsou.connect.source.internal.monitor.ProducerProbe.State;
 import io.picsou.transport.internal.StallMetrics;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * can fix that. Connect configures its producers to block and retry for ever, so the task would
  * stay RUNNING. A blocked thread does not poll, so it is interrupted instead. Thread-safe.
  */
-final class ProducerWatchdog implements AutoCloseable {
+public final class ProducerWatchdog implements AutoCloseable {
   /** Records that wait this long without any acknowledgment are a stall. */
   static final Duration STALL = Duration.ofSeconds(10);
 
@@ -105,7 +105,7 @@ final class ProducerWatchdog implements AutoCloseable {
   }
 
   /** Starts to watch a task, whose number is also its partition. */
-  static ProducerWatchdog start(SourceTaskContext context, Map<String, String> settings, int task) {
+  public static ProducerWatchdog start(SourceTaskContext context, Map<String, String> settings, int task) {
     ProducerWatchdog watchdog =
         new ProducerWatchdog(context, settings, task, new ProducerProbe(settings, task)::observe);
     // Outside a worker there is no producer, and records wait for a slow sink instead.
@@ -132,7 +132,7 @@ final class ProducerWatchdog implements AutoCloseable {
    *
    * @throws ConnectException with the remedy, if the producer is stuck for good
    */
-  List<SourceRecord> poll(Poll task) throws InterruptedException {
+  public List<SourceRecord> poll(Poll task) throws InterruptedException {
     worker = Thread.currentThread();
     throwFailure();
     try {
@@ -152,7 +152,7 @@ final class ProducerWatchdog implements AutoCloseable {
   }
 
   /** Kafka has acknowledged a record, or a transformation has dropped it. */
-  void acknowledged() {
+  public void acknowledged() {
     acknowledged.incrementAndGet();
   }
 

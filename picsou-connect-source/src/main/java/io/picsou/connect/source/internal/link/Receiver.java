@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.link;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.transport.LinkConfig;
@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** What a source task needs of {@link ReceiverEndpoint}; methods mean what they mean there. */
-interface Receiver extends AutoCloseable {
+public interface Receiver extends AutoCloseable {
   /** Opens a receiver. */
   @FunctionalInterface
   interface Opener {

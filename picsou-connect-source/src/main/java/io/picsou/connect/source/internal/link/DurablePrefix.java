@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.link;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * always in order: a record that a transformation drops overtakes those that are still on their
  * way. Thread-safe.
  */
-final class DurablePrefix {
+public final class DurablePrefix {
   /** Ranges beyond the prefix, first to last; none touch. As many as entries are on their way. */
   private final TreeMap<Long, Long> beyond = new TreeMap<>();
 
@@ -20,13 +20,13 @@ final class DurablePrefix {
   private long expected;
 
   /** Everything up to a sequence is durable. */
-  DurablePrefix(long prefix) {
+  public DurablePrefix(long prefix) {
     this.prefix = prefix;
     this.expected = prefix;
   }
 
   /** Everything up to here is durable. */
-  synchronized long prefix() {
+  public synchronized long prefix() {
     return prefix;
   }
 
@@ -36,7 +36,7 @@ final class DurablePrefix {
    *
    * @param last the sequence of its last entry
    */
-  synchronized void expect(long last) {
+  public synchronized void expect(long last) {
     if (last > expected + 1) {
       wide.put(last, expected + 1);
     }
@@ -48,7 +48,7 @@ final class DurablePrefix {
    *
    * @param last the sequence of its last entry
    */
-  synchronized long add(long last) {
+  public synchronized long add(long last) {
     Long several = wide.isEmpty() ? null : wide.remove(last);
     long first = several == null ? last : several;
     if (first == prefix + 1) {

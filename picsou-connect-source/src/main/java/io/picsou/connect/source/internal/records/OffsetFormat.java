@@ -1,4 +1,4 @@
-package io.picsou.connect.source;
+package io.picsou.connect.source.internal.records;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -12,9 +12,9 @@ import org.apache.kafka.connect.source.SourceTaskContext;
  * The form of source offsets, which users see and may alter by REST (docs/configuration.md):
  * partition {@code {"rsm": id}}, offset {@code {"seq": last sequence read, …}}.
  */
-final class OffsetFormat {
-  static final String RSM = "rsm";
-  static final String SEQUENCE = "seq";
+public final class OffsetFormat {
+  public static final String RSM = "rsm";
+  public static final String SEQUENCE = "seq";
 
   private static final String REMEDY =
       "; correct it with PATCH, or reset it with DELETE, on /connectors/NAME/offsets";
@@ -27,7 +27,7 @@ final class OffsetFormat {
   /**
    * @param extras what an offset may have besides the sequence, and which values it may take
    */
-  OffsetFormat(Map<String, Predicate<Object>> extras) {
+  public OffsetFormat(Map<String, Predicate<Object>> extras) {
     this(extras, value -> false);
   }
 
@@ -37,14 +37,14 @@ final class OffsetFormat {
   }
 
   /** Offsets that may have extras of these names, whose values are alike. */
-  static OffsetFormat marks(Set<String> names, Predicate<Object> values) {
+  public static OffsetFormat marks(Set<String> names, Predicate<Object> values) {
     Map<String, Predicate<Object>> extras = new HashMap<>();
     names.forEach(name -> extras.put(name, values));
     return new OffsetFormat(extras);
   }
 
   /** Offsets that may have extras of any name. */
-  static OffsetFormat open(Predicate<Object> values) {
+  public static OffsetFormat open(Predicate<Object> values) {
     return new OffsetFormat(Map.of(), values);
   }
 
@@ -52,12 +52,12 @@ final class OffsetFormat {
    * The source partition of a replica's copy of a log. All replicas of a connector store offsets
    * under its name, so only the first has the plain id.
    */
-  static Map<String, String> partition(String rsm, int replica) {
+  public static Map<String, String> partition(String rsm, int replica) {
     return Map.of(RSM, replica == 0 ? rsm : rsm + "/" + replica);
   }
 
   /** The offset of the record of one entry. */
-  static Map<String, Object> offset(long sequence) {
+  public static Map<String, Object> offset(long sequence) {
     return Map.of(SEQUENCE, sequence);
   }
 
@@ -66,7 +66,7 @@ final class OffsetFormat {
    *
    * @throws ConnectException if it is not such an offset
    */
-  Map<String, Object> stored(SourceTaskContext context, String rsm, int replica) {
+  public Map<String, Object> stored(SourceTaskContext context, String rsm, int replica) {
     Map<String, Object> offset = context.offsetStorageReader().offset(partition(rsm, replica));
     if (offset == null) {
       return offset(0);
@@ -76,7 +76,7 @@ final class OffsetFormat {
   }
 
   /** The sequence of an offset that was checked. */
-  static long sequence(Map<String, ?> offset) {
+  public static long sequence(Map<String, ?> offset) {
     return ((Number) offset.get(SEQUENCE)).longValue();
   }
 
@@ -85,7 +85,7 @@ final class OffsetFormat {
    *
    * @throws ConnectException naming what is wrong
    */
-  void check(Map<Map<String, ?>, Map<String, ?>> altered) {
+  public void check(Map<Map<String, ?>, Map<String, ?>> altered) {
     altered.forEach(
         (partition, offset) -> {
           if (offset != null) {
@@ -118,7 +118,7 @@ final class OffsetFormat {
   }
 
   /** Whether a value is a number without fraction that is not negative. */
-  static boolean isWhole(Object value) {
+  public static boolean isWhole(Object value) {
     return (value instanceof Long || value instanceof Integer) && ((Number) value).longValue() >= 0;
   }
 }
