@@ -10,7 +10,7 @@ import io.picsou.rsm.algorand.AlgorandLog;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Reads the blocks of an Algorand network at one of its nodes: one round, one record. */
-public final class AlgorandSourceConnector extends SingleTaskSourceConnector {
+public final class AlgorandSourceConnector extends AbstractSourceConnector {
   static final OffsetFormat OFFSETS = OffsetFormat.marks(AlgorandLog.marks(), AlgorandLog::isMark);
 
   static final ConnectorSettings SETTINGS =

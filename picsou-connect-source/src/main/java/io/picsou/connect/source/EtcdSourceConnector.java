@@ -14,7 +14,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Reads the committed log of an etcd cluster at one of its members: one revision, one record. */
-public final class EtcdSourceConnector extends SingleTaskSourceConnector {
+public final class EtcdSourceConnector extends AbstractSourceConnector {
   /** The offset's name for the id of the etcd cluster that was read. */
   static final String CLUSTER_ID = "cluster_id";
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Reads a log file, and follows it as it grows: one entry, one record. */
-public final class FileSourceConnector extends SingleTaskSourceConnector {
+public final class FileSourceConnector extends AbstractSourceConnector {
   /** The offset's name for the byte of the file behind the entry. */
   static final String POSITION = "position";
 

@@ -1,7 +1,7 @@
 package io.picsou.connect.source;
 import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.connect.source.internal.records.EntryRecords;
-import io.picsou.connect.source.internal.monitor.SourceWatch;
+import io.picsou.connect.source.internal.records.RecordEncoder;
+import io.picsou.connect.source.internal.monitor.SourceTaskMetrics;
 import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
 
 import io.picsou.connect.config.ConnectorSettings;
@@ -29,9 +29,9 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
 
   private final ConnectorSettings settings;
   private final OffsetFormat offsets;
-  private final SourceWatch watch = new SourceWatch();
+  private final SourceTaskMetrics watch = new SourceTaskMetrics();
   private volatile CommittedLogReader reader;
-  private EntryRecords records;
+  private RecordEncoder records;
   private int maxBytes;
   private int maxRecords;
   private Frame rest;
@@ -80,7 +80,7 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
     AbstractConfig config = settings.parse(props);
     String rsm = config.getString(RsmSettings.ID);
     replica = ReplicaTasks.replica(props);
-    records = new EntryRecords(config, rsm, replica);
+    records = new RecordEncoder(config, rsm, replica);
     maxBytes = config.getInt(RecordSettings.MAX_BYTES);
     maxRecords = config.getInt(RecordSettings.MAX_RECORDS);
     Map<String, Object> offset = offsets.stored(context, rsm, replica);

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.ConfigDef;
  * The receiving end of a link at one replica of the receiving cluster: delivers the sending
  * cluster's log to a topic, each entry once and in order.
  */
-public final class PicsouSourceConnector extends SingleTaskSourceConnector {
+public final class PicsouSourceConnector extends AbstractSourceConnector {
   static final OffsetFormat OFFSETS = new OffsetFormat(Map.of());
 
   static final ConnectorSettings SETTINGS =

@@ -1,6 +1,6 @@
 package io.picsou.connect.source;
 import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.connect.source.internal.records.EntryRecords;
+import io.picsou.connect.source.internal.records.RecordEncoder;
 import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
 import io.picsou.connect.source.internal.link.Receiver;
 import io.picsou.connect.source.internal.link.DurablePrefix;
@@ -59,7 +59,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private LinkConfig link;
   private volatile ProducerWatchdog watchdog;
-  private EntryRecords records;
+  private RecordEncoder records;
   private int maxBytes;
   private int maxRecords;
   private long startedNanos;
@@ -91,7 +91,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
         PicsouSourceConnector.SETTINGS.parse(ReplicaTasks.asReplica(props, task));
     link = PicsouSourceConnector.link(config);
     String rsm = link.link().sending().id();
-    records = new EntryRecords(config, rsm, task);
+    records = new RecordEncoder(config, rsm, task);
     maxBytes = config.getInt(RecordSettings.MAX_BYTES);
     maxRecords = config.getInt(RecordSettings.MAX_RECORDS);
     delivered = OffsetFormat.sequence(PicsouSourceConnector.OFFSETS.stored(context, rsm, task));

@@ -10,7 +10,7 @@ import io.picsou.rsm.resilientdb.ResilientDbLog;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Reads the batches of transactions of a ResilientDB cluster at one of its replicas. */
-public final class ResilientDbSourceConnector extends SingleTaskSourceConnector {
+public final class ResilientDbSourceConnector extends AbstractSourceConnector {
   static final OffsetFormat OFFSETS =
       OffsetFormat.marks(ResilientDbLog.marks(), ResilientDbLog::isMark);
 

@@ -11,7 +11,7 @@ import io.picsou.rsm.LogReaderFactory;
  * Reads the committed log of any replicated state machine, with a class of the user's own that
  * knows how (docs/own-state-machine.md).
  */
-public final class RsmSourceConnector extends SingleTaskSourceConnector {
+public final class RsmSourceConnector extends AbstractSourceConnector {
   static final OwnClass<LogReaderFactory> READER =
       new OwnClass<>(OwnClass.READER, LogReaderFactory.class, "reads the log");
 

@@ -1,6 +1,6 @@
 package io.picsou.connect.source;
 import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.connect.source.internal.records.EntryRecords;
+import io.picsou.connect.source.internal.records.RecordEncoder;
 import io.picsou.connect.source.internal.checks.CheckedRecord;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,7 +67,7 @@ class SendChecksTest {
     transformations()
         .forEach(
             transformation -> {
-              EntryRecords records = records(Map.of());
+              RecordEncoder records = records(Map.of());
               for (long sequence = 1; sequence <= 3; sequence++) {
                 SourceRecord record = record(records, sequence, KEY, PAYLOAD);
                 send(transformation.apply(record), converter, converter);
@@ -109,7 +109,7 @@ class SendChecksTest {
 
   @Test
   void findsTheFirstKeyHoweverLateItComes() {
-    EntryRecords records = records(Map.of());
+    RecordEncoder records = records(Map.of());
     send(record(records, 1, null, PAYLOAD), TEXT, BYTES);
     send(record(records, 2, null, null), TEXT, BYTES);
 
@@ -152,7 +152,7 @@ class SendChecksTest {
 
   @Test
   void triesOutAConverterOfTheUsersOwn() {
-    EntryRecords good = records(Map.of("value.converter", ComparingConverter.class.getName()));
+    RecordEncoder good = records(Map.of("value.converter", ComparingConverter.class.getName()));
     assertThat(record(good, 1, null, PAYLOAD)).isNotInstanceOf(CheckedRecord.class);
 
     Map<String, String> bad = Map.of("value.converter", SchemaConverter.class.getName());
@@ -161,7 +161,7 @@ class SendChecksTest {
 
   @Test
   void onlyFirstRecordsAreChecked() {
-    EntryRecords records = records(Map.of());
+    RecordEncoder records = records(Map.of());
     send(record(records, 1, KEY, PAYLOAD), BYTES, BYTES);
 
     assertThat(record(records, 2, KEY, PAYLOAD)).isNotInstanceOf(CheckedRecord.class);
@@ -169,7 +169,7 @@ class SendChecksTest {
 
   @Test
   void namesAnEntryThatIsLargerThanTheProducerTakes() {
-    EntryRecords records = records(Map.of("producer.override.max.request.size", "1000"));
+    RecordEncoder records = records(Map.of("producer.override.max.request.size", "1000"));
     send(record(records, 1, null, new byte[900]), BYTES, BYTES);
 
     assertThatThrownBy(() -> send(record(records, 2, null, new byte[1000]), BYTES, BYTES))
@@ -189,14 +189,14 @@ class SendChecksTest {
     return new FakeWorkerSourceTask(key, value).convert(record).value();
   }
 
-  private static EntryRecords records(Map<String, String> extra) {
+  private static RecordEncoder records(Map<String, String> extra) {
     Map<String, String> settings = new HashMap<>(extra);
     settings.putAll(Map.of("topic", "log", "rsm.id", "a", "file.path", "unused"));
-    return new EntryRecords(FileSourceConnector.SETTINGS.parse(settings), "a", 0);
+    return new RecordEncoder(FileSourceConnector.SETTINGS.parse(settings), "a", 0);
   }
 
   private static SourceRecord record(
-      EntryRecords records, long sequence, byte[] key, byte[] payload) {
+      RecordEncoder records, long sequence, byte[] key, byte[] payload) {
     return records.of(new Entry(sequence, key, payload, List.of()), OffsetFormat.offset(sequence));
   }
 

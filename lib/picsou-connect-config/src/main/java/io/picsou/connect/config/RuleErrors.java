@@ -64,7 +64,7 @@ final class RuleErrors {
     ConfigException error = firstError();
     while (error != null) {
       String message = error.getMessage();
-      String key = Culprit.of(message, definition.names(), given);
+      String key = InvalidSettingFinder.of(message, definition.names(), given);
       if (replaced.stream().noneMatch(message::contains)) {
         found.put(key, message);
       }

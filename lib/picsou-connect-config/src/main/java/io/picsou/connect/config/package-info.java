@@ -1,5 +1,8 @@
 /**
- * What all connectors share about their settings: strict parsing that refuses misspelt keys, checks
- * that find every error at once, and the settings that more than one connector has.
+ * The settings that the source and sink connectors share, and their validation.
+ * 
+ * <p>A connector combines {@link SettingsGroup}s into its {@link ConnectorSettings}, which parses and validates a configuration. It is stricter than Connect: {@link UnknownSettings} rejects misspelt keys, and {@link RuleErrors} finds all violations of rules that involve several keys. {@link RecordSettings}, {@link RsmSettings} and {@link OwnClass} are the shared groups. {@link ConverterSettings} rejects converters that would corrupt entries.
+ * 
+ * <p>Despite its public classes, this package is not a supported API.
  */
 package io.picsou.connect.config;

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /** Knows how far a log was read, and shows it. The task's thread tells it; any thread may ask. */
-public final class SourceWatch {
+public final class SourceTaskMetrics {
   /**
    * What every source of a log shows.
    *

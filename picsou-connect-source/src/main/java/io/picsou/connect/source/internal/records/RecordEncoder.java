@@ -24,7 +24,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  * Makes entries into records, one each or packed, as {@link EntryHeaders} says. Used by the
  * worker's thread alone.
  */
-public final class EntryRecords {
+public final class RecordEncoder {
   /** The most that is packed into one record: Kafka takes 1 MiB by default. */
   static final int PACKED_BYTES = 512_000;
 
@@ -55,7 +55,7 @@ public final class EntryRecords {
   private final Map<String, String> sourcePartition;
   private final SendChecks checks;
 
-  public EntryRecords(AbstractConfig config, String rsm, int replica) {
+  public RecordEncoder(AbstractConfig config, String rsm, int replica) {
     MessageLimit limit = MessageLimit.of(config);
     this.topic = config.getString(RecordSettings.TOPIC);
     this.partition = replica;

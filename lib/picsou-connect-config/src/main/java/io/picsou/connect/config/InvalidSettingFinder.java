@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the key that a ConfigException is about; it tells only by its message. */
-final class Culprit {
+final class InvalidSettingFinder {
   /** How ConfigException itself words it. */
   private static final Pattern STANDARD = Pattern.compile("for configuration ([\\w.]+\\w)");
 
-  private Culprit() {}
+  private InvalidSettingFinder() {}
 
   /**
    * The key that the message puts in ConfigException's own words, else the first one it mentions,

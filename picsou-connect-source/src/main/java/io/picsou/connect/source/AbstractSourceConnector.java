@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * What the source connectors have in common: each replica is a task; and delivery is exactly once
  * if the worker supports it, because offsets tell the sequence.
  */
-abstract class SingleTaskSourceConnector extends SourceConnector {
-  private static final Logger LOG = LoggerFactory.getLogger(SingleTaskSourceConnector.class);
+abstract class AbstractSourceConnector extends SourceConnector {
+  private static final Logger LOG = LoggerFactory.getLogger(AbstractSourceConnector.class);
 
   /** The settings that name whose log is read; a connector has one of them. */
   private static final List<String> OWNERS = List.of(RsmSettings.ID, "picsou.sending.cluster");
@@ -33,7 +33,7 @@ abstract class SingleTaskSourceConnector extends SourceConnector {
   private Map<String, String> properties;
   private int replicas;
 
-  SingleTaskSourceConnector(
+  AbstractSourceConnector(
       ConnectorSettings settings, Class<? extends Task> task, OffsetFormat offsets) {
     this.settings = settings;
     this.task = task;
