@@ -1,10 +1,10 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.RsmSettings;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -18,14 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the source connectors have in common: each replica is a task; and delivery is exactly once
- * if the worker supports it, because offsets tell the sequence.
+ * The base class of the source connectors. Each replica is one task. Source offsets contain the
+ * sequence number, so exactly-once delivery is supported.
  */
 abstract class AbstractSourceConnector extends SourceConnector {
   private static final Logger LOG = LoggerFactory.getLogger(AbstractSourceConnector.class);
 
-  /** The settings that name whose log is read; a connector has one of them. */
-  private static final List<String> OWNERS = List.of(RsmSettings.ID, "picsou.sending.cluster");
+  /** The settings that identify the source state machine. Each connector has one of them. */
+  private static final List<String> RSM_ID_SETTINGS =
+      List.of(RsmSettings.ID, "picsou.sending.cluster");
 
   private final ConnectorSettings settings;
   private final Class<? extends Task> task;
@@ -40,7 +41,7 @@ abstract class AbstractSourceConnector extends SourceConnector {
     this.offsets = offsets;
   }
 
-  /** How many replicas the connector runs. */
+  /** Returns the number of replicas, and so of tasks. */
   int replicas(AbstractConfig config) {
     return 1;
   }
@@ -74,14 +75,17 @@ abstract class AbstractSourceConnector extends SourceConnector {
   @Override
   public final List<Map<String, String>> taskConfigs(int maxTasks) {
     if (maxTasks > replicas) {
-      LOG.warn("tasks.max={}: each replica is one task, and here are {}", maxTasks, replicas);
+      LOG.warn(
+          "tasks.max={}: each replica is one task, and this connector has only {}",
+          maxTasks,
+          replicas);
     }
     return ReplicaTasks.configs(properties, replicas);
   }
 
   @Override
   public final void stop() {
-    // Nothing runs but the task.
+    // The connector holds no resources.
   }
 
   @Override
@@ -93,14 +97,14 @@ abstract class AbstractSourceConnector extends SourceConnector {
   public final boolean alterOffsets(
       Map<String, String> connectorConfig, Map<Map<String, ?>, Map<String, ?>> altered) {
     offsets.check(altered);
-    altered.forEach((partition, offset) -> checkOwner(connectorConfig, partition, offset));
+    altered.forEach((partition, offset) -> checkRsmId(connectorConfig, partition, offset));
     return true;
   }
 
-  /** Another log's offset would be stored and never used. */
-  private static void checkOwner(
+  /** Rejects an offset for a different log, because it would be stored but never used. */
+  private static void checkRsmId(
       Map<String, String> config, Map<String, ?> partition, Map<String, ?> offset) {
-    for (String key : OWNERS) {
+    for (String key : RSM_ID_SETTINGS) {
       String rsm = config.get(key);
       String found = String.valueOf(partition.get(OffsetFormat.RSM)).replaceFirst("/[0-9]+$", "");
       if (offset != null

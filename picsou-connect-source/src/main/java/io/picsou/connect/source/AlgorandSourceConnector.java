@@ -1,17 +1,18 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.algorand.AlgorandConfig;
 import io.picsou.rsm.algorand.AlgorandLog;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Reads the blocks of an Algorand network at one of its nodes: one round, one record. */
+/** Reads the blocks of an Algorand network from one node. Each round becomes one entry. */
 public final class AlgorandSourceConnector extends AbstractSourceConnector {
-  static final OffsetFormat OFFSETS = OffsetFormat.marks(AlgorandLog.marks(), AlgorandLog::isMark);
+  static final OffsetFormat OFFSETS =
+      OffsetFormat.withFields(AlgorandLog.marks(), AlgorandLog::isMark);
 
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * Reads one Algorand node. Offsets carry the hashes of the network and of the last block, so that
- * another chain at the same address is not taken for the same log.
+ * Reads one Algorand node. Offsets contain the genesis hash and the last block's hash, so that a
+ * different chain at the same address is detected.
  */
 public final class AlgorandSourceTask extends FactorySourceTask {
   /** Called by the worker. */

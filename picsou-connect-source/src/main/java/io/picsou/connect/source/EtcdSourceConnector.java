@@ -1,11 +1,11 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdLogReader;
 import io.picsou.transport.settings.SettingList;
@@ -13,17 +13,21 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Reads the committed log of an etcd cluster at one of its members: one revision, one record. */
+/**
+ * Reads the committed log of an etcd cluster, with one task per member. Each revision becomes one
+ * entry.
+ */
 public final class EtcdSourceConnector extends AbstractSourceConnector {
-  /** The offset's name for the id of the etcd cluster that was read. */
+  /** The offset field that holds the ID of the etcd cluster. */
   static final String CLUSTER_ID = "cluster_id";
 
-  /** The offset's name for a digest of the last revision that was read. */
+  /** The offset field that holds a digest of the last revision read. */
   static final String DIGEST = "digest";
 
   /**
-   * The offset's name for the sequence less the revision. It is there once a snapshot has changed
-   * that. Older versions refuse such an offset, for they would read on at a wrong revision.
+   * The offset field that holds the sequence number minus the revision. It is present once a
+   * snapshot has changed that difference. Older releases reject such an offset, because they would
+   * resume at the wrong revision.
    */
   static final String SHIFT = "shift";
 

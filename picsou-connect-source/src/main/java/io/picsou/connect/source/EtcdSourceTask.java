@@ -1,7 +1,7 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import io.picsou.connect.config.RsmSettings;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdLogReader;
@@ -13,16 +13,16 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * Reads one etcd member. Offsets carry the id of its cluster, so that another cluster at the same
- * address is not taken for the same log. They also carry a digest of the revision, because a
- * cluster that was restored or wiped keeps its id.
+ * Reads one etcd member. Offsets contain the cluster ID, so that a different cluster at the same
+ * address is detected. They also contain a digest of the revision, because a restored or wiped
+ * cluster can keep its ID.
  */
 public final class EtcdSourceTask extends LogSourceTask {
   /**
-   * What only this source knows.
+   * The metrics that are specific to etcd.
    *
    * @param lastRevision the last revision that was read
-   * @param lagEntries later revisions that the member has, as far as it has told
+   * @param lagEntries the number of later revisions that the member has reported
    */
   private record Revisions(long lastRevision, long lagEntries) {}
 
@@ -49,7 +49,7 @@ public final class EtcdSourceTask extends LogSourceTask {
   }
 
   @Override
-  List<Supplier<? extends Record>> figures() {
+  List<Supplier<? extends Record>> metrics() {
     return List.of(
         () -> {
           long read = etcd.lastRevision();

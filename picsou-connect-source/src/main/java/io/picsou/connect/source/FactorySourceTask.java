@@ -1,7 +1,7 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import io.picsou.connect.config.ConnectorSettings;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.LogPosition;
@@ -13,7 +13,10 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** Reads a log that a {@link LogReaderFactory} opens. Offsets carry the marks of its reader. */
+/**
+ * Reads a log through a {@link LogReaderFactory}. Offsets contain the sequence number and the
+ * reader's own metadata, from {@link CommittedLogReader#marks}.
+ */
 abstract class FactorySourceTask extends LogSourceTask {
   private CommittedLogReader reader;
   private long next;
@@ -22,10 +25,10 @@ abstract class FactorySourceTask extends LogSourceTask {
     super(settings, offsets);
   }
 
-  /** The factory that the connector's configuration asks for. */
+  /** Returns the factory that the configuration selects. */
   abstract LogReaderFactory factory(AbstractConfig config);
 
-  /** The settings that are the factory's. */
+  /** Returns the settings to pass to the factory. */
   abstract Map<String, String> settings(AbstractConfig config);
 
   @Override
@@ -59,17 +62,17 @@ abstract class FactorySourceTask extends LogSourceTask {
   }
 
   /**
-   * A reader that repeats itself, or leaves a gap that is not in front of a snapshot, has a fault,
-   * which must not get into the topic.
+   * Fails the task if the reader repeats entries, or leaves a gap that no snapshot follows. Such a
+   * bug in the reader must not reach the topic.
    */
   @Override
-  final void onRead(Frame run) {
-    if (run.first() != next && (run.first() < next || !run.isStart())) {
+  final void onRead(Frame frame) {
+    if (frame.first() != next && (frame.first() < next || !frame.isStart())) {
       throw RsmException.fatal(
           "%s gave entry %d where entry %d belongs"
-              .formatted(reader.getClass().getName(), run.first(), next));
+              .formatted(reader.getClass().getName(), frame.first(), next));
     }
-    next = run.last() + 1;
+    next = frame.last() + 1;
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.file.FileConfig;
@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
-/** Reads a log file. Offsets carry the place in the file, so that no restart has to search it. */
+/**
+ * Reads a log file. Offsets contain the byte position, so that a restart does not scan the file.
+ */
 public final class FileSourceTask extends LogSourceTask {
-  /** How many bytes of the file were not read yet. */
+  /** The metric for the number of bytes in the file that have not been read yet. */
   private record Unread(long lagBytes) {}
 
   private FileLogReader file;
@@ -28,21 +30,22 @@ public final class FileSourceTask extends LogSourceTask {
 
   @Override
   CommittedLogReader open(AbstractConfig config, Map<String, Object> offset) {
-    Number place = (Number) offset.getOrDefault(FileSourceConnector.POSITION, 0L);
+    Number storedPosition = (Number) offset.getOrDefault(FileSourceConnector.POSITION, 0L);
     path = new FileConfig(config).path();
     file =
-        FileLogReader.open(path, OffsetFormat.sequence(offset), place.longValue(), IfMissing.WAIT);
+        FileLogReader.open(
+            path, OffsetFormat.sequence(offset), storedPosition.longValue(), IfMissing.WAIT);
     return file;
   }
 
   @Override
-  List<Supplier<? extends Record>> figures() {
+  List<Supplier<? extends Record>> metrics() {
     return List.of(() -> new Unread(Math.max(0, path.toFile().length() - file.offset())));
   }
 
   @Override
-  void onRead(Frame run) {
-    position = file.offset() - run.sizeBytes();
+  void onRead(Frame frame) {
+    position = file.offset() - frame.sizeBytes();
   }
 
   @Override

@@ -1,8 +1,4 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.connect.source.internal.records.RecordEncoder;
-import io.picsou.connect.source.internal.monitor.SourceTaskMetrics;
-import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
 
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.PluginVersion;
@@ -10,6 +6,10 @@ import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SourceHealth;
+import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
+import io.picsou.connect.source.internal.monitor.SourceTaskMetrics;
+import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.connect.source.internal.records.RecordEncoder;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
@@ -22,19 +22,19 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 
-/** Reads a committed log from where the stored offset says, and makes its entries records. */
+/** Reads a committed log, starting after the stored offset, and converts its entries to records. */
 abstract class LogSourceTask extends SourceTask implements SourceHealth {
-  /** The longest that {@link #poll} keeps the worker's thread. */
+  /** How long {@link #poll} waits for entries. */
   static final Duration POLL_WAIT = Duration.ofSeconds(1);
 
   private final ConnectorSettings settings;
   private final OffsetFormat offsets;
-  private final SourceTaskMetrics watch = new SourceTaskMetrics();
+  private final SourceTaskMetrics taskMetrics = new SourceTaskMetrics();
   private volatile CommittedLogReader reader;
-  private RecordEncoder records;
+  private RecordEncoder encoder;
   private int maxBytes;
   private int maxRecords;
-  private Frame rest;
+  private Frame remainder;
   private int replica;
   private volatile ProducerWatchdog watchdog;
 
@@ -46,26 +46,26 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
     this.offsets = offsets;
   }
 
-  /** Opens the log behind the entry of a stored offset. */
+  /** Opens a reader that starts after the entry of the stored offset. */
   abstract CommittedLogReader open(AbstractConfig config, Map<String, Object> offset);
 
-  /** Which of the connector's replicas this task is. */
+  /** Returns the number of the replica that this task reads. */
   final int replica() {
     return replica;
   }
 
-  /** Told of every run that was read, before its entries' offsets are asked for. */
-  void onRead(Frame run) {}
+  /** Called for each frame that was read, before {@link #offset} is called for its records. */
+  void onRead(Frame frame) {}
 
-  /** What else the source shows of itself; any thread may ask the suppliers. */
-  List<Supplier<? extends Record>> figures() {
+  /** Returns additional metrics of this kind of source. Any thread may call the suppliers. */
+  List<Supplier<? extends Record>> metrics() {
     return List.of();
   }
 
   /**
-   * The source offset of a record, asked for once each, in order.
+   * Returns the source offset of a record. It is called once per record, in order.
    *
-   * @param last the sequence of its last entry
+   * @param last the sequence number of the record's last entry
    * @param bytes the encoded size of its entries
    */
   abstract Map<String, Object> offset(long last, long bytes);
@@ -80,7 +80,7 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
     AbstractConfig config = settings.parse(props);
     String rsm = config.getString(RsmSettings.ID);
     replica = ReplicaTasks.replica(props);
-    records = new RecordEncoder(config, rsm, replica);
+    encoder = new RecordEncoder(config, rsm, replica);
     maxBytes = config.getInt(RecordSettings.MAX_BYTES);
     maxRecords = config.getInt(RecordSettings.MAX_RECORDS);
     Map<String, Object> offset = offsets.stored(context, rsm, replica);
@@ -91,7 +91,7 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
       throw SourceErrors.of(e);
     }
     watchdog = ProducerWatchdog.start(context, props, replica);
-    watch.start(context, props, replica, last, figures());
+    taskMetrics.start(context, props, replica, last, metrics());
   }
 
   @Override
@@ -100,13 +100,13 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
   }
 
   private List<SourceRecord> nextRecords() throws InterruptedException {
-    CommittedLogReader open = reader;
-    Frame run = open == null ? null : next(open);
-    if (run == null) {
+    CommittedLogReader current = reader;
+    Frame frame = current == null ? null : next(current);
+    if (frame == null) {
       return null;
     }
-    List<SourceRecord> batch = records.of(run, last, this::offset);
-    last = run.last();
+    List<SourceRecord> batch = encoder.encode(frame, last, this::offset);
+    last = frame.last();
     return batch;
   }
 
@@ -117,31 +117,31 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
 
   @Override
   public final String outage() {
-    CommittedLogReader open = reader;
-    return open == null ? null : open.outage();
+    CommittedLogReader current = reader;
+    return current == null ? null : current.outage();
   }
 
-  /** The next run, of {@code maxRecords} at most. */
-  private Frame next(CommittedLogReader open) throws InterruptedException {
-    Frame run = rest == null ? read(open) : rest;
-    if (run == null || run.count() <= maxRecords) {
-      rest = null;
-      return run;
+  /** Returns the next frame, with at most {@code maxRecords} entries, or null. */
+  private Frame next(CommittedLogReader current) throws InterruptedException {
+    Frame frame = remainder == null ? read(current) : remainder;
+    if (frame == null || frame.count() <= maxRecords) {
+      remainder = null;
+      return frame;
     }
-    rest = run.slice(run.first() + maxRecords, run.last());
-    return run.slice(run.first(), run.first() + maxRecords - 1);
+    remainder = frame.slice(frame.first() + maxRecords, frame.last());
+    return frame.slice(frame.first(), frame.first() + maxRecords - 1);
   }
 
-  private Frame read(CommittedLogReader open) throws InterruptedException {
+  private Frame read(CommittedLogReader current) throws InterruptedException {
     try {
-      Frame run = open.read(maxBytes, POLL_WAIT);
-      if (run != null) {
-        onRead(run);
-        watch.succeeded(run.last());
-      } else if (open.outage() == null) {
-        watch.succeeded(watch.last());
+      Frame frame = current.read(maxBytes, POLL_WAIT);
+      if (frame != null) {
+        onRead(frame);
+        taskMetrics.succeeded(frame.last());
+      } else if (current.outage() == null) {
+        taskMetrics.succeeded(taskMetrics.last());
       }
-      return run;
+      return frame;
     } catch (RsmException e) {
       throw SourceErrors.of(e);
     }
@@ -149,14 +149,14 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
 
   @Override
   public final void stop() {
-    CommittedLogReader open = reader;
+    CommittedLogReader current = reader;
     reader = null;
     if (watchdog != null) {
       watchdog.close();
     }
-    watch.close();
-    if (open != null) {
-      open.close();
+    taskMetrics.close();
+    if (current != null) {
+      current.close();
     }
   }
 }

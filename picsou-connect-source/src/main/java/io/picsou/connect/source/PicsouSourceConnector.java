@@ -1,10 +1,10 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.LinkConfig;
 import java.util.Map;
@@ -12,8 +12,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * The receiving end of a link at one replica of the receiving cluster: delivers the sending
- * cluster's log to a topic, each entry once and in order.
+ * The receiving side of a link. Each task is one receiver, and writes the sending cluster's log to
+ * its topic partition in order.
  */
 public final class PicsouSourceConnector extends AbstractSourceConnector {
   static final OffsetFormat OFFSETS = new OffsetFormat(Map.of());
@@ -43,7 +43,7 @@ public final class PicsouSourceConnector extends AbstractSourceConnector {
     return replicasOf(config);
   }
 
-  /** Reads the link, of which this connector is on the receiving side. */
+  /** Parses the link's settings from the point of view of the receiving side. */
   static LinkConfig link(AbstractConfig config) {
     return new LinkConfig(config, Side.RECEIVING);
   }

@@ -1,14 +1,14 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.connect.source.internal.records.RecordEncoder;
-import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
-import io.picsou.connect.source.internal.link.Receiver;
-import io.picsou.connect.source.internal.link.DurablePrefix;
 
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.SourceHealth;
+import io.picsou.connect.source.internal.link.DurablePrefix;
+import io.picsou.connect.source.internal.link.Receiver;
+import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
+import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.connect.source.internal.records.RecordEncoder;
 import io.picsou.core.entry.Frame;
 import io.picsou.transport.LinkConfig;
 import io.picsou.transport.metrics.Shown;
@@ -32,25 +32,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives a link's log and acknowledges an entry once its record is in the topic, which under
- * exactly-once support means that its transaction was committed.
+ * One receiver of a link. It acknowledges an entry once its record is in the topic. With
+ * exactly-once support, that is after the transaction has committed.
  *
- * <p>After a crash the stream goes on behind the stored offset. Without exactly-once support that
- * may be older than what was acknowledged: the entries between come again, from local peers or from
- * the senders' logs, and are in the topic twice, in order both times; none is missing.
+ * <p>After a crash, the task resumes after the stored offset. Without exactly-once support, that
+ * offset may be older than the last acknowledgment. The entries in between then arrive again, from
+ * other receivers or from the senders, and appear twice in the topic. None is lost or reordered.
  */
 public final class PicsouSourceTask extends SourceTask implements SourceHealth {
-  /** The longest that {@link #poll} keeps the worker's thread. */
+  /** How long {@link #poll} waits for entries. */
   static final Duration POLL_WAIT = Duration.ofSeconds(1);
 
-  /** At most about so many entries may be on their way into the topic. */
+  /** The approximate maximum number of entries that were polled but are not in the topic yet. */
   static final long MAX_OUTSTANDING = 1 << 20;
 
-  /** How long the address may be in use, as by the task's predecessor on the same worker. */
-  static final Duration BIND_PATIENCE = Duration.ofSeconds(30);
+  /**
+   * How long to retry if the address is in use, for example by the previous instance of this task.
+   */
+  static final Duration BIND_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
-  private static final Duration ROOM_PAUSE = Duration.ofMillis(50);
+  private static final Duration BIND_BACKOFF = Duration.ofMillis(500);
+  private static final Duration CAPACITY_BACKOFF = Duration.ofMillis(50);
   private static final Logger LOG = LoggerFactory.getLogger(PicsouSourceTask.class);
 
   private final Receiver.Opener opener;
@@ -59,13 +61,13 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private LinkConfig link;
   private volatile ProducerWatchdog watchdog;
-  private RecordEncoder records;
+  private RecordEncoder encoder;
   private int maxBytes;
   private int maxRecords;
   private long startedNanos;
   private long delivered;
   private volatile DurablePrefix durable;
-  private volatile Shown shown = Shown.NOTHING;
+  private volatile Shown linkMetrics = Shown.NOTHING;
   private volatile Receiver receiver;
 
   /** Called by the worker. */
@@ -91,7 +93,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
         PicsouSourceConnector.SETTINGS.parse(ReplicaTasks.asReplica(props, task));
     link = PicsouSourceConnector.link(config);
     String rsm = link.link().sending().id();
-    records = new RecordEncoder(config, rsm, task);
+    encoder = new RecordEncoder(config, rsm, task);
     maxBytes = config.getInt(RecordSettings.MAX_BYTES);
     maxRecords = config.getInt(RecordSettings.MAX_RECORDS);
     delivered = OffsetFormat.sequence(PicsouSourceConnector.OFFSETS.stored(context, rsm, task));
@@ -106,44 +108,48 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
   }
 
   private List<SourceRecord> nextRecords() throws InterruptedException {
-    if (stopped.getCount() == 0 || !hasRoom()) {
+    if (stopped.getCount() == 0 || !hasCapacity()) {
       return null;
     }
-    Receiver open = open();
+    Receiver current = openReceiver();
     try {
-      return gather(open);
+      return pollBatch(current);
     } catch (IllegalStateException e) {
       if (stopped.getCount() == 0) {
         return null;
       }
-      throw SourceErrors.endpoint(link.link().id(), open.failure() == null ? e : open.failure());
+      throw SourceErrors.endpoint(
+          link.link().id(), current.failure() == null ? e : current.failure());
     }
   }
 
-  /** Senders that have sent all they have may leave: one that has ever come is enough. */
+  /**
+   * Reports an outage only until the first sender connects, because senders may exit when they are
+   * done.
+   */
   @Override
   public String outage() {
-    Receiver open = receiver;
-    return open == null || open.hasMetSender()
+    Receiver current = receiver;
+    return current == null || current.hasMetSender()
         ? null
         : "no sender of link " + link.link().id() + " has connected yet";
   }
 
-  /** A link brings each entry once, and a second task could not listen on the same port. */
+  /** A link delivers each entry once, and a second task could not listen on the same port. */
   @Override
   public boolean isRepeatable() {
     return false;
   }
 
-  private boolean hasRoom() throws InterruptedException {
+  private boolean hasCapacity() throws InterruptedException {
     if (delivered - durable.prefix() < maxOutstanding) {
       return true;
     }
-    stopped.await(ROOM_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    stopped.await(CAPACITY_BACKOFF.toMillis(), TimeUnit.MILLISECONDS);
     return false;
   }
 
-  private void tellOfGap(long start) {
+  private void logGap(long start) {
     String id = link.link().id();
     if (delivered == 0) {
       LOG.info("link {}: the log begins with the snapshot that starts at entry {}", id, start);
@@ -158,16 +164,18 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
     }
   }
 
-  private List<SourceRecord> gather(Receiver open) throws InterruptedException {
+  private List<SourceRecord> pollBatch(Receiver current) throws InterruptedException {
     List<SourceRecord> batch = new ArrayList<>();
     long bytes = 0;
-    for (Frame run = open.poll(POLL_WAIT); run != null; run = open.poll(Duration.ZERO)) {
-      if (run.first() > delivered + 1 && run.isStart()) {
-        tellOfGap(run.first());
+    for (Frame frame = current.poll(POLL_WAIT);
+        frame != null;
+        frame = current.poll(Duration.ZERO)) {
+      if (frame.first() > delivered + 1 && frame.isStart()) {
+        logGap(frame.first());
       }
-      batch.addAll(records.of(run, delivered, this::sending));
-      delivered = run.last();
-      bytes += run.sizeBytes();
+      batch.addAll(encoder.encode(frame, delivered, this::registerInFlight));
+      delivered = frame.last();
+      bytes += frame.sizeBytes();
       if (bytes >= maxBytes || batch.size() >= maxRecords) {
         break;
       }
@@ -175,45 +183,50 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
     return batch.isEmpty() ? null : batch;
   }
 
-  /** A record goes to the worker; returns its offset. */
-  private Map<String, ?> sending(long last, long bytes) {
+  /** Registers a record that is handed to the worker, and returns its source offset. */
+  private Map<String, ?> registerInFlight(long last, long bytes) {
     durable.expect(last);
     return OffsetFormat.offset(last);
   }
 
-  /** Opened by the first poll, so that an address that is still in use can be waited for. */
-  private Receiver open() throws InterruptedException {
+  /**
+   * Opens the receiver in {@link #poll}, because only there does the worker retry after a failure.
+   */
+  private Receiver openReceiver() throws InterruptedException {
     if (receiver == null) {
       try {
         Receiver opened = opener.open(link, delivered);
-        shown = WorkerMetrics.show(SourceTaskContext.class, context, opened.figures());
+        linkMetrics = WorkerMetrics.show(SourceTaskContext.class, context, opened.figures());
         receiver = opened;
         if (stopped.getCount() == 0) {
           opened.close();
         }
         LOG.info("link {}: receiving entries after sequence {}", link.link().id(), delivered);
       } catch (UncheckedIOException e) {
-        throw unbound(e);
+        throw bindFailure(e);
       }
     }
     return receiver;
   }
 
-  private ConnectException unbound(UncheckedIOException e) throws InterruptedException {
+  private ConnectException bindFailure(UncheckedIOException e) throws InterruptedException {
     String message =
         "Replica "
             + link.replica()
             + " cannot listen: "
             + e.getMessage()
             + ". Free the address, or change it in picsou.receiving.replicas or picsou.listen.";
-    if (nanoTime.getAsLong() - startedNanos > BIND_PATIENCE.toNanos()) {
+    if (nanoTime.getAsLong() - startedNanos > BIND_TIMEOUT.toNanos()) {
       return new ConnectException(message, e);
     }
-    stopped.await(RETRY_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    stopped.await(BIND_BACKOFF.toMillis(), TimeUnit.MILLISECONDS);
     return new RetriableException(message, e);
   }
 
-  /** Called by any thread, in any order, and with null metadata for records that were dropped. */
+  /**
+   * The worker calls this from any thread and in any order. The metadata of a dropped record is
+   * null.
+   */
   @Override
   public void commitRecord(SourceRecord record, RecordMetadata metadata) {
     @SuppressWarnings("unchecked")
@@ -221,9 +234,9 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
     watchdog.acknowledged();
     long before = durable.prefix();
     long prefix = durable.add(OffsetFormat.sequence(offset));
-    Receiver open = receiver;
-    if (prefix > before && open != null) {
-      open.durable(prefix);
+    Receiver current = receiver;
+    if (prefix > before && current != null) {
+      current.durable(prefix);
     }
   }
 
@@ -233,11 +246,11 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
     if (watchdog != null) {
       watchdog.close();
     }
-    Receiver open = receiver;
-    if (open != null) {
-      shown.close();
-      open.close();
-      LOG.info("link {}: stopped receiving\n{}", link.link().id(), open.status());
+    Receiver current = receiver;
+    if (current != null) {
+      linkMetrics.close();
+      current.close();
+      LOG.info("link {}: stopped receiving\n{}", link.link().id(), current.status());
     }
   }
 }

@@ -1,18 +1,18 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.resilientdb.ResilientDbConfig;
 import io.picsou.rsm.resilientdb.ResilientDbLog;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Reads the batches of transactions of a ResilientDB cluster at one of its replicas. */
+/** Reads the transaction batches of a ResilientDB cluster from one of its replicas. */
 public final class ResilientDbSourceConnector extends AbstractSourceConnector {
   static final OffsetFormat OFFSETS =
-      OffsetFormat.marks(ResilientDbLog.marks(), ResilientDbLog::isMark);
+      OffsetFormat.withFields(ResilientDbLog.marks(), ResilientDbLog::isMark);
 
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * Reads one ResilientDB replica. Offsets carry the hash of the last batch, so that a cluster that
- * began anew is not taken for the same log.
+ * Reads one ResilientDB replica. Offsets contain the hash of the last batch, so that a cluster that
+ * has restarted from scratch is detected.
  */
 public final class ResilientDbSourceTask extends FactorySourceTask {
   /** Called by the worker. */

@@ -1,22 +1,22 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.OwnClass;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.RsmSettings;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.LogReaderFactory;
 
 /**
- * Reads the committed log of any replicated state machine, with a class of the user's own that
- * knows how (docs/own-state-machine.md).
+ * Reads the committed log of any replicated state machine, with a reader class that the user
+ * provides. See docs/own-state-machine.md.
  */
 public final class RsmSourceConnector extends AbstractSourceConnector {
   static final OwnClass<LogReaderFactory> READER =
       new OwnClass<>(OwnClass.READER, LogReaderFactory.class, "reads the log");
 
-  /** A reader may keep marks of any name, and they are text. */
-  static final OffsetFormat OFFSETS = OffsetFormat.open(value -> value instanceof String);
+  /** A reader may store metadata under any name, but the values must be strings. */
+  static final OffsetFormat OFFSETS = OffsetFormat.withAnyFields(value -> value instanceof String);
 
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(RecordSettings.source(), RsmSettings.source(), READER.group());

@@ -4,7 +4,7 @@ import io.picsou.rsm.LogReaderFactory;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 
-/** Reads a log with a class of the user's own. */
+/** Reads a log with the user's reader class. */
 public final class RsmSourceTask extends FactorySourceTask {
   /** Called by the worker. */
   public RsmSourceTask() {

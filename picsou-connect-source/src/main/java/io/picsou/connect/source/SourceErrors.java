@@ -5,18 +5,18 @@ import io.picsou.rsm.RsmException;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 
-/** Which failures of a source task pass by themselves, and which end the task. */
+/** Converts failures of a source task to the exceptions that Connect expects. */
 final class SourceErrors {
   private SourceErrors() {}
 
-  /** Retriable ones have the worker poll again; all others fail the task. */
+  /** After a retriable exception the worker polls again. Any other fails the task. */
   static ConnectException of(RsmException e) {
     return e.retriable()
         ? new RetriableException(e.getMessage(), e)
         : new ConnectException(e.getMessage(), e);
   }
 
-  /** An endpoint that failed does not recover: a restarted task opens a new one. */
+  /** A failed endpoint does not recover, so the task must be restarted to open a new one. */
   static ConnectException endpoint(String link, Throwable cause) {
     return new ConnectException(
         EndpointFailure.message(

@@ -1,8 +1,12 @@
 /**
- * The source connectors. Each writes a committed log to a topic in sequence order. Task i is replica i, and writes its complete copy of the log to partition i.
- * 
- * <p>{@link PicsouSourceTask} receives the log over a link. All other tasks extend {@link LogSourceTask}, which reads it from a state machine or a file. Source offsets contain the sequence number, so delivery is exactly once if the worker supports it.
- * 
- * <p>Connect clusters store the names of the connector and task classes, so these must not change. The helpers are in the packages below {@code internal}.
+ * The source connectors. Each writes a committed log to a topic in sequence order. Task i is
+ * replica i, and writes its complete copy of the log to partition i.
+ *
+ * <p>{@link PicsouSourceTask} receives the log over a link. All other tasks extend {@link
+ * LogSourceTask}, which reads it from a state machine or a file. Source offsets contain the
+ * sequence number, so delivery is exactly once if the worker supports it.
+ *
+ * <p>Connect clusters store the names of the connector and task classes, so these must not change.
+ * The helpers are in the packages below {@code internal}.
  */
 package io.picsou.connect.source;

@@ -95,7 +95,7 @@ class ChainSourcesTest {
   }
 
   @Test
-  void checkMarksOfOffsets() {
+  void validateTheMetadataInOffsets() {
     String hash = "7iETbAkbHk1hPv6SM7X9/PcKw9uZbBmEgjJmUjLK+tQ=";
     Map<String, Object> offset = Map.of("seq", 7L, "genesis_hash", hash, "block_hash", hash);
     alter("algorand", offset);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Offsets of an etcd source: which ones it gives, and how it goes on behind them. */
+/** The offsets that an etcd source produces, and how it resumes from them. */
 class EtcdSourceTaskIT {
   @TempDir Path directory;
   private EtcdCluster cluster;
@@ -42,7 +42,7 @@ class EtcdSourceTaskIT {
     }
   }
 
-  /** The offsets of so many records behind a stored offset; null for none. */
+  /** Returns the offsets of the first records after a stored offset, which may be null. */
   private List<Map<String, Object>> read(Map<String, Object> stored, int records) throws Exception {
     return read(stored, records, "snapshot");
   }
@@ -73,12 +73,12 @@ class EtcdSourceTaskIT {
     } finally {
       task.stop();
     }
-    // The source adds an entry with a key of its own.
+    // The source's own snapshot marker can add an entry.
     return read.subList(0, records);
   }
 
   @Test
-  void goesOnBehindEveryOffsetItGave() throws Exception {
+  void resumesAfterEveryOffsetItProduced() throws Exception {
     put("a", "b", "c", "d", "e");
     List<Map<String, Object>> offsets = read(null, 5);
     assertThat(offsets).extracting(each -> each.get("seq")).containsExactly(1L, 2L, 3L, 4L, 5L);
@@ -88,7 +88,7 @@ class EtcdSourceTaskIT {
   }
 
   @Test
-  void anOffsetWithoutADigestGoesOnAndGetsOne() throws Exception {
+  void resumesFromAnOffsetWithoutADigestAndAddsOne() throws Exception {
     put("a", "b", "c");
     Map<String, Object> last = read(null, 3).get(2);
     Map<String, Object> old = Map.of("seq", 2L, "cluster_id", last.get("cluster_id"));
@@ -98,7 +98,7 @@ class EtcdSourceTaskIT {
   }
 
   @Test
-  void behindAWipedClusterComesASnapshotOrAnError() throws Exception {
+  void aWipedClusterCausesASnapshotOrAnError() throws Exception {
     put("a", "b");
     Map<String, Object> last = read(null, 2).get(1);
     cluster.kill(0);

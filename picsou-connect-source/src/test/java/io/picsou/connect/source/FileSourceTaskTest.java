@@ -45,7 +45,7 @@ class FileSourceTaskTest {
   }
 
   @Test
-  void cutsBatches() throws Exception {
+  void limitsTheBatchSize() throws Exception {
     start(new StoredOffsets(), 4);
 
     assertThat(task.poll()).extracting(FileSourceTaskTest::sequence).containsExactly(range(1, 4));
@@ -54,7 +54,7 @@ class FileSourceTaskTest {
   }
 
   @Test
-  void goesOnBehindAnyOffsetItGave() throws Exception {
+  void resumesAfterAnyOffsetItProduced() throws Exception {
     start(new StoredOffsets(), 4);
     SourceRecord third = task.poll().get(2);
     task.stop();
@@ -68,7 +68,7 @@ class FileSourceTaskTest {
   }
 
   @Test
-  void positionIsTheByteBehindTheEntry() throws Exception {
+  void positionIsTheByteAfterTheEntry() throws Exception {
     start(new StoredOffsets(), 100);
 
     SourceRecord last = task.poll().get(9);

@@ -1,9 +1,9 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
@@ -17,24 +17,24 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
 class LogSourceTaskTest {
-  private RsmException trouble;
+  private RsmException failure;
   private int closed;
   private long first = 1;
 
   @Test
-  void aServerThatIsAwayIsPolledAgain() throws Exception {
+  void anUnreachableServerIsPolledAgain() throws Exception {
     LogSourceTask task = started();
-    trouble = new RsmException("away", true, null);
+    failure = new RsmException("away", true, null);
     assertThatThrownBy(task::poll).isInstanceOf(RetriableException.class).hasMessage("away");
 
-    trouble = null;
+    failure = null;
     assertThat(task.poll()).hasSize(2);
   }
 
   @Test
   void aGapFailsTheTask() {
     LogSourceTask task = started();
-    trouble = RsmException.fatal("gap");
+    failure = RsmException.fatal("gap");
 
     assertThatThrownBy(task::poll)
         .isInstanceOf(ConnectException.class)
@@ -43,7 +43,7 @@ class LogSourceTaskTest {
   }
 
   @Test
-  void theRecordBehindAGapTells() throws Exception {
+  void theRecordAfterAGapHasTheGapHeader() throws Exception {
     LogSourceTask task = started();
     assertThat(task.poll()).allMatch(each -> gap(each) == null);
     first = 1_000;
@@ -83,8 +83,8 @@ class LogSourceTaskTest {
       return new CommittedLogReader() {
         @Override
         public Frame read(int maxBytes, Duration timeout) {
-          if (trouble != null) {
-            throw trouble;
+          if (failure != null) {
+            throw failure;
           }
           return PicsouSourceTaskTest.run(first, first + 1);
         }

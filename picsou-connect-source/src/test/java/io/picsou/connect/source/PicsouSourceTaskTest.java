@@ -62,7 +62,7 @@ class PicsouSourceTaskTest {
   }
 
   @Test
-  void theLogHasNotAnsweredBeforeASenderHasConnected() throws Exception {
+  void reportsAnOutageUntilASenderHasConnected() throws Exception {
     PicsouSourceTask task = started(new StoredOffsets(), Map.of());
     assertThat(task.poll()).isNull();
     assertThat(task.outage()).isEqualTo("no sender of link a-b has connected yet");
@@ -71,7 +71,7 @@ class PicsouSourceTaskTest {
   }
 
   @Test
-  void goesOnBehindTheStoredOffset() throws Exception {
+  void resumesAfterTheStoredOffset() throws Exception {
     // Connect's JSON offsets come back as the smallest type that fits.
     StoredOffsets stored = new StoredOffsets().with("a", Map.of("seq", 41));
 
@@ -82,7 +82,7 @@ class PicsouSourceTaskTest {
   }
 
   @Test
-  void refusesAStoredOffsetThatIsNotIts() {
+  void refusesAStoredOffsetOfAnotherFormat() {
     StoredOffsets stored = new StoredOffsets().with("a", Map.of("seq", "many"));
 
     assertThatThrownBy(() -> started(stored, Map.of()))
@@ -106,7 +106,7 @@ class PicsouSourceTaskTest {
   }
 
   @Test
-  void packsARunIntoOneRecord() throws Exception {
+  void packsAFrameIntoOneRecord() throws Exception {
     PicsouSourceTask task = started(new StoredOffsets(), Map.of("records.packed", "true"));
     receiver.arriving.add(run(1, 4));
     receiver.arriving.add(run(5, 9));
@@ -178,7 +178,7 @@ class PicsouSourceTaskTest {
   }
 
   @Test
-  void waitsWhileTooManyAreOnTheirWayIntoTheTopic() throws Exception {
+  void waitsWhileTooManyEntriesAreInFlight() throws Exception {
     PicsouSourceTask task = new PicsouSourceTask((link, after) -> receiver, now::get, 3);
     start(task, new StoredOffsets(), Map.of("poll.max.records", "1"));
     receiver.arriving.add(run(1, 3));
@@ -215,7 +215,7 @@ class PicsouSourceTaskTest {
     start(task, new StoredOffsets(), Map.of());
 
     assertThatThrownBy(task::poll).isInstanceOf(RetriableException.class);
-    now.addAndGet(PicsouSourceTask.BIND_PATIENCE.toNanos() + 1);
+    now.addAndGet(PicsouSourceTask.BIND_TIMEOUT.toNanos() + 1);
     assertThatThrownBy(task::poll)
         .isInstanceOf(ConnectException.class)
         .isNotInstanceOf(RetriableException.class)
@@ -250,7 +250,7 @@ class PicsouSourceTaskTest {
   }
 
   @Test
-  void aGapIsToldInFrontOfASnapshot() throws Exception {
+  void theRecordThatStartsASnapshotHasTheGapHeader() throws Exception {
     PicsouSourceTask task = started(new StoredOffsets(), Map.of());
     Entry start = new Entry(90, null, null, List.of(new Header(Entry.START, null)));
     receiver.arriving.add(Frame.of(List.of(Entry.of(1, null))));

@@ -17,9 +17,11 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
-/** A reader of the user's own, named by its class. */
+/** Tests the source with a reader class that the user provides. */
 class RsmSourceTaskTest {
-  /** Each entry tells the setting {@code word}, and its mark is its sequence doubled. */
+  /**
+   * Each entry contains the setting {@code word}. Its offset metadata is twice its sequence number.
+   */
   public static final class Words implements LogReaderFactory {
     @Override
     public CommittedLogReader open(Map<String, String> settings, LogPosition after) {
@@ -44,7 +46,7 @@ class RsmSourceTaskTest {
     }
   }
 
-  /** Lacks what a reader needs. */
+  /** A class that cannot be instantiated. */
   public abstract static class Abstract implements LogReaderFactory {}
 
   private final RsmSourceTask task = new RsmSourceTask();
@@ -98,9 +100,8 @@ class RsmSourceTaskTest {
         .anyMatch(error -> error.contains("public constructor without parameters"));
   }
 
-  /** Other connectors have no such settings. */
   @Test
-  void onlyThisConnectorTakesThem() {
+  void otherConnectorsRejectReaderSettings() {
     Map<String, String> file = settings("file.path", "a.log");
     assertThat(
             new FileSourceConnector()

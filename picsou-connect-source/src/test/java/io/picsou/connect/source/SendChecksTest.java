@@ -1,11 +1,11 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.connect.source.internal.records.RecordEncoder;
-import io.picsou.connect.source.internal.checks.CheckedRecord;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.source.internal.checks.CheckedRecord;
+import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.connect.source.internal.records.RecordEncoder;
 import io.picsou.core.entry.Entry;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ class SendChecksTest {
     return Stream.of(TEXT, json(true), json(false), new SchemaConverter());
   }
 
-  /** All that may look at a record, or copy it, before the converters do. */
+  /** Transformations and predicates, which may read or copy a record before the converters do. */
   static Stream<UnaryOperator<SourceRecord>> transformations() {
     return Stream.of(
         UnaryOperator.identity(),
@@ -151,7 +151,7 @@ class SendChecksTest {
   }
 
   @Test
-  void triesOutAConverterOfTheUsersOwn() {
+  void probesACustomConverter() {
     RecordEncoder good = records(Map.of("value.converter", ComparingConverter.class.getName()));
     assertThat(record(good, 1, null, PAYLOAD)).isNotInstanceOf(CheckedRecord.class);
 
@@ -197,7 +197,8 @@ class SendChecksTest {
 
   private static SourceRecord record(
       RecordEncoder records, long sequence, byte[] key, byte[] payload) {
-    return records.of(new Entry(sequence, key, payload, List.of()), OffsetFormat.offset(sequence));
+    return records.encode(
+        new Entry(sequence, key, payload, List.of()), OffsetFormat.offset(sequence));
   }
 
   private static Converter json(boolean schemas) {
@@ -223,7 +224,7 @@ class SendChecksTest {
         record.timestamp());
   }
 
-  /** In the very order of the worker, and twice. */
+  /** Reads the record twice, in the same order as the worker. */
   private static SourceRecord lookAtEverything(SourceRecord record) {
     for (int i = 0; i < 2; i++) {
       assertThat(record.keySchema()).isNotNull();
@@ -238,7 +239,7 @@ class SendChecksTest {
     return record;
   }
 
-  /** As those of schema registries, it writes what the schema says in front of the bytes. */
+  /** Adds schema information to the bytes, as converters for a schema registry do. */
   public static final class SchemaConverter extends ByteArrayConverter {
     @Override
     public byte[] fromConnectData(String topic, Schema schema, Object value) {
@@ -249,7 +250,7 @@ class SendChecksTest {
     }
   }
 
-  /** A converter of somebody's own, which compares schemas instead of asking for the type. */
+  /** A custom converter that compares the schema instead of reading its type. */
   public static final class ComparingConverter extends ByteArrayConverter {
     @Override
     public byte[] fromConnectData(String topic, Schema schema, Object value) {

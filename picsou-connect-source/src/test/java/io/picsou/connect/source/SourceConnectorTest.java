@@ -1,10 +1,10 @@
 package io.picsou.connect.source;
-import io.picsou.connect.source.internal.records.OffsetFormat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.connect.config.ReplicaTasks;
+import io.picsou.connect.source.internal.records.OffsetFormat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +100,7 @@ class SourceConnectorTest {
     assertThat(connector.taskConfigs(3)).extracting(ReplicaTasks::replica).containsExactly(0, 1, 2);
   }
 
-  /** Connect compares stored offsets as bytes, so these forms are for ever. */
+  /** Connect compares stored source partitions as bytes, so this format must never change. */
   @Test
   void eachReplicaHasOffsetsOfItsOwn() {
     assertThat(OffsetFormat.partition("a", 0)).isEqualTo(Map.of("rsm", "a"));

@@ -13,8 +13,8 @@ import org.apache.kafka.common.config.ConfigTransformer;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * All settings of one kind of connector. Stricter than Connect itself: a key that looks like one of
- * ours and is not defined is an error. Immutable and thread-safe.
+ * All settings of one kind of connector. It is stricter than Connect: an undefined key with one of
+ * Picsou's prefixes is an error. Immutable and thread-safe.
  */
 public final class ConnectorSettings {
   private final List<SettingsGroup> groups;
@@ -25,12 +25,12 @@ public final class ConnectorSettings {
     groups.forEach(this::addAll);
   }
 
-  /** The settings of all the groups, to be shown in this order. No two may share a key. */
+  /** Combines groups, which are displayed in this order. They must not share a key. */
   public static ConnectorSettings of(SettingsGroup... groups) {
     return new ConnectorSettings(List.of(groups));
   }
 
-  /** Every key, with group, order, width and display name, also where its group left them out. */
+  /** Returns all keys. Missing groups, orders, widths and display names are filled in. */
   public ConfigDef definition() {
     return definition;
   }
@@ -50,16 +50,18 @@ public final class ConnectorSettings {
     return config;
   }
 
-  /** Checks settings and reports every error that can be told, each at the key it is about. */
+  /** Validates settings, and reports all errors that can be determined, each at its key. */
   public Config validate(Map<String, String> settings) {
     Map<String, ConfigValue> values = new LinkedHashMap<>();
-    definition.validate(settings).forEach(value -> values.put(value.name(), withoutEcho(value)));
+    definition
+        .validate(settings)
+        .forEach(value -> values.put(value.name(), withoutDuplicateError(value)));
     for (SettingsGroup group : groups) {
       RuleErrors.find(group, settings, invalid(group, values))
           .forEach((key, message) -> value(values, settings, key).addErrorMessage(message));
     }
     settings.forEach((key, value) -> refuseUnresolvedSecret(values.get(key), value));
-    // The worker counts errors at defined keys only, so these are put at the nearest one.
+    // The worker only counts errors at defined keys, so these are reported at the most similar one.
     UnknownSettings.find(definition.names(), settings.keySet())
         .forEach(
             (key, message) ->
@@ -69,7 +71,10 @@ public final class ConnectorSettings {
     return new Config(new ArrayList<>(values.values()));
   }
 
-  /** A worker leaves a reference as it is if it lacks the provider, or the provider the key. */
+  /**
+   * A worker leaves a reference unresolved if it lacks the config provider, or the provider lacks
+   * the key.
+   */
   private void refuseUnresolvedSecret(ConfigValue defined, String value) {
     ConfigKey key = defined == null ? null : definition.configKeys().get(defined.name());
     if (key != null
@@ -82,8 +87,8 @@ public final class ConnectorSettings {
     }
   }
 
-  /** Kafka also calls the value null that it could not parse, or that is missing. */
-  private static ConfigValue withoutEcho(ConfigValue value) {
+  /** Kafka validates a missing or unparsable value again as null. This drops that second error. */
+  private static ConfigValue withoutDuplicateError(ConfigValue value) {
     List<String> messages = value.errorMessages();
     if (messages.size() > 1) {
       messages.removeIf(message -> message.startsWith("Invalid value null for"));
@@ -97,7 +102,7 @@ public final class ConnectorSettings {
         .toList();
   }
 
-  /** The value to show an error at, also of a setting that Connect defines. */
+  /** Returns the value at which to report an error, and adds one for a key that Connect defines. */
   private static ConfigValue value(
       Map<String, ConfigValue> values, Map<String, String> settings, String key) {
     return values.computeIfAbsent(

@@ -6,9 +6,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.storage.Converter;
 
-/** Tries a converter out on some bytes, because its name does not say what it does. */
+/** Runs a converter on sample bytes, to find out whether it passes them through unchanged. */
 final class ConverterProbe {
-  /** Neither text nor JSON, nor the beginning of anything else. */
+  /** These bytes are not valid text or JSON, and do not start any other known format. */
   private static final byte[] SAMPLE = {0, '"', (byte) 0xff, 1, '\n', (byte) 0x80, 0};
 
   private ConverterProbe() {}
@@ -17,7 +17,9 @@ final class ConverterProbe {
     KEEPS_BYTES,
     CHANGES_BYTES,
 
-    /** It cannot be had here; Connect says why if that is a mistake. */
+    /**
+     * The converter cannot be loaded or configured here. If that is an error, Connect reports it.
+     */
     UNKNOWN
   }
 
@@ -40,7 +42,7 @@ final class ConverterProbe {
     }
   }
 
-  /** Connect's class loaders know the converters of all plugins. */
+  /** Connect's class loaders can find the converters of all plugins. */
   private static Converter create(String name) throws ReflectiveOperationException {
     return Class.forName(name, true, Thread.currentThread().getContextClassLoader())
         .asSubclass(Converter.class)

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
-/** What a connector's own configuration says of converters; these keys are Connect's own. */
+/** Checks the converters that a connector's configuration names. Connect defines these keys. */
 public final class ConverterSettings {
   public static final String KEY = "key.converter";
   public static final String VALUE = "value.converter";
@@ -14,11 +14,13 @@ public final class ConverterSettings {
   /** The converter that leaves bytes as they are. */
   public static final String BYTE_ARRAY = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
-  /** Connect takes these names for it, too. */
+  /** Connect also accepts these aliases. */
   private static final Set<String> KEEPS_BYTES =
       Set.of(BYTE_ARRAY, "ByteArrayConverter", "ByteArray");
 
-  /** Connect's others, and those that would ask a registry of schemas if they were tried out. */
+  /**
+   * Connect's other converters, and those that would contact a schema registry if they were probed.
+   */
   private static final Pattern CHANGES_BYTES =
       Pattern.compile(
           "(org\\.apache\\.kafka\\.connect\\.(converters|json|storage)\\.)?"
@@ -46,11 +48,11 @@ public final class ConverterSettings {
   }
 
   /**
-   * Refuses a converter of values that changes bytes. Keys are not checked here: an entry may have
-   * none, and then any converter will do.
+   * Rejects a value converter that changes bytes. The key converter is not checked here, because it
+   * does not matter for a log whose entries have no keys.
    */
   static void check(AbstractConfig config) {
-    if (probe(config, VALUE) == Result.CHANGES_BYTES && !hasForeignTransformation(config)) {
+    if (probe(config, VALUE) == Result.CHANGES_BYTES && !hasCustomTransformation(config)) {
       throw new ConfigException(
           VALUE,
           RecordSettings.text(config, VALUE),
@@ -58,8 +60,10 @@ public final class ConverterSettings {
     }
   }
 
-  /** A transformation of the user's own may turn bytes into text and back. */
-  private static boolean hasForeignTransformation(AbstractConfig config) {
+  /**
+   * A custom transformation may convert bytes to text and back, which makes a text converter valid.
+   */
+  private static boolean hasCustomTransformation(AbstractConfig config) {
     for (String alias : RecordSettings.text(config, "transforms").split(",")) {
       String type = RecordSettings.text(config, "transforms." + alias.trim() + ".type").trim();
       if (type.contains(".") && !type.startsWith("org.apache.kafka.connect.transforms.")) {

@@ -1,14 +1,14 @@
 package io.picsou.connect.config;
 
-/** Says why an end of a link failed, and what helps. */
+/** Builds the error message for a failed sender or receiver. */
 public final class EndpointFailure {
   private EndpointFailure() {}
 
   /**
-   * The message for the user.
+   * Returns the cause and the remedy.
    *
    * @param end "sending" or "receiving"
-   * @param windows the settings that bound the memory of that end
+   * @param windows the settings that limit the memory use of that end
    */
   public static String message(String end, String link, Throwable cause, String windows) {
     String remedy =

@@ -6,16 +6,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the key that a ConfigException is about; it tells only by its message. */
+/** Finds the key that caused a ConfigException, which names it only in its message. */
 final class InvalidSettingFinder {
-  /** How ConfigException itself words it. */
+  /** The wording of ConfigException's standard message. */
   private static final Pattern STANDARD = Pattern.compile("for configuration ([\\w.]+\\w)");
 
   private InvalidSettingFinder() {}
 
   /**
-   * The key that the message puts in ConfigException's own words, else the first one it mentions,
-   * else the first one defined.
+   * Returns the key from the standard wording. For any other message, it returns the first key that
+   * is mentioned, or else the first key that is defined.
    */
   static String of(String message, Set<String> defined, Set<String> given) {
     Matcher standard = STANDARD.matcher(message);

@@ -4,7 +4,7 @@ import java.util.Locale;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigDef.Width;
 
-/** How user interfaces show a key whose definition does not say so itself. */
+/** Derives the width and display name of a key whose definition has none. */
 final class KeyDisplay {
   private KeyDisplay() {}
 
@@ -19,7 +19,7 @@ final class KeyDisplay {
     };
   }
 
-  /** From {@code etcd.request.timeout.ms} makes "Request timeout (ms)". */
+  /** For example, {@code etcd.request.timeout.ms} becomes "Request timeout (ms)". */
   static String name(ConfigKey key) {
     if (key.displayName != null && !key.displayName.equals(key.name)) {
       return key.displayName;

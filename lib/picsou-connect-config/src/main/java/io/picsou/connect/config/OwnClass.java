@@ -10,12 +10,12 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * A setting that names a class of the user's own, which then has settings of its own: all that
- * begin as the setting's name does.
+ * A setting that names a class provided by the user. That class receives all settings with the same
+ * prefix, such as {@code reader.*} for {@code reader.class}.
  *
  * @param key the setting's name, {@link #READER} or {@link #APPLIER}
- * @param type what the class has to implement
- * @param task what the class does, for people
+ * @param type the interface that the class must implement
+ * @param task what the class does, for the setting's description
  */
 public record OwnClass<T>(String key, Class<T> type, String task) {
   public static final String READER = "reader.class";
@@ -23,7 +23,7 @@ public record OwnClass<T>(String key, Class<T> type, String task) {
 
   private static final String SUFFIX = "class";
 
-  /** The setting, as a group. */
+  /** Returns a group that contains only this setting. */
   public SettingsGroup group() {
     return new SettingsGroup(
         "Your own state machine",
@@ -41,7 +41,7 @@ public record OwnClass<T>(String key, Class<T> type, String task) {
 
   private void check(String name, Object value) {
     if (!(value instanceof Class<?> named)) {
-      // Kafka says that the value is missing.
+      // Kafka itself reports the missing value.
       return;
     }
     if (!type.isAssignableFrom(named)) {
@@ -54,7 +54,7 @@ public record OwnClass<T>(String key, Class<T> type, String task) {
         return;
       }
     } catch (NoSuchMethodException e) {
-      // Said below.
+      // Reported below.
     }
     throw new ConfigException(
         name,
@@ -62,12 +62,12 @@ public record OwnClass<T>(String key, Class<T> type, String task) {
         "it has to be a public class with a public constructor without parameters");
   }
 
-  /** Makes an object of the class. */
+  /** Creates an instance of the user's class. */
   public T make(AbstractConfig config) {
     return config.getConfiguredInstance(key, type);
   }
 
-  /** The settings of the class, without what their names begin with. */
+  /** Returns the settings for the user's class, with the prefix removed. */
   public Map<String, String> settings(AbstractConfig config) {
     Map<String, String> own = new HashMap<>();
     config
@@ -86,8 +86,8 @@ public record OwnClass<T>(String key, Class<T> type, String task) {
   }
 
   /**
-   * Whether a setting belongs to a class that the connector loads, so that the connector cannot
-   * know it.
+   * Returns true if a setting is meant for the user's class, so that the connector cannot validate
+   * it.
    *
    * @param defined the names of all settings that the connector defines
    */

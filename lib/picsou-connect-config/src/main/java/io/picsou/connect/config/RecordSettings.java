@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Settings of the Kafka records that a log becomes, and of its topic. */
+/** The settings for a log's topic and the format of its records. */
 public final class RecordSettings {
   public static final String TOPIC = "topic";
   public static final String MAX_BYTES = "poll.max.bytes";
@@ -32,7 +32,7 @@ public final class RecordSettings {
 
   private RecordSettings() {}
 
-  /** Where a source's records go to, and how many at once. */
+  /** Returns the settings for the topic that a source writes, and for its batches. */
   public static SettingsGroup source() {
     ConfigDef def =
         new ConfigDef()
@@ -69,7 +69,10 @@ public final class RecordSettings {
     return new SettingsGroup(GROUP, defineLinkId(def), RecordSettings::checkOutput);
   }
 
-  /** Which records a sink reads. Connect itself defines the keys that name the topic. */
+  /**
+   * Returns the settings that select a sink's records. Connect defines the keys that name the
+   * topic.
+   */
   public static SettingsGroup sink() {
     return new SettingsGroup(GROUP, defineLinkId(new ConfigDef()), RecordSettings::checkInput);
   }
@@ -106,7 +109,7 @@ public final class RecordSettings {
     }
   }
 
-  /** Whether Connect is told to go on after a record that a sink cannot take. */
+  /** Returns true if Connect is configured to skip records that a sink cannot process. */
   public static boolean toleratesErrors(Map<String, String> settings) {
     return "all".equals(settings.get(TOLERANCE));
   }
@@ -134,8 +137,8 @@ public final class RecordSettings {
   }
 
   /**
-   * The value of one of Connect's own settings in the type that the worker casts it to, or null
-   * where that type is a class.
+   * Parses one of Connect's own settings into the type to which the worker casts it. Returns null
+   * if that type is a class.
    */
   static Object parsed(String key, String value) {
     return switch (key) {

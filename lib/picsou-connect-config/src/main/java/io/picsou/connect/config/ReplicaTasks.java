@@ -8,11 +8,14 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Connectors that run all replicas of a side: task i of a source is replica i, and writes its copy
- * of the log to partition i of the topic.
+ * Maps replicas to tasks, for connectors that run all replicas of a cluster. Task i of a source is
+ * replica i, and writes its copy of the log to partition i.
  */
 public final class ReplicaTasks {
-  /** Tells a task its replica. Of no setting's family, so that users cannot take it for one. */
+  /**
+   * Passes the replica number to a task. It has none of Picsou's prefixes, because it is not a user
+   * setting.
+   */
   private static final String REPLICA = "task.replica";
 
   private static final String TASKS_MAX = "tasks.max";
@@ -21,10 +24,10 @@ public final class ReplicaTasks {
   private ReplicaTasks() {}
 
   /**
-   * Refuses fewer tasks or partitions than replicas: one task for two replicas would let them fail
-   * together, and a producer waits for ever for a partition that does not exist.
+   * Rejects fewer tasks or partitions than replicas. Two replicas in one task would fail together,
+   * and a producer waits forever for a partition that does not exist.
    *
-   * @param setting the one that lists the replicas
+   * @param setting the setting that lists the replicas
    */
   public static void requireEnough(AbstractConfig config, String setting, int replicas) {
     require(config, TASKS_MAX, setting, replicas, "1");
@@ -32,10 +35,10 @@ public final class ReplicaTasks {
   }
 
   private static void require(
-      AbstractConfig config, String key, String setting, int replicas, String preset) {
+      AbstractConfig config, String key, String setting, int replicas, String defaultValue) {
     String given = RecordSettings.text(config, key).trim();
-    String text = given.isEmpty() ? preset : given;
-    // Connect itself refuses what is no number; -1 partitions means the broker's default.
+    String text = given.isEmpty() ? defaultValue : given;
+    // Connect itself rejects non-numbers. A partition count of -1 means the broker's default.
     if (text.matches("[0-9]{1,9}") && Integer.parseInt(text) < replicas) {
       throw new ConfigException(
           key,
@@ -60,12 +63,15 @@ public final class ReplicaTasks {
         .toList();
   }
 
-  /** The replica that a task is, from its settings; 0 in a connector that is one replica. */
+  /** Returns a task's replica number, which is 0 if the connector has only one replica. */
   public static int replica(Map<String, String> settings) {
     return Integer.parseInt(settings.getOrDefault(REPLICA, "0"));
   }
 
-  /** The settings of one end of a link, which name the replica unless they did before. */
+  /**
+   * Returns the settings with {@code picsou.replica.id} set to the replica, unless it is already
+   * set.
+   */
   public static Map<String, String> asReplica(Map<String, String> settings, int replica) {
     Map<String, String> own = new HashMap<>(settings);
     own.putIfAbsent("picsou.replica.id", Integer.toString(replica));

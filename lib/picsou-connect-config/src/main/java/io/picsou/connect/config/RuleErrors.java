@@ -13,12 +13,12 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Finds every error that a group's rules have to tell, although they stop at the first one. Each
- * wrong setting is replaced by one that is right for itself, and then the rules are asked again.
+ * Finds all violations of a group's rules, although the rules throw at the first one. It replaces
+ * each invalid setting with a valid placeholder, and then runs the rules again.
  */
 final class RuleErrors {
-  /** What replaces a wrong value of a setting whose default would not do. */
-  private static final Map<String, String> STAND_INS =
+  /** Valid values for settings that have no usable default. */
+  private static final Map<String, String> PLACEHOLDERS =
       Map.of(
           "picsou.link.id", "link",
           "picsou.replica.id", "0",
@@ -46,9 +46,9 @@ final class RuleErrors {
   }
 
   /**
-   * The messages, by the key that each is about.
+   * Returns the error messages by key.
    *
-   * @param invalid keys of the group whose values are wrong by themselves
+   * @param invalid the group's keys that have already failed their own validators
    */
   static Map<String, String> find(
       SettingsGroup group, Map<String, String> settings, Collection<String> invalid) {
@@ -59,7 +59,7 @@ final class RuleErrors {
     return errors.found;
   }
 
-  /** Ends, because each round replaces a setting that no round before has replaced. */
+  /** Terminates, because each iteration replaces a setting that was not replaced before. */
   private void search() {
     ConfigException error = firstError();
     while (error != null) {
@@ -85,17 +85,27 @@ final class RuleErrors {
   }
 
   /**
-   * Prefers a setting that has a default: what replaces a list of replicas would make other
-   * settings wrong.
+   * Replaces the settings that may have caused an error, and returns false if none is left. It
+   * prefers settings with a default, because a placeholder for a replica list would make other
+   * settings invalid.
    */
   private boolean replaceFor(String key, String message) {
     List<String> mentioned = definition.names().stream().filter(message::contains).toList();
     List<String> optional =
         mentioned.stream().filter(each -> hasDefault(each) && given.contains(each)).toList();
-    return hasDefault(key) && replace(key)
-        || optional.stream().filter(this::replace).count() > 0
-        || replace(key)
-        || mentioned.stream().filter(this::replace).count() > 0;
+    if (hasDefault(key) && replace(key)) {
+      return true;
+    }
+    return replaceAll(optional) || replace(key) || replaceAll(mentioned);
+  }
+
+  /** Replaces each of the settings, and returns true if any has changed. */
+  private boolean replaceAll(List<String> keys) {
+    boolean changed = false;
+    for (String key : keys) {
+      changed |= replace(key);
+    }
+    return changed;
   }
 
   private boolean hasDefault(String key) {
@@ -103,14 +113,17 @@ final class RuleErrors {
     return known == null || known.hasDefault();
   }
 
-  /** Returns whether the setting has another value now, which is right for itself. */
+  /**
+   * Gives a setting its placeholder or default. Returns false if it has neither, or was already
+   * replaced.
+   */
   private boolean replace(String key) {
-    boolean optional = hasDefault(key);
-    if (!optional && !STAND_INS.containsKey(key) || !replaced.add(key)) {
+    boolean replaceable = hasDefault(key) || PLACEHOLDERS.containsKey(key);
+    if (!replaceable || !replaced.add(key)) {
       return false;
     }
-    if (STAND_INS.containsKey(key)) {
-      settings.put(key, STAND_INS.get(key));
+    if (PLACEHOLDERS.containsKey(key)) {
+      settings.put(key, PLACEHOLDERS.get(key));
     } else {
       settings.remove(key);
     }

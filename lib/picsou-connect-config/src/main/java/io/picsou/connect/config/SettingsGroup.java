@@ -5,14 +5,13 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Settings that belong together.
+ * Related settings, with the rules that apply to them together.
  *
- * @param name the title under which they are shown, unless a key's definition names another
+ * @param name the group's title, for keys whose definition has no group
  * @param definition the keys
- * @param rules what the types of single keys do not say; throws {@link
- *     org.apache.kafka.common.config.ConfigException} naming the offending key. It is given a
- *     configuration that has at least the keys of this group, each valid for itself, and all
- *     originals.
+ * @param rules checks that the validators of single keys cannot express. They throw a {@link
+ *     org.apache.kafka.common.config.ConfigException} that names the offending key. Their argument
+ *     contains all original settings, and each key of this group has passed its own validator
  */
 public record SettingsGroup(String name, ConfigDef definition, Consumer<AbstractConfig> rules) {
   /** A group whose keys need no rules beyond their own. */

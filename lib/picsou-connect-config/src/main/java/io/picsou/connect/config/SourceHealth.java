@@ -1,13 +1,13 @@
 package io.picsou.connect.config;
 
 /**
- * A source task that can tell a log without new entries from one that gives no answer; {@code poll}
- * returns null for both.
+ * A source task that can distinguish an idle log from an unreachable one. {@code poll} returns null
+ * in both cases.
  */
 public interface SourceHealth {
   /**
-   * Why the log gave no answer to the last {@code poll}, for people; null if it did. Only the
-   * thread that polls may ask.
+   * Returns why the last {@code poll} could not reach the log, or null if it could. Only the
+   * polling thread may call this method.
    */
   String outage();
 

@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds settings that look like ours and are not. Connect ignores what a connector does not define,
- * so a misspelt key would silently leave its default in force.
+ * Finds undefined settings that have one of Picsou's prefixes. Connect ignores undefined settings,
+ * so a misspelt key would silently leave the default in effect.
  */
 final class UnknownSettings {
-  /** Every key of these families is ours, in one connector or another; Connect has none of them. */
-  private static final List<String> OWN =
+  /** The prefixes of the settings of all Picsou connectors. */
+  private static final List<String> PICSOU_PREFIXES =
       List.of(
           "picsou.",
           "etcd.",
@@ -26,38 +26,39 @@ final class UnknownSettings {
           "topic.",
           "poll.");
 
-  /** Connect's own keys within those families. */
-  private static final List<String> CONNECT = List.of("topic.creation.");
+  /** Connect's own settings that also match one of those prefixes. */
+  private static final List<String> CONNECT_PREFIXES = List.of("topic.creation.");
 
-  /** Up to a third of a key's letters may be wrong for it to be taken for a misspelling. */
-  private static final int LETTERS_PER_SLIP = 3;
+  /** A key counts as a misspelling if at most a third of its characters differ. */
+  private static final int CHARACTERS_PER_TYPO = 3;
 
   private UnknownSettings() {}
 
-  /** What to tell the user, by unknown key. */
+  /** Returns an error message for each unknown key. */
   static Map<String, String> find(Set<String> defined, Collection<String> given) {
     Map<String, String> found = new TreeMap<>();
     for (String key : given) {
-      if (isOurs(key) && !defined.contains(key) && !OwnClass.takes(defined, key)) {
+      if (hasPicsouPrefix(key) && !defined.contains(key) && !OwnClass.takes(defined, key)) {
         found.put(key, message(key, nearest(defined, key)));
       }
     }
     return found;
   }
 
-  private static boolean isOurs(String key) {
-    return OWN.stream().anyMatch(key::startsWith) && CONNECT.stream().noneMatch(key::startsWith);
+  private static boolean hasPicsouPrefix(String key) {
+    return PICSOU_PREFIXES.stream().anyMatch(key::startsWith)
+        && CONNECT_PREFIXES.stream().noneMatch(key::startsWith);
   }
 
   private static String message(String key, String nearest) {
-    boolean likely = distance(key, nearest) <= key.length() / LETTERS_PER_SLIP;
+    boolean likely = distance(key, nearest) <= key.length() / CHARACTERS_PER_TYPO;
     return "Unknown setting "
         + key
         + ": this connector has no such setting; "
         + (likely ? "did you mean " + nearest + "?" : "remove it.");
   }
 
-  /** The defined key that takes the fewest changes of one letter to get to. */
+  /** Returns the defined key with the smallest edit distance. */
   static String nearest(Set<String> defined, String key) {
     return defined.stream().min(Comparator.comparingInt(each -> distance(each, key))).orElseThrow();
   }

@@ -36,7 +36,7 @@ class ConnectorSettingsTest {
           RecordSettings.source());
 
   @Test
-  void parsesWhatIsRight() {
+  void parsesValidSettings() {
     AbstractConfig config = SETTINGS.parse(with("picsou.low", "7", "picsou.high", "8"));
 
     assertThat(config.getInt("picsou.low")).isEqualTo(7);
@@ -183,7 +183,7 @@ class ConnectorSettingsTest {
   }
 
   @Test
-  void whatIsNotKnownToChangeBytesMayPass() {
+  void acceptsConvertersThatAreNotKnownToChangeBytes() {
     assertThat(errors(with("value.converter", "com.example.StringConverter"))).isEmpty();
     assertThat(errors(with("key.converter", "StringConverter"))).isEmpty();
     assertThat(

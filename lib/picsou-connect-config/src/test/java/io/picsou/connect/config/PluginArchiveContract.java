@@ -11,8 +11,8 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
 /**
- * What holds for every plugin archive. Subclasses have the list of its libraries, without versions,
- * in {@code archive.txt} beside them.
+ * The checks that every plugin archive must pass. Each subclass lists its archive's libraries,
+ * without versions, in the resource {@code archive.txt}.
  */
 public abstract class PluginArchiveContract {
   private static final String VERSION = "-\\d[\\w.-]*?(\\.Final)?(-jre)?(?=(-linux\\S*)?\\.jar$)";
@@ -32,7 +32,7 @@ public abstract class PluginArchiveContract {
 
   /** The layout of Confluent's components. */
   @Test
-  void hasWhatPeopleAndInstallersNeed() throws IOException {
+  void containsTheManifestDocsAndExamples() throws IOException {
     assertThat(files().stream().map(file -> file.substring(file.indexOf('/') + 1)))
         .contains(
             "manifest.json",
@@ -53,7 +53,7 @@ public abstract class PluginArchiveContract {
   }
 
   @Test
-  void namesTheLicenceOfEachLibraryOfOthers() throws IOException {
+  void namesTheLicenceOfEachThirdPartyLibrary() throws IOException {
     assertThat(List.of(text("doc/NOTICE").split("[\\s,]+")))
         .containsAll(
             libraries().stream()
@@ -63,7 +63,7 @@ public abstract class PluginArchiveContract {
   }
 
   @Test
-  void leavesOutWhatTheWorkerBrings() throws IOException {
+  void omitsLibrariesThatTheWorkerProvides() throws IOException {
     assertThat(files())
         .noneMatch(
             file ->

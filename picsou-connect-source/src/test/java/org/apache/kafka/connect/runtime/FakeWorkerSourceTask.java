@@ -19,7 +19,7 @@ public final class FakeWorkerSourceTask {
     this.valueConverter = valueConverter;
   }
 
-  /** What goes into the topic. */
+  /** Returns the record that the worker would send. */
   public ProducerRecord<byte[], byte[]> convert(SourceRecord record) {
     String topic = record.topic();
     RecordHeaders headers = new RecordHeaders();

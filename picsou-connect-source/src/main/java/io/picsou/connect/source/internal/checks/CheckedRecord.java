@@ -1,17 +1,17 @@
 package io.picsou.connect.source.internal.checks;
 
 import java.lang.StackWalker.Option;
-import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * A record that is checked when the worker has converted it and is about to send it. The worker
- * reads the schemas and values for the converters, and the timestamp after them.
+ * A record that runs {@link SendChecks} after the worker has converted it, just before it is sent.
+ * The worker reads the schemas for the converters first and the timestamp afterwards, so {@link
+ * #timestamp} triggers the check.
  *
- * <p>Only the worker itself is given a {@link WitnessSchema}. To transformations and predicates
- * this is a record like any other, so nothing that they do can fail a check.
+ * <p>Only the worker gets a {@link WitnessSchema}. Transformations and predicates see an ordinary
+ * record, so they cannot cause a false alarm.
  */
 public final class CheckedRecord extends SourceRecord {
   private static final StackWalker STACK = StackWalker.getInstance(Option.RETAIN_CLASS_REFERENCE);
@@ -19,7 +19,7 @@ public final class CheckedRecord extends SourceRecord {
   private static final String WORKER_TASK = "WorkerSourceTask";
 
   private final long sequence;
-private final SendChecks checks;
+  private final SendChecks checks;
   private WitnessSchema keyWitness;
   private WitnessSchema valueWitness;
   private boolean converted;
@@ -36,7 +36,8 @@ private final SendChecks checks;
         record.value(),
         record.timestamp(),
         record.headers());
-    this.sequence = sequence; this.checks = checks;
+    this.sequence = sequence;
+    this.checks = checks;
   }
 
   @Override
@@ -45,7 +46,8 @@ private final SendChecks checks;
     if (!isWorker(STACK.getCallerClass())) {
       return schema;
     }
-    keyWitness = checks.watchesKeys() && isOurs(schema, key()) ? new WitnessSchema() : null;
+    keyWitness =
+        checks.watchesKeys() && isUntransformed(schema, key()) ? new WitnessSchema() : null;
     return keyWitness == null ? schema : keyWitness;
   }
 
@@ -56,7 +58,8 @@ private final SendChecks checks;
       return schema;
     }
     converted = true;
-    valueWitness = checks.watchesValues() && isOurs(schema, value()) ? new WitnessSchema() : null;
+    valueWitness =
+        checks.watchesValues() && isUntransformed(schema, value()) ? new WitnessSchema() : null;
     return valueWitness == null ? schema : valueWitness;
   }
 
@@ -69,7 +72,7 @@ private final SendChecks checks;
     return super.timestamp();
   }
 
-  /** A transformation's copy is checked, too. */
+  /** Keeps the checks on the copy that a transformation makes. */
   @Override
   public SourceRecord newRecord(
       String topic,
@@ -86,13 +89,15 @@ private final SendChecks checks;
     return new CheckedRecord(copy, sequence, checks);
   }
 
-  /** The sequence of the entry in this record. */
+  /** Returns the sequence number of the last entry in this record. */
   public long sequence() {
     return sequence;
   }
 
-  /** Whether bytes are still as the entry has them; a transformation may have made text of them. */
-  private static boolean isOurs(Schema schema, Object value) {
+  /**
+   * Returns true if the key or value is still bytes. A transformation may have turned it into text.
+   */
+  private static boolean isUntransformed(Schema schema, Object value) {
     return schema == Schema.OPTIONAL_BYTES_SCHEMA && value instanceof byte[];
   }
 

@@ -6,38 +6,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names entries that Kafka does not take for their size. The producer's own error names neither the
- * entry nor the setting. Used by the worker's thread alone.
+ * Reports entries that are too large for Kafka. The producer's own error names neither the entry
+ * nor the setting to change. Only the worker's thread uses this class.
  */
 public final class MessageLimit {
-  /** What this connector's producer sends at most; the worker may have a default of its own. */
+  /** The connector's limit for its producer. If it is unset, the worker may have its own. */
   static final String SETTING = "producer.override.max.request.size";
 
   /** Kafka's default of a producer's max.request.size, and about that of max.message.bytes. */
   static final int KAFKA_DEFAULT = 1 << 20;
 
-  /** From here on an entry may be too large for brokers with lower limits. */
-  private static final int DOUBTFUL = KAFKA_DEFAULT / 4 * 3 - 4096;
+  /**
+   * Entries above this size may exceed the limit of brokers with a lower setting than the default.
+   */
+  private static final int WARNING_BYTES = KAFKA_DEFAULT / 4 * 3 - 4096;
 
-  /** Every message has at least so many bytes of its own. */
-  private static final int OVERHEAD = 61;
+  /** The minimum number of bytes that Kafka adds to a record. */
+  private static final int MIN_OVERHEAD = 61;
 
-  /** More than our headers and the message's own bytes take. */
-  private static final int HEADERS = 4096;
+  /** An upper bound for Kafka's overhead plus the headers that Picsou adds. */
+  private static final int MAX_OVERHEAD = 4096;
 
   private static final Logger LOG = LoggerFactory.getLogger(MessageLimit.class);
 
   private final long limit;
-  private long largest = DOUBTFUL;
+  private long largest = WARNING_BYTES;
 
   /**
-   * @param limit what the connector's configuration says, or {@link Long#MAX_VALUE}
+   * @param limit the connector's configured limit, or {@link Long#MAX_VALUE} if it has none
    */
   MessageLimit(long limit) {
     this.limit = limit;
   }
 
-  /** Without a limit where the connector's own settings have none. */
+  /** Reads the limit from the connector's configuration. */
   public static MessageLimit of(AbstractConfig config) {
     Object text = config.originals().get(SETTING);
     if (text == null) {
@@ -51,24 +53,26 @@ public final class MessageLimit {
     }
   }
 
-  /** The size of a record without its headers. */
+  /** Returns the minimum size of a record, not counting its headers. */
   static long bytes(Object key, Object value) {
-    return OVERHEAD + length(key) + length(value);
+    return MIN_OVERHEAD + length(key) + length(value);
   }
 
-  /** How many bytes a value may have, of as many as are wanted, with some room for headers. */
-  public int value(int wanted) {
-    return (int) Math.max(1, Math.min(wanted, limit - HEADERS));
+  /**
+   * Reduces the wanted size of a value, if necessary, so that its record stays within the limit.
+   */
+  public int capValueBytes(int wanted) {
+    return (int) Math.max(1, Math.min(wanted, limit - MAX_OVERHEAD));
   }
 
-  boolean concerns(long bytes) {
+  boolean needsCheck(long bytes) {
     return bytes > Math.min(limit, largest);
   }
 
   /**
-   * Checks a record that is about to be sent.
+   * Checks a record that is about to be sent, and warns if it is the largest so far.
    *
-   * @throws ConnectException if it is certain that the producer refuses it
+   * @throws ConnectException if the producer would certainly reject it
    */
   void check(CheckedRecord record) {
     long bytes = bytes(record.key(), record.value());

@@ -4,60 +4,63 @@ import io.picsou.connect.config.ConverterSettings;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Checks records before the worker sends them: that their converters keep bytes, and that Kafka
- * takes messages of their size. Used by the worker's thread alone.
+ * Checks records before the worker sends them: the converters must pass bytes through unchanged,
+ * and the size must be within Kafka's limit. Only the worker's thread uses this class.
  */
 public final class SendChecks {
   private final MessageLimit limit;
-  private boolean keyConverterIsGood;
-  private boolean valueConverterIsGood;
+  private boolean keyConverterVerified;
+  private boolean valueConverterVerified;
 
   /**
-   * @param keyConverterIsGood whether keys need no check
-   * @param valueConverterIsGood whether values need no check
+   * @param keyConverterVerified whether the key converter is already known to preserve bytes
+   * @param valueConverterVerified the same for the value converter
    */
-  public SendChecks(boolean keyConverterIsGood, boolean valueConverterIsGood, MessageLimit limit) {
-    this.keyConverterIsGood = keyConverterIsGood;
-    this.valueConverterIsGood = valueConverterIsGood;
+  public SendChecks(
+      boolean keyConverterVerified, boolean valueConverterVerified, MessageLimit limit) {
+    this.keyConverterVerified = keyConverterVerified;
+    this.valueConverterVerified = valueConverterVerified;
     this.limit = limit;
   }
 
-  /** Whether a record with a key and a value must be a {@link CheckedRecord}. */
-  public boolean concern(byte[] key, byte[] value) {
-    return (key != null && !keyConverterIsGood)
-        || (value != null && !valueConverterIsGood)
-        || limit.concerns(MessageLimit.bytes(key, value));
+  /**
+   * Returns true if a record with this key and value must be wrapped in a {@link CheckedRecord}.
+   */
+  public boolean needsCheck(byte[] key, byte[] value) {
+    return (key != null && !keyConverterVerified)
+        || (value != null && !valueConverterVerified)
+        || limit.needsCheck(MessageLimit.bytes(key, value));
   }
 
   boolean watchesKeys() {
-    return !keyConverterIsGood;
+    return !keyConverterVerified;
   }
 
   boolean watchesValues() {
-    return !valueConverterIsGood;
+    return !valueConverterVerified;
   }
 
   /**
-   * Checks a record that was converted.
+   * Checks a record that the worker has converted.
    *
-   * @param key what the key's converter was given as schema, or null if that was not watched
-   * @param value the same of the value's converter
-   * @throws ConnectException if the record must not go into the topic, or cannot
+   * @param key the schema that the key converter received, or null if it was not watched
+   * @param value the same for the value converter
+   * @throws ConnectException if the record is corrupted or too large
    */
   void beforeSending(CheckedRecord record, WitnessSchema key, WitnessSchema value) {
     if (key != null) {
       requireBytes(record, key, ConverterSettings.KEY);
-      keyConverterIsGood = true;
+      keyConverterVerified = true;
     }
     if (value != null) {
       requireBytes(record, value, ConverterSettings.VALUE);
-      valueConverterIsGood = true;
+      valueConverterVerified = true;
     }
     limit.check(record);
   }
 
   private static void requireBytes(CheckedRecord record, WitnessSchema schema, String setting) {
-    if (!schema.standsForBytes()) {
+    if (!schema.indicatesPassThrough()) {
       throw new ConnectException(
           ("Entry %d was not sent to topic %s: the %s in force would not keep its"
                   + " bytes, as StringConverter and JsonConverter do not. Set %s=%s in this"

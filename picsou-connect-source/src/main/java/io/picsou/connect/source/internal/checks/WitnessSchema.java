@@ -5,70 +5,77 @@ import org.apache.kafka.connect.data.ConnectSchema;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * The schema of optional bytes, which remembers what a converter asks of it. One that keeps bytes
- * only makes sure that they are bytes. Connect's StringConverter does not ask, and those that write
- * JSON, Avro or Protobuf want to know more.
+ * A schema of optional bytes that records which of its methods a converter calls, in order to
+ * recognize the kind of converter.
+ *
+ * <p>A converter that passes bytes through only checks the type. StringConverter ignores the
+ * schema, and converters for JSON, Avro and Protobuf read further properties.
  */
 final class WitnessSchema extends ConnectSchema {
-  private boolean compared;
-  private boolean described;
+  private boolean typeChecked;
+  private boolean propertiesRead;
 
   WitnessSchema() {
     super(Schema.Type.BYTES, true, null, null, null, null);
   }
 
-  /** Whether whoever asked treats bytes as bytes. */
-  boolean standsForBytes() {
-    return compared && !described;
+  /** Returns true if the calls so far are those of a converter that passes bytes through. */
+  boolean indicatesPassThrough() {
+    return typeChecked && !propertiesRead;
   }
 
   @Override
   public Schema.Type type() {
-    compared = true;
+    typeChecked = true;
     return super.type();
   }
 
   @Override
   public boolean isOptional() {
-    described = true;
+    propertiesRead = true;
     return super.isOptional();
   }
 
   @Override
   public Object defaultValue() {
-    described = true;
+    propertiesRead = true;
     return super.defaultValue();
   }
 
   @Override
   public String name() {
-    described = true;
+    propertiesRead = true;
     return super.name();
   }
 
   @Override
   public Integer version() {
-    described = true;
+    propertiesRead = true;
     return super.version();
   }
 
   @Override
   public Map<String, String> parameters() {
-    described = true;
+    propertiesRead = true;
     return super.parameters();
   }
 
-  /** As for any schema of optional bytes: converters have constants to compare with. */
+  /**
+   * Equals the standard schema of optional bytes, because converters compare with that constant.
+   */
   @Override
   public boolean equals(Object other) {
-    compared = true;
+    typeChecked = true;
     return other instanceof WitnessSchema || Schema.OPTIONAL_BYTES_SCHEMA.equals(other);
   }
 
-  /** Somebody keeps what it has made of schemas. */
+  /**
+   * A converter that hashes schemas caches a translation of them, so it does not pass bytes
+   * through.
+   */
   @Override
   public int hashCode() {
-    described = true;
+    propertiesRead = true;
     return Schema.OPTIONAL_BYTES_SCHEMA.hashCode();
   }
 }

@@ -5,54 +5,59 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Up to which sequence every entry is durable, when that is reported record by record and not
- * always in order: a record that a transformation drops overtakes those that are still on their
- * way. Thread-safe.
+ * Computes the highest sequence number up to which all entries are durable. Records are reported
+ * individually and not always in order: one that a transformation drops overtakes those in flight.
+ * Thread-safe.
  */
 public final class DurablePrefix {
-  /** Ranges beyond the prefix, first to last; none touch. As many as entries are on their way. */
-  private final TreeMap<Long, Long> beyond = new TreeMap<>();
+  /**
+   * Durable ranges above the prefix, from first to last entry. They are never adjacent, and their
+   * number is bounded by the records in flight.
+   */
+  private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
-  /** The first sequence of records on their way that stand for several, by their last. */
-  private final Map<Long, Long> wide = new HashMap<>();
+  /** For each record in flight that covers several sequence numbers, maps the last to the first. */
+  private final Map<Long, Long> firstByLast = new HashMap<>();
 
   private long prefix;
   private long expected;
 
-  /** Everything up to a sequence is durable. */
+  /**
+   * @param prefix all entries up to this one are already durable
+   */
   public DurablePrefix(long prefix) {
     this.prefix = prefix;
     this.expected = prefix;
   }
 
-  /** Everything up to here is durable. */
+  /** Returns the sequence number up to which all entries are durable. */
   public synchronized long prefix() {
     return prefix;
   }
 
   /**
-   * The next record is on its way. It stands for all sequences behind those of the one before:
-   * either it has these entries, or they are gone.
+   * Registers the next record in flight. It covers all sequence numbers after the previous record:
+   * those of its entries, and those of any gap before it.
    *
-   * @param last the sequence of its last entry
+   * @param last the sequence number of its last entry
    */
   public synchronized void expect(long last) {
     if (last > expected + 1) {
-      wide.put(last, expected + 1);
+      firstByLast.put(last, expected + 1);
     }
     expected = last;
   }
 
   /**
-   * Takes in that a record is durable; returns up to where all entries are now.
+   * Marks a record as durable, and returns the new prefix.
    *
-   * @param last the sequence of its last entry
+   * @param last the sequence number of its last entry
    */
   public synchronized long add(long last) {
-    Long several = wide.isEmpty() ? null : wide.remove(last);
-    long first = several == null ? last : several;
+    Long knownFirst = firstByLast.isEmpty() ? null : firstByLast.remove(last);
+    long first = knownFirst == null ? last : knownFirst;
     if (first == prefix + 1) {
-      Long next = beyond.isEmpty() ? null : beyond.remove(last + 1);
+      Long next = ranges.isEmpty() ? null : ranges.remove(last + 1);
       prefix = next == null ? last : next;
     } else if (first > prefix) {
       insert(first, last);
@@ -61,12 +66,12 @@ public final class DurablePrefix {
   }
 
   private void insert(long first, long last) {
-    Map.Entry<Long, Long> below = beyond.floorEntry(first);
+    Map.Entry<Long, Long> below = ranges.floorEntry(first);
     if (below != null && below.getValue() >= last) {
       return;
     }
     long start = below != null && below.getValue() == first - 1 ? below.getKey() : first;
-    Long next = beyond.remove(last + 1);
-    beyond.put(start, next == null ? last : next);
+    Long next = ranges.remove(last + 1);
+    ranges.put(start, next == null ? last : next);
   }
 }

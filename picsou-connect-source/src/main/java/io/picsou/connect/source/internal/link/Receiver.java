@@ -7,7 +7,9 @@ import io.picsou.transport.metrics.Figures;
 import java.time.Duration;
 import java.util.List;
 
-/** What a source task needs of {@link ReceiverEndpoint}; methods mean what they mean there. */
+/**
+ * The methods of {@link ReceiverEndpoint} that a source task uses, so that tests can replace it.
+ */
 public interface Receiver extends AutoCloseable {
   /** Opens a receiver. */
   @FunctionalInterface
@@ -25,7 +27,7 @@ public interface Receiver extends AutoCloseable {
 
   String status();
 
-  /** For the worker's metrics; the endpoint itself shows them over JMX. */
+  /** Returns metrics for the worker to publish. The endpoint publishes them over JMX by itself. */
   default List<Figures> figures() {
     return List.of();
   }

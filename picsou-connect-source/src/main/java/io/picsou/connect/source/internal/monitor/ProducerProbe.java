@@ -9,8 +9,8 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * Observes the producer that a worker has made for a task. Connect's API gives a task no access to
- * it, but its metrics are in the same process's JMX, and the task knows the thread that calls it.
+ * Observes the producer that the worker has created for a task. Connect's API gives no access to
+ * it, so this class reads its JMX metrics and the stack of the task's thread.
  */
 final class ProducerProbe {
   /**
@@ -35,11 +35,11 @@ final class ProducerProbe {
   private final String clientId;
 
   /**
-   * @param settings those of the task
+   * @param settings the task's settings
    */
   ProducerProbe(Map<String, String> settings, int task) {
-    String usual = "connector-producer-" + settings.get("name") + "-" + task;
-    clientId = settings.getOrDefault("producer.override.client.id", usual);
+    String defaultId = "connector-producer-" + settings.get("name") + "-" + task;
+    clientId = settings.getOrDefault("producer.override.client.id", defaultId);
   }
 
   State observe(Thread worker) {

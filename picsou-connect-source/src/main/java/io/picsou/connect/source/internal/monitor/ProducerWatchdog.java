@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
  * stay RUNNING. A blocked thread does not poll, so it is interrupted instead. Thread-safe.
  */
 public final class ProducerWatchdog implements AutoCloseable {
-  /** Records that wait this long without any acknowledgment are a stall. */
-  static final Duration STALL = Duration.ofSeconds(10);
+  /** The task is stalled if records are pending and none is acknowledged for this long. */
+  static final Duration STALL_THRESHOLD = Duration.ofSeconds(10);
 
   /** How long a cause must have been observed without a break before the task fails. */
   static final Duration CONFIRMATION = Duration.ofSeconds(10);
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final Duration REPEAT_WARNING = Duration.ofMinutes(1);
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
   /** A producer that lacks metadata requests it at least once a second. */
   private static final double FRESH_METADATA_SECONDS = 3;
@@ -62,7 +62,7 @@ public final class ProducerWatchdog implements AutoCloseable {
   }
 
   /** Returns the next records of a task, or null. */
-  interface Poll {
+  public interface Poll {
     List<SourceRecord> next() throws InterruptedException;
   }
 
@@ -92,7 +92,7 @@ public final class ProducerWatchdog implements AutoCloseable {
         "partition %d of topic %s".formatted(partition, settings.get(RecordSettings.TOPIC));
     this.metrics = new StallMetrics(settings, partition, SourceTaskContext.class, context);
     this.probe = probe;
-    this.stallNanos = STALL.plus(transactionInterval(settings)).toNanos();
+    this.stallNanos = STALL_THRESHOLD.plus(transactionInterval(settings)).toNanos();
   }
 
   /** Records in a transaction are acknowledged only when it is committed. */
@@ -104,11 +104,12 @@ public final class ProducerWatchdog implements AutoCloseable {
     return Duration.ofMillis(Long.parseLong(millis.strip()));
   }
 
-  /** Starts to watch a task, whose number is also its partition. */
-  public static ProducerWatchdog start(SourceTaskContext context, Map<String, String> settings, int task) {
+  /** Starts monitoring a task. The task's number is also its partition. */
+  public static ProducerWatchdog start(
+      SourceTaskContext context, Map<String, String> settings, int task) {
     ProducerWatchdog watchdog =
         new ProducerWatchdog(context, settings, task, new ProducerProbe(settings, task)::observe);
-    // Outside a worker there is no producer, and records wait for a slow sink instead.
+    // Without a Connect worker there is no producer, and pending records only mean a slow sink.
     if (context.getClass().getName().startsWith("org.apache.kafka.connect.runtime.")) {
       Thread thread = new Thread(watchdog::run, "picsou-producer-watchdog");
       thread.setDaemon(true);
@@ -128,9 +129,9 @@ public final class ProducerWatchdog implements AutoCloseable {
   }
 
   /**
-   * Polls on the worker's thread, and counts the records.
+   * Polls the task on the worker's thread, and counts the records.
    *
-   * @throws ConnectException with the remedy, if the producer is stuck for good
+   * @throws ConnectException with the remedy, if the producer is permanently stuck
    */
   public List<SourceRecord> poll(Poll task) throws InterruptedException {
     worker = Thread.currentThread();
@@ -140,7 +141,7 @@ public final class ProducerWatchdog implements AutoCloseable {
       polled.addAndGet(records == null ? 0 : records.size());
       return records;
     } catch (InterruptedException e) {
-      throwFailure(); // the worker takes an InterruptedException for a normal stop
+      throwFailure(); // the worker would treat an InterruptedException as a normal stop
       throw e;
     }
   }
@@ -193,19 +194,19 @@ public final class ProducerWatchdog implements AutoCloseable {
     return known && !producer.connected() ? Cause.NO_CONNECTION : Cause.NOT_ACKNOWLEDGED;
   }
 
-  private void stalled(Cause now, long nowNanos) {
+  private void stalled(Cause current, long nowNanos) {
     Duration waited = Duration.ofNanos(nowNanos - progressNanos);
-    String reason = "records do not reach " + where + ": " + now.text;
-    boolean news = cause == null || nowNanos - warnedNanos >= REPEAT_WARNING.toNanos();
-    if (now != cause) {
-      cause = now;
+    String reason = "records do not reach " + where + ": " + current.text;
+    boolean shouldWarn = cause == null || nowNanos - warnedNanos >= WARNING_INTERVAL.toNanos();
+    if (current != cause) {
+      cause = current;
       causeNanos = nowNanos;
     }
     metrics.update(reason, waited);
-    if (now.permanent && nowNanos - causeNanos >= CONFIRMATION.toNanos()) {
+    if (current.permanent && nowNanos - causeNanos >= CONFIRMATION.toNanos()) {
       failure = "For %d s, %s Then restart the task.".formatted(waited.toSeconds(), reason);
       LOG.error("{}", failure);
-    } else if (news) {
+    } else if (shouldWarn) {
       warnedNanos = nowNanos;
       LOG.warn("For {} s, {}", waited.toSeconds(), reason);
     }
@@ -218,7 +219,7 @@ public final class ProducerWatchdog implements AutoCloseable {
     }
   }
 
-  /** After this the worker's thread, which other tasks may reuse, is not interrupted. */
+  /** Once this has returned, the worker's thread is never interrupted. Other tasks may reuse it. */
   @Override
   public synchronized void close() {
     closed.countDown();

@@ -8,40 +8,44 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
-/** Knows how far a log was read, and shows it. The task's thread tells it; any thread may ask. */
+/**
+ * Tracks and publishes how far a log has been read. The task's thread updates the metrics, and any
+ * thread may read them.
+ */
 public final class SourceTaskMetrics {
   /**
-   * What every source of a log shows.
+   * The metrics of a source. The component names are the published metric names.
    *
    * @param lastEntry the last entry that was read
-   * @param secondsSinceSuccess since the log last gave an answer, be it without a new entry
+   * @param secondsSinceSuccess the time since the last successful read, even if it had no entries
    */
   private record Source(long lastEntry, double secondsSinceSuccess) {}
 
-  private Shown shown = Shown.NOTHING;
+  private Shown registration = Shown.NOTHING;
   private volatile long last;
   private volatile long successNanos = System.nanoTime();
 
   /**
-   * Begins to show it.
+   * Starts publishing the metrics.
    *
-   * @param partition that of the topic
-   * @param after the last entry that was read before
-   * @param more what only this kind of source knows
+   * @param partition the topic partition that the task writes
+   * @param after the last entry that was read before the task started
+   * @param taskMetrics additional metrics of this kind of source
    */
   public void start(
       SourceTaskContext context,
       Map<String, String> props,
       int partition,
       long after,
-      List<Supplier<? extends Record>> more) {
+      List<Supplier<? extends Record>> taskMetrics) {
     last = after;
-    List<Supplier<? extends Record>> all = new ArrayList<>(more);
-    all.add(0, this::figures);
-    shown = TaskMetrics.show("source", props, partition, SourceTaskContext.class, context, all);
+    List<Supplier<? extends Record>> all = new ArrayList<>(taskMetrics);
+    all.add(0, this::snapshot);
+    registration =
+        TaskMetrics.show("source", props, partition, SourceTaskContext.class, context, all);
   }
 
-  /** The log has given an answer; everything up to a sequence was read. */
+  /** Records a successful read. All entries up to the sequence number have been read. */
   public void succeeded(long sequence) {
     last = sequence;
     successNanos = System.nanoTime();
@@ -51,11 +55,11 @@ public final class SourceTaskMetrics {
     return last;
   }
 
-  private Source figures() {
+  private Source snapshot() {
     return new Source(last, (System.nanoTime() - successNanos) / 1e9);
   }
 
   public void close() {
-    shown.close();
+    registration.close();
   }
 }

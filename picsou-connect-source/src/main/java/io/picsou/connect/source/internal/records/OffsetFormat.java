@@ -9,8 +9,9 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
- * The form of source offsets, which users see and may alter by REST (docs/configuration.md):
- * partition {@code {"rsm": id}}, offset {@code {"seq": last sequence read, …}}.
+ * The format of a connector's source offsets. The partition is {@code {"rsm": id}}, and the offset
+ * is {@code {"seq": last entry read, …}}. Users can read and alter them through the REST API, as
+ * docs/configuration.md describes.
  */
 public final class OffsetFormat {
   public static final String RSM = "rsm";
@@ -19,52 +20,52 @@ public final class OffsetFormat {
   private static final String REMEDY =
       "; correct it with PATCH, or reset it with DELETE, on /connectors/NAME/offsets";
 
-  private final Map<String, Predicate<Object>> extras;
+  private final Map<String, Predicate<Object>> fields;
 
-  /** Which values extras of other names may take. */
-  private final Predicate<Object> free;
+  /** Validates the values of fields that are not in {@link #fields}. */
+  private final Predicate<Object> otherFields;
 
   /**
-   * @param extras what an offset may have besides the sequence, and which values it may take
+   * @param fields the optional fields besides the sequence number, each with its validator
    */
-  public OffsetFormat(Map<String, Predicate<Object>> extras) {
-    this(extras, value -> false);
+  public OffsetFormat(Map<String, Predicate<Object>> fields) {
+    this(fields, value -> false);
   }
 
-  private OffsetFormat(Map<String, Predicate<Object>> extras, Predicate<Object> free) {
-    this.extras = extras;
-    this.free = free;
+  private OffsetFormat(Map<String, Predicate<Object>> fields, Predicate<Object> otherFields) {
+    this.fields = fields;
+    this.otherFields = otherFields;
   }
 
-  /** Offsets that may have extras of these names, whose values are alike. */
-  public static OffsetFormat marks(Set<String> names, Predicate<Object> values) {
-    Map<String, Predicate<Object>> extras = new HashMap<>();
-    names.forEach(name -> extras.put(name, values));
-    return new OffsetFormat(extras);
+  /** Allows the named fields, which share one validator. */
+  public static OffsetFormat withFields(Set<String> names, Predicate<Object> values) {
+    Map<String, Predicate<Object>> fields = new HashMap<>();
+    names.forEach(name -> fields.put(name, values));
+    return new OffsetFormat(fields);
   }
 
-  /** Offsets that may have extras of any name. */
-  public static OffsetFormat open(Predicate<Object> values) {
+  /** Allows fields of any name, which share one validator. */
+  public static OffsetFormat withAnyFields(Predicate<Object> values) {
     return new OffsetFormat(Map.of(), values);
   }
 
   /**
-   * The source partition of a replica's copy of a log. All replicas of a connector store offsets
-   * under its name, so only the first has the plain id.
+   * Returns the source partition of a replica's copy of the log. All tasks of a connector share one
+   * offset namespace, so every replica but the first has its number appended to the ID.
    */
   public static Map<String, String> partition(String rsm, int replica) {
     return Map.of(RSM, replica == 0 ? rsm : rsm + "/" + replica);
   }
 
-  /** The offset of the record of one entry. */
+  /** Returns an offset that contains only a sequence number. */
   public static Map<String, Object> offset(long sequence) {
     return Map.of(SEQUENCE, sequence);
   }
 
   /**
-   * The offset stored for a log; its sequence is 0 if there is none.
+   * Returns the stored offset of a replica, or one with sequence number 0 if there is none.
    *
-   * @throws ConnectException if it is not such an offset
+   * @throws ConnectException if the stored offset does not have this format
    */
   public Map<String, Object> stored(SourceTaskContext context, String rsm, int replica) {
     Map<String, Object> offset = context.offsetStorageReader().offset(partition(rsm, replica));
@@ -75,7 +76,7 @@ public final class OffsetFormat {
     return offset;
   }
 
-  /** The sequence of an offset that was checked. */
+  /** Returns the sequence number of a valid offset. */
   public static long sequence(Map<String, ?> offset) {
     return ((Number) offset.get(SEQUENCE)).longValue();
   }
@@ -103,22 +104,21 @@ public final class OffsetFormat {
   }
 
   private void checkOffset(Map<String, ?> offset) {
-    if (!isWhole(offset.get(SEQUENCE))) {
+    if (!isNonNegativeInteger(offset.get(SEQUENCE))) {
       throw new ConnectException(
           "Source offset " + offset + " must have \"seq\", a whole number from 0" + REMEDY);
     }
     Set<String> others = new TreeSet<>(offset.keySet());
     others.remove(SEQUENCE);
     for (String key : others) {
-      if (!extras.getOrDefault(key, free).test(offset.get(key))) {
+      if (!fields.getOrDefault(key, otherFields).test(offset.get(key))) {
         throw new ConnectException(
             "Source offset " + offset + " has an unknown or wrong \"" + key + "\"" + REMEDY);
       }
     }
   }
 
-  /** Whether a value is a number without fraction that is not negative. */
-  public static boolean isWhole(Object value) {
+  public static boolean isNonNegativeInteger(Object value) {
     return (value instanceof Long || value instanceof Integer) && ((Number) value).longValue() >= 0;
   }
 }

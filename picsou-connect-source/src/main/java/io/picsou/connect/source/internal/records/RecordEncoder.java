@@ -1,10 +1,10 @@
 package io.picsou.connect.source.internal.records;
-import io.picsou.connect.source.internal.checks.SendChecks;
-import io.picsou.connect.source.internal.checks.MessageLimit;
-import io.picsou.connect.source.internal.checks.CheckedRecord;
 
 import io.picsou.connect.config.ConverterSettings;
 import io.picsou.connect.config.RecordSettings;
+import io.picsou.connect.source.internal.checks.CheckedRecord;
+import io.picsou.connect.source.internal.checks.MessageLimit;
+import io.picsou.connect.source.internal.checks.SendChecks;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.EntryHeaders;
@@ -21,30 +21,31 @@ import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Makes entries into records, one each or packed, as {@link EntryHeaders} says. Used by the
- * worker's thread alone.
+ * Converts entries to records, individually or packed, in the format that {@link EntryHeaders}
+ * describes. Only the worker's thread uses this class.
  */
 public final class RecordEncoder {
-  /** The most that is packed into one record: Kafka takes 1 MiB by default. */
+  /** The maximum size of a packed record. It is well below Kafka's default limit of 1 MiB. */
   static final int PACKED_BYTES = 512_000;
 
   private static final int NOT_PACKED = 0;
 
-  /** Gives the source offsets of records. */
+  /** Provides the source offsets of records. */
   @FunctionalInterface
-  interface Offsets {
+  public interface Offsets {
     /**
-     * Called once for each record, in order.
+     * Returns the offset from which to resume after a record. It is called once per record, in
+     * order.
      *
-     * @param last the sequence of the record's last entry
+     * @param last the sequence number of the record's last entry
      * @param bytes the encoded size of its entries
      */
-    Map<String, ?> behind(long last, long bytes);
+    Map<String, ?> after(long last, long bytes);
   }
 
   private final String topic;
 
-  /** The most that is packed into one record, or 0. */
+  /** The maximum size of a packed record, or {@link #NOT_PACKED}. */
   private final int packedBytes;
 
   /** Each replica's copy of the log is one partition, so its records keep their order. */
@@ -63,7 +64,7 @@ public final class RecordEncoder {
     this.linkHeader = RecordSettings.linkHeader(config.getString(RecordSettings.LINK_ID));
     this.sourcePartition = OffsetFormat.partition(rsm, replica);
     this.packedBytes =
-        config.getBoolean(RecordSettings.PACKED) ? limit.value(PACKED_BYTES) : NOT_PACKED;
+        config.getBoolean(RecordSettings.PACKED) ? limit.capValueBytes(PACKED_BYTES) : NOT_PACKED;
     this.checks =
         new SendChecks(
             ConverterSettings.keepsBytes(config, ConverterSettings.KEY),
@@ -72,35 +73,35 @@ public final class RecordEncoder {
   }
 
   /**
-   * The records of a run.
+   * Converts a frame to records.
    *
-   * @param before the entry before it in this replica's log; if that leaves a gap, the first record
-   *     tells
+   * @param before the previous entry in this replica's log. If there is a gap after it, the first
+   *     record gets a gap header
    */
-  public List<SourceRecord> of(Frame run, long before, Offsets offsets) {
+  public List<SourceRecord> encode(Frame frame, long before, Offsets offsets) {
     boolean packed = packedBytes != NOT_PACKED;
-    List<SourceRecord> records = new ArrayList<>(packed ? 1 : run.count());
-    for (Frame part : packed ? Frames.parts(run, packedBytes) : List.of(run)) {
+    List<SourceRecord> records = new ArrayList<>(packed ? 1 : frame.count());
+    for (Frame part : packed ? Frames.parts(frame, packedBytes) : List.of(frame)) {
       if (packed && part.count() > 1) {
-        records.add(pack(part, offsets.behind(part.last(), part.sizeBytes())));
+        records.add(pack(part, offsets.after(part.last(), part.sizeBytes())));
         continue;
       }
       for (Entry entry : part.entries()) {
         long bytes = EntryCodec.encodedBytes(entry);
-        records.add(of(entry, offsets.behind(entry.sequence(), bytes)));
+        records.add(encode(entry, offsets.after(entry.sequence(), bytes)));
       }
     }
-    if (run.first() > before + 1) {
+    if (frame.first() > before + 1) {
       records.get(0).headers().addString(EntryHeaders.GAP, Long.toString(before));
     }
     return records;
   }
 
-  /** The record of one entry. */
-  public SourceRecord of(Entry entry, Map<String, ?> sourceOffset) {
+  /** Converts one entry to a record. */
+  public SourceRecord encode(Entry entry, Map<String, ?> sourceOffset) {
     ConnectHeaders headers = headers(EntryHeaders.SEQUENCE, entry.sequence());
-    for (Header own : entry.headers()) {
-      headers.addString(EntryHeaders.OWN + own.name(), EntryHeaders.toText(own.value()));
+    for (Header header : entry.headers()) {
+      headers.addString(EntryHeaders.OWN + header.name(), EntryHeaders.toText(header.value()));
     }
     return record(entry.key(), entry.payload(), headers, sourceOffset);
   }
@@ -109,7 +110,9 @@ public final class RecordEncoder {
     return record(null, value(entries), headers(EntryHeaders.FRAME, entries.last()), sourceOffset);
   }
 
-  /** Connect takes whole arrays only. A frame from a link fills one, unless it had to be cut. */
+  /**
+   * Connect accepts only whole arrays. A frame from a link fills its array unless it was sliced.
+   */
   private static byte[] value(Frame entries) {
     ByteBuffer bytes = entries.sharedBytes();
     if (bytes.hasArray() && bytes.array().length == bytes.remaining()) {
@@ -144,6 +147,8 @@ public final class RecordEncoder {
             value,
             null,
             headers);
-    return checks.concern(key, value) ? new CheckedRecord(record, OffsetFormat.sequence(sourceOffset), checks) : record;
+    return checks.needsCheck(key, value)
+        ? new CheckedRecord(record, OffsetFormat.sequence(sourceOffset), checks)
+        : record;
   }
 }

@@ -16,7 +16,7 @@ import net.jqwik.api.Provide;
 
 class DurablePrefixTest {
   @Property
-  void isUpToWhereAllAreDurable(@ForAll("reports") List<Long> reports) {
+  void isTheContiguousPrefixOfTheReportedEntries(@ForAll("reports") List<Long> reports) {
     DurablePrefix prefix = new DurablePrefix(10);
     Set<Long> seen = new HashSet<>();
 

@@ -32,7 +32,7 @@ class ProducerWatchdogTest {
     Thread.interrupted();
   }
 
-  private void pass(int seconds, IntFunction<State> state) {
+  private void advance(int seconds, IntFunction<State> state) {
     for (int i = 0; i < seconds; i++) {
       producer = state.apply(second);
       watchdog.check(TimeUnit.SECONDS.toNanos(second++));
@@ -53,11 +53,11 @@ class ProducerWatchdogTest {
   @Test
   void aMissingPartitionFailsTheTaskAndInterruptsItsBlockedThread() throws Exception {
     poll();
-    pass(15, now -> MISSING_PARTITION);
+    advance(15, now -> MISSING_PARTITION);
     assertThat(reason()).contains("partition 2 of topic t", "no such partition");
     assertThat(Thread.interrupted()).isFalse();
 
-    pass(10, now -> MISSING_PARTITION);
+    advance(10, now -> MISSING_PARTITION);
     assertThat(Thread.interrupted()).isTrue();
     assertThatThrownBy(this::poll).hasMessageContaining("add partitions");
   }
@@ -65,7 +65,7 @@ class ProducerWatchdogTest {
   @Test
   void rejectedBatchesFailTheNextPoll() throws Exception {
     poll();
-    pass(25, now -> new State(true, 100, now, false, false));
+    advance(25, now -> new State(true, 100, now, false, false));
 
     assertThat(Thread.interrupted()).isFalse();
     assertThatThrownBy(this::poll).hasMessageContaining("max.message.bytes");
@@ -74,12 +74,12 @@ class ProducerWatchdogTest {
   @Test
   void anOutageOfKafkaIsReportedAndWaitedFor() throws Exception {
     poll();
-    pass(600, now -> new State(false, now, 7, true, true));
+    advance(600, now -> new State(false, now, 7, true, true));
     assertThat(reason()).contains("no connection to Kafka");
     assertThat(Thread.interrupted()).isFalse();
 
     watchdog.acknowledged();
-    pass(1, now -> null);
+    advance(1, now -> null);
     assertThat(reason()).isNull();
     poll();
   }
@@ -88,7 +88,7 @@ class ProducerWatchdogTest {
   void anIdleTaskIsNotStalled() throws Exception {
     poll();
     watchdog.acknowledged();
-    pass(600, now -> MISSING_PARTITION);
+    advance(600, now -> MISSING_PARTITION);
 
     assertThat(reason()).isNull();
   }
@@ -96,9 +96,9 @@ class ProducerWatchdogTest {
   @Test
   void aStoppedTaskIsLeftAlone() throws Exception {
     poll();
-    pass(15, now -> MISSING_PARTITION);
+    advance(15, now -> MISSING_PARTITION);
     watchdog.close();
-    pass(60, now -> MISSING_PARTITION);
+    advance(60, now -> MISSING_PARTITION);
 
     assertThat(Thread.interrupted()).isFalse();
     assertThat(reason()).isNull();
