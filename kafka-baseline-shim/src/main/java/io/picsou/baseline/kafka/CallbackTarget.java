@@ -5,16 +5,16 @@ import io.picsou.rsm.EntryApplier;
 import java.util.function.Consumer;
 
 /**
- * A target that hands runs to a callback, on the shim's thread, and remembers nothing across
- * restarts. What the callback has returned from counts as applied.
+ * A target that passes frames to a callback, on the shim's thread. A frame counts as applied when
+ * the callback returns. Nothing is remembered across restarts.
  */
 public final class CallbackTarget implements EntryApplier {
   private final Consumer<Frame> callback;
   private long applied;
 
   /**
-   * @param after the last sequence that is not to be handed out, 0 to begin with entry 1
-   * @param callback may keep the frame
+   * @param after delivery starts after this entry; 0 starts with entry 1
+   * @param callback receives each frame, and may keep it
    */
   public CallbackTarget(long after, Consumer<Frame> callback) {
     this.applied = after;
@@ -27,9 +27,9 @@ public final class CallbackTarget implements EntryApplier {
   }
 
   @Override
-  public void apply(Frame run) {
-    callback.accept(run);
-    applied = run.last();
+  public void apply(Frame frame) {
+    callback.accept(frame);
+    applied = frame.last();
   }
 
   @Override

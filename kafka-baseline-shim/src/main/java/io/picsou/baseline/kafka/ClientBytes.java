@@ -4,12 +4,14 @@ import java.util.Map;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 
-/** What a Kafka client has moved, by its own metrics. */
+/** Reads the network traffic of a Kafka client from its metrics. */
 final class ClientBytes {
   private static final String SENT = "outgoing-byte-total";
   private static final String RECEIVED = "incoming-byte-total";
 
-  /** The groups that count all connections together; others count each node. */
+  /**
+   * These metric groups have the totals of all connections. Other groups have values per broker.
+   */
   private static final String PRODUCER = "producer-metrics";
 
   private static final String CONSUMER = "consumer-metrics";

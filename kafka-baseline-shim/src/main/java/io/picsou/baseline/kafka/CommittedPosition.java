@@ -11,13 +11,13 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A sequence as Kafka offsets: in each partition the number of its entries up to that sequence.
- * Those numbers add up to the sequence, which is how it is read back.
+ * Stores a sequence number as committed Kafka offsets. Each partition's offset is the number of its
+ * entries up to that sequence number, so the sum of the offsets is the sequence number.
  */
 final class CommittedPosition {
   private CommittedPosition() {}
 
-  /** The sequence that the group of these settings has committed; 0 for none or no group. */
+  /** Returns the sequence number that the consumer group has committed, or 0 if there is none. */
   static long read(ConsumerSettings settings) throws InterruptedException {
     if (!settings.hasGroup()) {
       return 0;
@@ -25,7 +25,7 @@ final class CommittedPosition {
     CommonSettings common = settings.common();
     Topics.prepare(common);
     try (Consumer<byte[], ByteBuffer> consumer = new KafkaConsumer<>(settings.client())) {
-      return sequence(consumer.committed(all(common), common.unreachable()));
+      return sequence(consumer.committed(all(common), common.unreachableTimeout()));
     }
   }
 

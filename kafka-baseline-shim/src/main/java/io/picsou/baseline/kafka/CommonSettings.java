@@ -13,7 +13,7 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings that both shims have: the cluster, the topic and the deadline. Immutable. */
+/** The settings that both shims share: the Kafka cluster, the topic and the timeout. Immutable. */
 final class CommonSettings {
   static final String BOOTSTRAP = "bootstrap.servers";
   static final String TOPIC = "topic";
@@ -25,10 +25,10 @@ final class CommonSettings {
   static final String RETENTION = "topic.retention.bytes";
   static final String UNREACHABLE = "unreachable.timeout.ms";
 
-  /** Settings that begin like this go to the Kafka clients as they are, without it. */
+  /** Settings with this prefix are passed to the Kafka clients, with the prefix removed. */
   static final String CLIENT_PREFIX = "kafka.";
 
-  /** Kafka's own default; a request must not take longer than the cluster may stay away. */
+  /** Kafka's default request timeout. It is lowered if {@link #UNREACHABLE} is shorter. */
   private static final long REQUEST_MILLIS = 30_000;
 
   private final AbstractConfig config;
@@ -108,9 +108,9 @@ final class CommonSettings {
   }
 
   /**
-   * Parses settings, strictly.
+   * Parses settings, and rejects unknown ones.
    *
-   * @throws ConfigException naming the setting that is wrong, missing or unknown
+   * @throws ConfigException naming the setting that is invalid, missing or unknown
    */
   static AbstractConfig parse(ConfigDef def, Map<String, String> settings) {
     for (String key : settings.keySet()) {
@@ -143,7 +143,7 @@ final class CommonSettings {
     return config.getInt(REPLICATION).shortValue();
   }
 
-  /** The configuration of a topic that is created; no entry is dropped for its age. */
+  /** Returns the configuration for a new topic. Time-based retention is disabled. */
   Map<String, String> topicConfigs() {
     return Map.of(
         "min.insync.replicas", "" + config.getInt(MIN_ISR),
@@ -153,32 +153,33 @@ final class CommonSettings {
         "retention.bytes", "" + config.getLong(RETENTION));
   }
 
-  Duration unreachable() {
+  Duration unreachableTimeout() {
     return Duration.ofMillis(config.getLong(UNREACHABLE));
   }
 
   /**
-   * The configuration of a Kafka client.
+   * Builds the configuration of a Kafka client.
    *
-   * @param tuned what the user may set otherwise, by {@link #CLIENT_PREFIX}
-   * @param own what the shim depends on
-   * @throws ConfigException if the user sets what the shim depends on
+   * @param defaults defaults that the user may override with {@link #CLIENT_PREFIX}
+   * @param required values that the shim's correctness depends on
+   * @throws ConfigException if the user overrides one of the latter
    */
-  Map<String, Object> client(Map<String, Object> tuned, Map<String, Object> own) {
+  Map<String, Object> client(Map<String, Object> defaults, Map<String, Object> required) {
     Map<String, Object> client = new HashMap<>();
-    client.put("request.timeout.ms", (int) Math.min(REQUEST_MILLIS, unreachable().toMillis()));
-    client.putAll(tuned);
+    client.put(
+        "request.timeout.ms", (int) Math.min(REQUEST_MILLIS, unreachableTimeout().toMillis()));
+    client.putAll(defaults);
     config
         .originalsWithPrefix(CLIENT_PREFIX)
         .forEach(
             (key, value) -> {
-              if (own.containsKey(key)) {
+              if (required.containsKey(key)) {
                 throw new ConfigException(
                     CLIENT_PREFIX + key, value, "the shim sets " + key + " itself; remove it");
               }
               client.put(key, value);
             });
-    client.putAll(own);
+    client.putAll(required);
     client.put("bootstrap.servers", bootstrap());
     return client;
   }

@@ -1,15 +1,15 @@
 package io.picsou.baseline.kafka;
 
 /**
- * What a consumer shim has done since it was started.
+ * The counters of a consumer shim since it was started.
  *
- * @param receivedEntries records taken from the topic
- * @param receivedBytes the bytes of their values
- * @param duplicates records whose entry had come before
- * @param deliveredEntries entries handed to the target, in order
- * @param delivered the last sequence handed to the target
- * @param applied the last sequence that is durable in the target
- * @param waitingBytes bytes of entries that wait for earlier ones
+ * @param receivedEntries the records read from the topic
+ * @param receivedBytes the size of their values
+ * @param duplicates the records whose entry had already been received
+ * @param deliveredEntries the entries passed to the target, in order
+ * @param delivered the last sequence number passed to the target
+ * @param applied the last sequence number that is durable in the target
+ * @param waitingBytes the size of the entries that are waiting for earlier ones
  */
 public record ConsumerCounters(
     long receivedEntries,

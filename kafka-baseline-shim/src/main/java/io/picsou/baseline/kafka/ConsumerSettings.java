@@ -34,21 +34,21 @@ public final class ConsumerSettings {
   }
 
   /**
-   * Parses settings, strictly.
+   * Parses settings, and rejects unknown ones.
    *
-   * @throws ConfigException naming the setting that is wrong, missing or unknown
+   * @throws ConfigException naming the setting that is invalid, missing or unknown
    */
   public static ConsumerSettings of(Map<String, String> settings) {
     ConfigDef def = TargetSettings.define(define(), settings);
     return new ConsumerSettings(CommonSettings.parse(def, settings));
   }
 
-  /** The names of all settings but those of the target, and those of the Kafka client. */
+  /** Returns the names of all settings, except those of the target and the Kafka client. */
   public static Set<String> names() {
     return define().names();
   }
 
-  /** Every setting but those of the target. */
+  /** Defines all settings except those of the target. */
   static ConfigDef define() {
     return CommonSettings.define()
         .define(
@@ -112,39 +112,44 @@ public final class ConsumerSettings {
     return !config.getString(GROUP).isEmpty();
   }
 
-  /** Opens the target that the settings name; a {@link ConfigException} if they name none. */
+  /**
+   * Opens the configured target.
+   *
+   * @throws ConfigException if no target is configured
+   */
   public EntryApplier openTarget() throws InterruptedException {
     return TargetSettings.open(this, config);
   }
 
   /** The configuration of the Kafka consumer. */
   Map<String, Object> client() {
-    Map<String, Object> tuned =
+    Map<String, Object> defaults =
         Map.of(
             ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1,
             ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 10_000,
             ConsumerConfig.SEND_BUFFER_CONFIG, -1,
             ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1,
-            // Every entry has a checksum of its own, from its origin, and the shim verifies it.
+            // The shim verifies each entry's own end-to-end checksum instead.
             ConsumerConfig.CHECK_CRCS_CONFIG, false);
-    Map<String, Object> own = own(common);
-    own.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, config.getInt(FETCH_BYTES));
-    own.put(ConsumerConfig.GROUP_ID_CONFIG, hasGroup() ? config.getString(GROUP) : null);
-    return common.client(tuned, own);
+    Map<String, Object> required = required(common);
+    required.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, config.getInt(FETCH_BYTES));
+    required.put(ConsumerConfig.GROUP_ID_CONFIG, hasGroup() ? config.getString(GROUP) : null);
+    return common.client(defaults, required);
   }
 
-  /** The configuration of a consumer that only looks at a record or two, for a producer shim. */
-  static Map<String, Object> readingOne(CommonSettings common) {
-    return common.client(Map.of(), own(common));
+  /** Returns the configuration of the consumer with which a producer shim reads its last record. */
+  static Map<String, Object> lookupClient(CommonSettings common) {
+    return common.client(Map.of(), required(common));
   }
 
-  private static Map<String, Object> own(CommonSettings common) {
-    Map<String, Object> own = new HashMap<>();
-    own.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
-    own.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
-    own.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) common.unreachable().toMillis());
-    own.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
-    own.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteBufferDeserializer.class);
-    return own;
+  private static Map<String, Object> required(CommonSettings common) {
+    Map<String, Object> required = new HashMap<>();
+    required.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+    required.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+    required.put(
+        ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) common.unreachableTimeout().toMillis());
+    required.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+    required.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteBufferDeserializer.class);
+    return required;
   }
 }

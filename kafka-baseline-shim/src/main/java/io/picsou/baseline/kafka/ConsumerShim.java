@@ -7,16 +7,15 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 
 /**
- * One receiver replica of the Kafka baseline: reads every partition itself, restores the order of
- * the log, and applies it to a target. It goes on behind what the target has applied, so a restart
- * neither loses nor repeats an entry (docs/kafka-baseline.md).
+ * One receiver of the Kafka baseline. It reads all partitions, restores the order of the log, and
+ * applies it to a target. It resumes after the last entry in the target, so a restart neither loses
+ * nor repeats an entry. See docs/kafka-baseline.md.
  *
- * <p>It has a thread of its own, on which the target is called. All methods may be called by any
- * thread.
+ * <p>It calls the target on its own thread. All methods are thread-safe.
  */
 public final class ConsumerShim implements AutoCloseable {
-  private static final Duration STEP = Duration.ofMillis(100);
-  private static final Duration STOP = Duration.ofSeconds(20);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private final Consumer<byte[], ByteBuffer> consumer;
   private final EntryApplier target;
@@ -28,15 +27,16 @@ public final class ConsumerShim implements AutoCloseable {
     this.consumer = consumer;
     this.target = target;
     this.reader = reader;
-    this.thread = new ShimThread("kafka-consumer-shim", () -> reader.step(STEP), this::finish);
+    this.thread =
+        new ShimThread("kafka-consumer-shim", () -> reader.step(POLL_TIMEOUT), this::finish);
   }
 
   /**
-   * Checks the topic, creates it if need be, goes to where the target is, and starts.
+   * Checks the topic, creates it if necessary, and starts after the last entry in the target.
    *
-   * @param target is this shim's from now on, and closed with it
-   * @throws ShimException if the cluster does not answer in time or the topic does not fit; the
-   *     target is closed then
+   * @param target the shim takes ownership of it, and closes it
+   * @throws ShimException if Kafka does not respond in time, or the topic does not match the
+   *     settings. The target is closed in that case too
    */
   public static ConsumerShim start(ConsumerSettings settings, EntryApplier target)
       throws InterruptedException {
@@ -58,17 +58,17 @@ public final class ConsumerShim implements AutoCloseable {
     }
   }
 
-  /** A snapshot of what was done. */
+  /** Returns the current counters. */
   public ConsumerCounters counters() {
     return reader.counters();
   }
 
-  /** Bytes that brokers have sent to its Kafka consumer, with responses' headers. */
+  /** Returns the bytes that the Kafka consumer has received, including protocol overhead. */
   public long bytesReceived() {
     return ClientBytes.received(consumer.metrics());
   }
 
-  /** Why it has ended by itself; null if it has not. */
+  /** Returns the error that stopped the shim, or null. */
   public Throwable failure() {
     return thread.failure();
   }
@@ -84,9 +84,9 @@ public final class ConsumerShim implements AutoCloseable {
     }
   }
 
-  /** Makes durable what was applied, commits the position, closes the target and ends. */
+  /** Flushes the target, commits the offsets, closes the target and stops. */
   @Override
   public void close() {
-    thread.stop(STOP);
+    thread.stop(STOP_TIMEOUT);
   }
 }

@@ -8,7 +8,7 @@ public interface LogSource {
   /**
    * Opens the log.
    *
-   * @param after the last sequence that is not to be read, 0 for none
+   * @param after reading starts after this entry; 0 starts with entry 1
    */
   CommittedLogReader open(long after);
 }

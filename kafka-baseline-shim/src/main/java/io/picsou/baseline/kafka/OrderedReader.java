@@ -16,9 +16,9 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Reads all partitions, restores the order of the log and hands it to a target in runs. What the
- * target has applied says where to begin. One thread calls {@link #begin} and {@link #step}; the
- * counters may be read by any.
+ * Reads all partitions, restores the order of the log, and passes it to a target in frames. It
+ * starts after the last entry in the target. One thread calls {@link #begin} and {@link #step}, and
+ * any thread may read the counters.
  */
 final class OrderedReader {
   private final Consumer<byte[], ByteBuffer> consumer;
@@ -27,11 +27,11 @@ final class OrderedReader {
   private final CommonSettings common;
   private final Set<TopicPartition> all;
   private final ReorderBuffer buffer;
-  private long lastSign = System.nanoTime();
-  private long lastFlush = lastSign;
+  private long lastResponseNanos = System.nanoTime();
+  private long lastFlushNanos = lastResponseNanos;
   private long receivedEntries;
   private long receivedBytes;
-  private final long begin;
+  private final long startAfter;
   private volatile ConsumerCounters counters;
 
   OrderedReader(
@@ -41,63 +41,65 @@ final class OrderedReader {
     this.settings = settings;
     this.common = settings.common();
     this.all = CommittedPosition.all(common);
-    this.begin = target.applied();
+    this.startAfter = target.applied();
     this.buffer =
-        new ReorderBuffer(common.partitions(), begin, settings.bufferBytes(), settings.runBytes());
-    count();
+        new ReorderBuffer(
+            common.partitions(), startAfter, settings.bufferBytes(), settings.runBytes());
+    updateCounters();
   }
 
   /**
-   * Goes to the first entries that the target does not have. Records may be repeated in a
-   * partition, never left out, so the wanted one is at that offset or behind it.
+   * Seeks each partition to the first entry that the target lacks. A partition may contain
+   * duplicates but no gaps, so that entry is at or after the computed offset.
    *
-   * @throws ShimException if they are no longer in the topic
+   * @throws ShimException if the entry is no longer in the topic
    */
   void begin() {
     consumer.assign(all);
     Map<TopicPartition, Long> first =
-        call(() -> consumer.beginningOffsets(all, common.unreachable()));
+        call(() -> consumer.beginningOffsets(all, common.unreachableTimeout()));
     for (TopicPartition each : all) {
-      long offset = common.partitions().entriesThrough(each.partition(), begin);
+      long offset = common.partitions().entriesThrough(each.partition(), startAfter);
       if (first.get(each) > offset) {
-        throw gone(begin + 1, "%s begins at offset %d".formatted(each, first.get(each)), null);
+        throw missingEntry(
+            startAfter + 1, "%s begins at offset %d".formatted(each, first.get(each)), null);
       }
       consumer.seek(each, offset);
     }
   }
 
   /**
-   * Reads what has come and delivers what is complete.
+   * Polls once, and delivers all entries whose predecessors have arrived.
    *
-   * @throws ShimException if a record is damaged or missing, or no broker answers
+   * @throws ShimException if a record is corrupt or missing, or no broker responds
    */
   void step(Duration wait) throws InterruptedException {
     ConsumerRecords<byte[], ByteBuffer> records = poll(wait);
     for (ConsumerRecord<byte[], ByteBuffer> record : records) {
       accept(record);
     }
-    for (Frame run = buffer.next(); run != null; run = buffer.next()) {
-      target.apply(run);
+    for (Frame frame = buffer.next(); frame != null; frame = buffer.next()) {
+      target.apply(frame);
     }
-    regulate();
+    pauseOrResumePartitions();
     long now = System.nanoTime();
     if (records.isEmpty()) {
-      watchSilence(now);
+      checkReachable(now);
     } else {
-      lastSign = now;
+      lastResponseNanos = now;
     }
-    if (now - lastFlush >= settings.flushInterval().toNanos()) {
+    if (now - lastFlushNanos >= settings.flushInterval().toNanos()) {
       flush();
-      lastFlush = now;
+      lastFlushNanos = now;
     }
-    count();
+    updateCounters();
   }
 
   private ConsumerRecords<byte[], ByteBuffer> poll(Duration wait) throws InterruptedException {
     try {
       return consumer.poll(wait);
     } catch (OffsetOutOfRangeException e) {
-      throw gone(buffer.delivered() + 1, "there is no such offset: " + e.getMessage(), e);
+      throw missingEntry(buffer.delivered() + 1, "there is no such offset: " + e.getMessage(), e);
     } catch (InterruptException e) {
       Thread.interrupted();
       throw (InterruptedException) new InterruptedException("while reading").initCause(e);
@@ -110,42 +112,44 @@ final class OrderedReader {
     if (sequence < 1 || common.partitions().of(sequence) != partition) {
       throw new ShimException(
           "%s is entry %d, which belongs elsewhere: the topic was written with another number of"
-                  .formatted(RecordEntry.place(record), sequence)
+                  .formatted(RecordEntry.describe(record), sequence)
               + " replicas than "
               + common.partitions().count());
     }
     if (!buffer.add(partition, sequence, record.value())) {
-      throw gone(
+      throw missingEntry(
           buffer.expected(partition),
-          "%s is entry %d".formatted(RecordEntry.place(record), sequence),
+          "%s is entry %d".formatted(RecordEntry.describe(record), sequence),
           null);
     }
     receivedEntries++;
     receivedBytes += record.value().remaining();
   }
 
-  /** Pauses partitions that run ahead, and lets them go on once the others have caught up. */
-  private void regulate() {
+  /** Pauses partitions that are too far ahead, and resumes them when the others have caught up. */
+  private void pauseOrResumePartitions() {
     Set<TopicPartition> paused = consumer.paused();
     for (TopicPartition each : all) {
       boolean isPaused = paused.contains(each);
-      if (!isPaused && buffer.full(each.partition())) {
+      if (!isPaused && buffer.shouldPause(each.partition())) {
         consumer.pause(Set.of(each));
-      } else if (isPaused && buffer.roomy(each.partition())) {
+      } else if (isPaused && buffer.canResume(each.partition())) {
         consumer.resume(Set.of(each));
       }
     }
   }
 
-  /** Silence may be an idle log or a dead cluster: asks which. */
-  private void watchSilence(long now) {
-    if (now - lastSign > common.unreachable().toNanos()) {
-      call(() -> consumer.endOffsets(all, common.unreachable()));
-      lastSign = System.nanoTime();
+  /**
+   * After a long time without records, sends a request to distinguish an idle log from an outage.
+   */
+  private void checkReachable(long now) {
+    if (now - lastResponseNanos > common.unreachableTimeout().toNanos()) {
+      call(() -> consumer.endOffsets(all, common.unreachableTimeout()));
+      lastResponseNanos = System.nanoTime();
     }
   }
 
-  /** Makes what was applied durable, and then commits the position. */
+  /** Flushes the target, and then commits the offsets. */
   void flush() throws InterruptedException {
     long before = counters.applied();
     target.flush();
@@ -157,13 +161,13 @@ final class OrderedReader {
   /** Flushes and commits for the last time. */
   void finish() throws InterruptedException {
     target.flush();
-    count();
+    updateCounters();
     if (settings.hasGroup()) {
       call(
           () -> {
             consumer.commitSync(
                 CommittedPosition.of(all, common.partitions(), target.applied()),
-                common.unreachable());
+                common.unreachableTimeout());
             return null;
           });
     }
@@ -177,7 +181,7 @@ final class OrderedReader {
     }
   }
 
-  private ShimException gone(long sequence, String what, Exception cause) {
+  private ShimException missingEntry(long sequence, String what, Exception cause) {
     return new ShimException(
         "entry %d is not where it belongs in topic %s: %s. It was removed from the topic, or the"
                 .formatted(sequence, common.topic(), what)
@@ -185,13 +189,13 @@ final class OrderedReader {
         cause);
   }
 
-  private void count() {
+  private void updateCounters() {
     counters =
         new ConsumerCounters(
             receivedEntries,
             receivedBytes,
             buffer.duplicates(),
-            buffer.delivered() - begin,
+            buffer.delivered() - startAfter,
             buffer.delivered(),
             target.applied(),
             buffer.waitingBytes());

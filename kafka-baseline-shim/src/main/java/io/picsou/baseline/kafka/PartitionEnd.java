@@ -7,21 +7,19 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Finds where a partition ends, which is where its producer goes on: what is in the topic is what
- * was published.
- */
+/** Finds the last entry in a partition, after which its producer resumes. */
 final class PartitionEnd {
   private static final Duration POLL = Duration.ofMillis(200);
 
   private PartitionEnd() {}
 
   /**
-   * The sequence of the partition's last record, 0 if nothing was ever published. A producer that
-   * was killed may have a batch on its way even now; what it and the next producer both publish is
-   * dropped by the consumers.
+   * Returns the sequence number of the partition's last record, or 0 if it never had any. A batch
+   * of a killed producer may still be in flight. The next producer then publishes those entries
+   * again, and the consumers drop the duplicates.
    *
-   * @throws ShimException if that record is gone or no entry, or no answer comes in time
+   * @throws ShimException if the record was deleted or is invalid, or Kafka does not respond in
+   *     time
    */
   static long lastSequence(
       Consumer<byte[], ByteBuffer> consumer, TopicPartition partition, Duration timeout) {

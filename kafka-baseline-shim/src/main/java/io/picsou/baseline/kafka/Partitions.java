@@ -1,11 +1,11 @@
 package io.picsou.baseline.kafka;
 
 /**
- * How a log is shared out: entry k goes by sender replica (k-1) mod n to partition (k-1) mod n.
- * Sequences begin with 1, so entry 1 is in partition 0. Each partition holds its share in order,
- * which makes the place of any entry in its partition a matter of arithmetic.
+ * Assigns entries to partitions: sender (k-1) mod n writes entry k to partition (k-1) mod n.
+ * Sequence numbers start at 1, so entry 1 is in partition 0. Each partition holds its share in
+ * order, so the offset of any entry can be computed.
  *
- * @param count n, the number of sender replicas and of partitions, at least 1
+ * @param count n, the number of senders and of partitions; at least 1
  */
 record Partitions(int count) {
   Partitions {
@@ -19,12 +19,17 @@ record Partitions(int count) {
     return (int) ((sequence - 1) % count);
   }
 
-  /** How many entries of a partition have a sequence up to this one: the offset of the next. */
+  /**
+   * Returns how many of a partition's entries are at or below the sequence number. That is also the
+   * offset of its next entry.
+   */
   long entriesThrough(int partition, long sequence) {
     return sequence <= partition ? 0 : (sequence - partition - 1) / count + 1;
   }
 
-  /** The highest sequence of a partition that is not above this one; 0 or less if there is none. */
+  /**
+   * Returns a partition's last entry at or below the sequence number, or at most 0 if it has none.
+   */
   long lastThrough(int partition, long sequence) {
     return partition + 1 + (entriesThrough(partition, sequence) - 1) * count;
   }

@@ -1,14 +1,14 @@
 package io.picsou.baseline.kafka;
 
 /**
- * What a producer shim has done since it was started.
+ * The counters of a producer shim since it was started.
  *
- * @param read the last sequence read from the log, of all shares
- * @param sentEntries entries of its share handed to the Kafka producer
- * @param sentBytes their encoded bytes
- * @param ackedEntries entries acknowledged by all in-sync brokers
- * @param ackedBytes their encoded bytes
- * @param acked the last sequence of its share that is acknowledged, with all before it
+ * @param read the last sequence number read from the log, whichever sender it belongs to
+ * @param sentEntries the entries of this sender's share that were passed to the Kafka producer
+ * @param sentBytes their encoded size
+ * @param ackedEntries the entries that all in-sync brokers have acknowledged
+ * @param ackedBytes their encoded size
+ * @param acked the sequence number up to which this sender's share is acknowledged
  */
 public record ProducerCounters(
     long read, long sentEntries, long sentBytes, long ackedEntries, long ackedBytes, long acked) {}

@@ -37,21 +37,21 @@ public final class ProducerSettings {
   }
 
   /**
-   * Parses settings, strictly.
+   * Parses settings, and rejects unknown ones.
    *
-   * @throws ConfigException naming the setting that is wrong, missing or unknown
+   * @throws ConfigException naming the setting that is invalid, missing or unknown
    */
   public static ProducerSettings of(Map<String, String> settings) {
     ConfigDef def = SourceSettings.define(define(), settings);
     return new ProducerSettings(CommonSettings.parse(def, settings));
   }
 
-  /** The names of all settings but those of the source, and those of the Kafka client. */
+  /** Returns the names of all settings, except those of the source and the Kafka client. */
   public static Set<String> names() {
     return define().names();
   }
 
-  /** Every setting but those of the source. */
+  /** Defines all settings except those of the source. */
   static ConfigDef define() {
     return CommonSettings.define()
         .define(
@@ -101,9 +101,9 @@ public final class ProducerSettings {
   }
 
   /**
-   * The source that the settings name.
+   * Returns the configured source.
    *
-   * @throws ConfigException if they name none
+   * @throws ConfigException if no source is configured
    */
   public LogSource source() {
     return SourceSettings.source(config);
@@ -111,7 +111,7 @@ public final class ProducerSettings {
 
   /** The configuration of the Kafka producer. */
   Map<String, Object> client() {
-    Map<String, Object> tuned =
+    Map<String, Object> defaults =
         Map.of(
             ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
             64 << 20,
@@ -123,7 +123,7 @@ public final class ProducerSettings {
             -1,
             ProducerConfig.CLIENT_ID_CONFIG,
             "picsou-shim-" + replica());
-    Map<String, Object> own =
+    Map<String, Object> required =
         Map.of(
             ProducerConfig.ACKS_CONFIG,
             "all",
@@ -138,14 +138,14 @@ public final class ProducerSettings {
             ProducerConfig.BUFFER_MEMORY_CONFIG,
             config.getLong(IN_FLIGHT),
             ProducerConfig.MAX_BLOCK_MS_CONFIG,
-            common.unreachable().toMillis(),
-            // A batch that was given up could be followed by the next one, which would be a gap.
+            common.unreachableTimeout().toMillis(),
+            // If a batch expired, the next one could still succeed and leave a gap.
             ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG,
             Integer.MAX_VALUE,
             ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG,
             ByteArraySerializer.class,
             ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG,
             ByteArraySerializer.class);
-    return common.client(tuned, own);
+    return common.client(defaults, required);
   }
 }

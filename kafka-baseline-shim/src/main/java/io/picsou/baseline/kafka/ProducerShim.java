@@ -12,17 +12,17 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * One sender replica of the Kafka baseline: publishes its share of the committed log, entry k by
- * replica (k-1) mod n to partition (k-1) mod n, with acks=all and idempotence. It goes on behind
- * the last record of its partition, so a restart loses nothing (docs/kafka-baseline.md).
+ * One sender of the Kafka baseline. It publishes its share of the log with acks=all and
+ * idempotence: sender (k-1) mod n writes entry k to partition (k-1) mod n. It resumes after the
+ * last record in its partition, so a restart loses nothing. See docs/kafka-baseline.md.
  *
- * <p>It has a thread of its own. All methods may be called by any thread.
+ * <p>It runs on its own thread. All methods are thread-safe.
  */
 public final class ProducerShim implements AutoCloseable {
-  private static final Duration STEP = Duration.ofMillis(100);
-  private static final Duration STOP = Duration.ofSeconds(10);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  /** What a batch has around one record: its header, and the record's own with lengths. */
+  /** The size of the batch header and the record header, for a batch with one record. */
   private static final int RECORD_OVERHEAD_BYTES = 100;
 
   private final Producer<byte[], byte[]> producer;
@@ -40,13 +40,16 @@ public final class ProducerShim implements AutoCloseable {
     this.publisher = publisher;
     this.thread =
         new ShimThread(
-            "kafka-producer-shim-" + settings.replica(), () -> publisher.step(STEP), this::finish);
+            "kafka-producer-shim-" + settings.replica(),
+            () -> publisher.step(POLL_TIMEOUT),
+            this::finish);
   }
 
   /**
-   * Checks the topic, creates it if need be, finds the place to go on from, and starts.
+   * Checks the topic, creates it if necessary, and starts after the last record in the partition.
    *
-   * @throws ShimException if the cluster does not answer in time or the topic does not fit
+   * @throws ShimException if Kafka does not respond in time, or the topic does not match the
+   *     settings
    */
   public static ProducerShim start(ProducerSettings settings, LogSource source)
       throws InterruptedException {
@@ -65,50 +68,50 @@ public final class ProducerShim implements AutoCloseable {
   }
 
   private static long lastSequence(CommonSettings common, TopicPartition partition) {
-    Map<String, Object> client = ConsumerSettings.readingOne(common);
+    Map<String, Object> client = ConsumerSettings.lookupClient(common);
     try (Consumer<byte[], ByteBuffer> consumer = new KafkaConsumer<>(client)) {
-      return PartitionEnd.lastSequence(consumer, partition, common.unreachable());
+      return PartitionEnd.lastSequence(consumer, partition, common.unreachableTimeout());
     } catch (TimeoutException e) {
       throw Topics.unreachable(common, e);
     }
   }
 
-  /** A snapshot of what was done. */
+  /** Returns the current counters. */
   public ProducerCounters counters() {
     return publisher.counters();
   }
 
-  /** Bytes that its Kafka producer has sent to brokers, with requests' headers. */
+  /** Returns the bytes that the Kafka producer has sent, including protocol overhead. */
   public long bytesSent() {
     return ClientBytes.sent(producer.metrics());
   }
 
-  /** Bytes that brokers have answered its Kafka producer with. */
+  /** Returns the bytes that the Kafka producer has received. */
   public long bytesReceived() {
     return ClientBytes.received(producer.metrics());
   }
 
-  /** Whether everything that was read of its share has been acknowledged. */
+  /** Returns true if Kafka has acknowledged all entries that were sent. */
   public boolean drained() {
     return publisher.acknowledgedAll();
   }
 
-  /** Why it has ended by itself; null if it has not. */
+  /** Returns the error that stopped the shim, or null. */
   public Throwable failure() {
     return thread.failure();
   }
 
   private void finish() {
-    producer.close(thread.failure() == null ? STOP : Duration.ZERO);
+    producer.close(thread.failure() == null ? STOP_TIMEOUT : Duration.ZERO);
     if (thread.failure() == null && publisher.failure() != null) {
       throw publisher.failure();
     }
   }
 
-  /** Stops reading, waits for acknowledgments of what was sent (10 s at most), and ends. */
+  /** Stops reading, and waits up to 10 seconds for outstanding acknowledgments. */
   @Override
   public void close() {
-    thread.stop(STOP.multipliedBy(2));
+    thread.stop(STOP_TIMEOUT.multipliedBy(2));
     reader.close();
   }
 }

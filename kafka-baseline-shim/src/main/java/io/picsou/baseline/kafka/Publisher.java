@@ -15,14 +15,14 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Reads the log and publishes one replica's share of it: one record per entry, its value the
- * entry's encoded bytes. Batching is the Kafka producer's, as any user of Kafka has it.
+ * Reads the log and publishes one sender's share. Each entry becomes one record, whose value is the
+ * encoded entry. Batching is left to the Kafka producer, as in any ordinary application.
  *
- * <p>One thread calls {@link #step}; the counters may be read by any. An entry that fails ends
- * everything: the next one must not get into the topic without it.
+ * <p>The first failed send closes the producer, because later entries would leave a gap in the
+ * topic. One thread calls {@link #step}, and any thread may read the counters.
  */
 final class Publisher {
-  /** How much of the log is read at once; small enough to keep the reader and the network busy. */
+  /** The size of one read. It is small enough for reading and sending to overlap. */
   private static final int READ_BYTES = 1 << 20;
 
   private final Producer<byte[], byte[]> producer;
@@ -37,12 +37,12 @@ final class Publisher {
   private final AtomicLong sentEntries = new AtomicLong();
   private final AtomicLong sentBytes = new AtomicLong();
   private volatile long acked;
-  private volatile long lastAnswer = System.nanoTime();
+  private volatile long lastResponseNanos = System.nanoTime();
   private volatile ShimException failure;
 
   /**
-   * @param after the last entry of the partition that is there already; the reader goes on from it
-   * @param maxEntryBytes larger entries are refused before they are sent
+   * @param after the last entry that is already in the partition; the reader must start after it
+   * @param maxEntryBytes larger entries are rejected before they are sent
    */
   Publisher(
       Producer<byte[], byte[]> producer,
@@ -62,26 +62,26 @@ final class Publisher {
   }
 
   /**
-   * Publishes what is next in the log; waits if nothing is, or too much is unacknowledged.
+   * Publishes the next entries. It blocks if there are none, or if the producer's buffer is full.
    *
-   * @return whether there was anything
-   * @throws ShimException if it cannot go on
+   * @return true if any entries were read
+   * @throws ShimException if a send has failed, or Kafka is unreachable
    */
   boolean step(Duration wait) throws InterruptedException {
-    Frame run = reader.read(READ_BYTES, wait);
+    Frame frame = reader.read(READ_BYTES, wait);
     check();
-    if (run == null) {
+    if (frame == null) {
       return false;
     }
-    ByteBuffer bytes = run.bytes();
-    long sequence = run.first();
-    for (int at = 0, size; at < bytes.limit(); at += size, sequence++) {
-      size = EntryCodec.sizeAt(bytes, at);
+    ByteBuffer bytes = frame.bytes();
+    long sequence = frame.first();
+    for (int position = 0, size; position < bytes.limit(); position += size, sequence++) {
+      size = EntryCodec.sizeAt(bytes, position);
       if (partitions.of(sequence) == partition.partition()) {
-        send(sequence, bytes, at, size);
+        send(sequence, bytes, position, size);
       }
     }
-    read = run.last();
+    read = frame.last();
     return true;
   }
 
@@ -91,24 +91,25 @@ final class Publisher {
       throw failure;
     }
     if (acknowledgedAll()) {
-      lastAnswer = System.nanoTime();
-    } else if (System.nanoTime() - lastAnswer > settings.unreachable().toNanos()) {
+      lastResponseNanos = System.nanoTime();
+    } else if (System.nanoTime() - lastResponseNanos > settings.unreachableTimeout().toNanos()) {
       throw Topics.unreachable(settings, null);
     }
   }
 
-  private void send(long sequence, ByteBuffer from, int at, int size) throws InterruptedException {
+  private void send(long sequence, ByteBuffer from, int position, int size)
+      throws InterruptedException {
     if (size > maxEntryBytes) {
       throw new ShimException(
           "entry %d has %d bytes, but topic %s takes %d at most: raise its max.message.bytes"
               .formatted(sequence, size, partition.topic(), maxEntryBytes));
     }
     byte[] value = new byte[size];
-    from.get(at, value);
+    from.get(position, value);
     var record =
         new ProducerRecord<byte[], byte[]>(partition.topic(), partition.partition(), null, value);
     try {
-      // The callback is told, and tells the next step.
+      // The callback receives the result, and the next step throws any failure.
       var unused = producer.send(record, new Acknowledgment(sequence, size));
     } catch (TimeoutException e) {
       throw Topics.unreachable(settings, e);
@@ -124,7 +125,7 @@ final class Publisher {
     check();
   }
 
-  /** What the broker said to one entry. */
+  /** Handles the result of sending one entry. */
   private final class Acknowledgment implements Callback {
     private final long sequence;
     private final int size;
@@ -140,7 +141,7 @@ final class Publisher {
         acked = sequence;
         ackedEntries.incrementAndGet();
         ackedBytes.addAndGet(size);
-        lastAnswer = System.nanoTime();
+        lastResponseNanos = System.nanoTime();
       } else if (failure == null) {
         failure =
             new ShimException(

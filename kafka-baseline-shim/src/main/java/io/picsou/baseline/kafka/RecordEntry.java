@@ -5,14 +5,14 @@ import io.picsou.core.entry.EntryCodec;
 import java.nio.ByteBuffer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** A record's value is one encoded entry, as it is in the log. */
+/** Validates records. The value of each must be exactly one encoded entry. */
 final class RecordEntry {
   private RecordEntry() {}
 
   /**
-   * Verifies the checksum of a record's entry and returns its sequence.
+   * Verifies the checksum of a record's entry, and returns its sequence number.
    *
-   * @throws ShimException naming the record, if it is no intact entry
+   * @throws ShimException naming the record, if it is not an intact entry
    */
   static long verify(ConsumerRecord<byte[], ByteBuffer> record) {
     ByteBuffer value = record.value();
@@ -30,13 +30,13 @@ final class RecordEntry {
     return EntryCodec.sequenceAt(value, value.position());
   }
 
-  static String place(ConsumerRecord<?, ?> record) {
+  static String describe(ConsumerRecord<?, ?> record) {
     return "record %s-%d@%d".formatted(record.topic(), record.partition(), record.offset());
   }
 
   private static ShimException broken(ConsumerRecord<?, ?> record, String why) {
     return new ShimException(
         "%s is not an intact entry: %s; the topic must carry this log alone"
-            .formatted(place(record), why));
+            .formatted(describe(record), why));
   }
 }

@@ -7,16 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Merges partitions, each in order for itself, back into the log: the next entry is always the
- * first one that waits in the partition it belongs to. Repeated entries are dropped; a gap is an
- * error.
+ * Merges ordered partitions back into the log. The next entry is always at the head of the queue of
+ * its partition. Duplicates are dropped, and a gap is an error.
  *
- * <p>Each partition has the same part of the room. One that has filled its part should be paused;
- * the partition that the merge waits for has nothing waiting, so it never is, and the merge cannot
- * get stuck. Not thread-safe.
+ * <p>Each partition gets an equal share of the buffer, and should be paused when that is full. This
+ * cannot deadlock: the partition that the merge is waiting for has an empty queue, so it is never
+ * paused. Not thread-safe.
  */
 final class ReorderBuffer {
-  /** Entries of one partition that wait for earlier ones of others. */
+  /** The entries of one partition that are waiting for earlier entries from other partitions. */
   private static final class Lane {
     final ArrayDeque<ByteBuffer> waiting = new ArrayDeque<>();
     long last;
@@ -26,20 +25,20 @@ final class ReorderBuffer {
   private final Partitions partitions;
   private final List<Lane> lanes = new ArrayList<>();
   private final long laneBytes;
-  private final int runBytes;
+  private final int frameBytes;
   private long delivered;
   private long duplicates;
 
   /**
-   * @param after the last sequence that was delivered before
-   * @param maxBytes how much may wait before partitions are to be paused
-   * @param runBytes about how much {@link #next} returns at once
+   * @param after the last entry that was already delivered
+   * @param maxBytes the size of the buffer, for all partitions together
+   * @param frameBytes the target size of the frames that {@link #next} returns
    */
-  ReorderBuffer(Partitions partitions, long after, long maxBytes, int runBytes) {
+  ReorderBuffer(Partitions partitions, long after, long maxBytes, int frameBytes) {
     this.partitions = partitions;
     this.delivered = after;
     this.laneBytes = Math.max(1, maxBytes / partitions.count());
-    this.runBytes = runBytes;
+    this.frameBytes = frameBytes;
     for (int p = 0; p < partitions.count(); p++) {
       Lane lane = new Lane();
       lane.last = partitions.lastThrough(p, after);
@@ -48,10 +47,10 @@ final class ReorderBuffer {
   }
 
   /**
-   * Takes the next entry of a partition.
+   * Adds the next entry of a partition.
    *
-   * @param encoded the entry, verified, from position to limit; kept until it is delivered
-   * @return false if its partition has skipped the entry {@link #expected} of it
+   * @param encoded the verified entry, from position to limit; it is kept until it is delivered
+   * @return false if the partition has skipped its {@link #expected} entry
    */
   boolean add(int partition, long sequence, ByteBuffer encoded) {
     Lane lane = lanes.get(partition);
@@ -68,34 +67,34 @@ final class ReorderBuffer {
     return true;
   }
 
-  /** The entry that a partition has to bring next. */
+  /** Returns the sequence number that must arrive next in a partition. */
   long expected(int partition) {
     return lanes.get(partition).last + partitions.count();
   }
 
-  /** The next run of the log; null if the next entry is not here yet. */
+  /** Removes and returns the next frame, or null if the next entry has not arrived. */
   Frame next() {
     int count = 0;
     long bytes = 0;
-    List<ByteBuffer> run = new ArrayList<>();
+    List<ByteBuffer> entries = new ArrayList<>();
     for (ByteBuffer entry = take(0, 0); entry != null; entry = take(count, bytes)) {
-      run.add(entry);
+      entries.add(entry);
       bytes += entry.remaining();
       count++;
     }
     if (count == 0) {
       return null;
     }
-    Frame frame = Frame.trusted(delivered + 1, count, joined(run, (int) bytes));
+    Frame frame = Frame.trusted(delivered + 1, count, joined(entries, (int) bytes));
     delivered += count;
     return frame;
   }
 
-  /** Takes the entry at a place in the run, if it is here and fits. */
-  private ByteBuffer take(int place, long bytes) {
-    Lane lane = lanes.get(partitions.of(delivered + 1 + place));
+  /** Removes and returns the entry for an index in the frame, if it has arrived and fits. */
+  private ByteBuffer take(int index, long bytes) {
+    Lane lane = lanes.get(partitions.of(delivered + 1 + index));
     ByteBuffer entry = lane.waiting.peek();
-    if (entry == null || (place > 0 && bytes + entry.remaining() > runBytes)) {
+    if (entry == null || (index > 0 && bytes + entry.remaining() > frameBytes)) {
       return null;
     }
     lane.waiting.remove();
@@ -103,23 +102,23 @@ final class ReorderBuffer {
     return entry;
   }
 
-  /** A single entry is not copied: large ones move as they came. */
-  private static ByteBuffer joined(List<ByteBuffer> run, int bytes) {
-    if (run.size() == 1) {
-      return run.get(0);
+  /** A single entry is not copied, which saves time for large ones. */
+  private static ByteBuffer joined(List<ByteBuffer> entries, int bytes) {
+    if (entries.size() == 1) {
+      return entries.get(0);
     }
     ByteBuffer all = ByteBuffer.allocate(bytes);
-    run.forEach(all::put);
+    entries.forEach(all::put);
     return all.flip();
   }
 
   /** Whether a partition is so far ahead of the others that it should be paused. */
-  boolean full(int partition) {
+  boolean shouldPause(int partition) {
     return lanes.get(partition).bytes >= laneBytes;
   }
 
-  /** Whether a paused partition should go on. */
-  boolean roomy(int partition) {
+  /** Returns true if a paused partition has drained enough to be resumed. */
+  boolean canResume(int partition) {
     return lanes.get(partition).bytes <= laneBytes / 2;
   }
 

@@ -1,9 +1,6 @@
 package io.picsou.baseline.kafka;
 
-/**
- * The shim cannot go on. The message names the setting, topic or record it is about, and what to
- * do.
- */
+/** A fatal error of a shim. The message names the setting, topic or record, and the remedy. */
 public final class ShimException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

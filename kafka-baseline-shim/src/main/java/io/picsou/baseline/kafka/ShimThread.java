@@ -2,9 +2,9 @@ package io.picsou.baseline.kafka;
 
 import java.time.Duration;
 
-/** The one thread of a shim: runs steps until it is told to stop or a step fails. */
+/** The thread of a shim. It repeats a step until it is stopped or the step fails. */
 final class ShimThread {
-  /** One round of work, of a second at most. */
+  /** One iteration, which should take at most a second. */
   interface Step {
     void run() throws InterruptedException;
   }
@@ -14,7 +14,7 @@ final class ShimThread {
   private volatile Throwable failure;
 
   /**
-   * @param last is run at the end in any case
+   * @param last runs once at the end, even after a failure
    */
   ShimThread(String name, Step step, Step last) {
     thread = new Thread(() -> run(step, last), name);
@@ -29,12 +29,12 @@ final class ShimThread {
     return thread.isAlive();
   }
 
-  /** Why it ended; null if it runs, or was told to stop. */
+  /** Returns the error that ended the thread, or null. */
   Throwable failure() {
     return failure;
   }
 
-  /** Tells it to stop, waits, and interrupts it if that takes too long. */
+  /** Requests a stop and waits. If the timeout passes, it interrupts the thread and waits again. */
   void stop(Duration timeout) {
     stopping = true;
     try {

@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings that say which committed log is published. */
+/** The settings that select the log to publish. */
 final class SourceSettings {
   static final String SOURCE = "source";
   static final String PAYLOAD_BYTES = "generator.payload.bytes";
@@ -30,7 +30,7 @@ final class SourceSettings {
 
   private SourceSettings() {}
 
-  /** Adds the choice of a source, and the settings of the one that is chosen. */
+  /** Defines the {@code source} setting, and the settings of the selected source. */
   static ConfigDef define(ConfigDef def, Map<String, String> settings) {
     def.define(
         SOURCE,

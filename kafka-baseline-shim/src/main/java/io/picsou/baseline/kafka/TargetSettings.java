@@ -14,7 +14,7 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings that say what entries are applied to. */
+/** The settings that select the target to which entries are applied. */
 final class TargetSettings {
   static final String TARGET = "target";
   static final String RSM = "rsm.id";
@@ -26,7 +26,7 @@ final class TargetSettings {
 
   private TargetSettings() {}
 
-  /** Adds the choice of a target, and the settings of the one that is chosen. */
+  /** Defines the {@code target} setting, and the settings of the selected target. */
   static ConfigDef define(ConfigDef def, Map<String, String> settings) {
     def.define(
         TARGET,

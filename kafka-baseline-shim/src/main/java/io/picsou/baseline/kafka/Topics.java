@@ -20,12 +20,12 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at the topic that carries the log, and creates it where that is wanted. */
+/** Validates the log's topic, and creates it if the settings allow that. */
 final class Topics implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Topics.class);
 
-  /** A new topic is not known to every broker at once. */
-  private static final long LOOK_AGAIN_MILLIS = 100;
+  /** Brokers learn of a new topic with a delay, so requests about it are retried. */
+  private static final long RETRY_BACKOFF_MILLIS = 100;
 
   private final CommonSettings settings;
   private final String topic;
@@ -35,18 +35,18 @@ final class Topics implements AutoCloseable {
   Topics(CommonSettings settings) {
     this.settings = settings;
     this.topic = settings.topic();
-    this.deadline = System.nanoTime() + settings.unreachable().toNanos();
-    int millis = (int) settings.unreachable().toMillis();
-    Map<String, Object> tuned = Map.of(AdminClientConfig.CLIENT_ID_CONFIG, "picsou-shim-admin");
-    Map<String, Object> own = Map.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, millis);
-    this.admin = Admin.create(settings.client(tuned, own));
+    this.deadline = System.nanoTime() + settings.unreachableTimeout().toNanos();
+    int millis = (int) settings.unreachableTimeout().toMillis();
+    Map<String, Object> defaults = Map.of(AdminClientConfig.CLIENT_ID_CONFIG, "picsou-shim-admin");
+    Map<String, Object> required = Map.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, millis);
+    this.admin = Admin.create(settings.client(defaults, required));
   }
 
   /**
-   * Makes sure that the topic is there and has the right number of partitions.
+   * Ensures that the topic exists and has the right number of partitions.
    *
-   * @return the largest batch that it takes, in bytes, if the cluster tells
-   * @throws ShimException if it is not so, or the cluster does not answer in time
+   * @return the topic's max.message.bytes, or empty if the user may not read it
+   * @throws ShimException if the topic is missing or wrong, or Kafka does not respond in time
    */
   static OptionalInt prepare(CommonSettings settings) throws InterruptedException {
     try (Topics topics = new Topics(settings)) {
@@ -75,16 +75,16 @@ final class Topics implements AutoCloseable {
     }
   }
 
-  /** A question about the topic. */
-  interface Look<T> {
-    KafkaFuture<T> ask();
+  /** An admin request about the topic. */
+  interface Request<T> {
+    KafkaFuture<T> send();
   }
 
-  /** Asks until a broker answers that knows the topic, or time is up. */
-  <T> T awaitKnown(Look<T> look) throws InterruptedException {
+  /** Retries a request until a broker knows the topic, or the deadline passes. */
+  <T> T awaitKnown(Request<T> request) throws InterruptedException {
     while (true) {
       try {
-        return get(look.ask());
+        return get(request.send());
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
           throw refused("be described", e);
@@ -93,7 +93,7 @@ final class Topics implements AutoCloseable {
           throw unreachable(e.getCause());
         }
       }
-      Thread.sleep(LOOK_AGAIN_MILLIS);
+      Thread.sleep(RETRY_BACKOFF_MILLIS);
     }
   }
 
@@ -161,13 +161,13 @@ final class Topics implements AutoCloseable {
     return unreachable(settings, cause);
   }
 
-  /** The error of a cluster that gives no answer. */
+  /** Returns the error for a Kafka cluster that does not respond. */
   static ShimException unreachable(CommonSettings settings, Throwable cause) {
     return new ShimException(
         "no answer from Kafka at %s within %d ms (%s): check %s and that the brokers run"
             .formatted(
                 settings.bootstrap(),
-                settings.unreachable().toMillis(),
+                settings.unreachableTimeout().toMillis(),
                 CommonSettings.UNREACHABLE,
                 CommonSettings.BOOTSTRAP),
         cause);

@@ -62,14 +62,14 @@ class OrderedReaderTest {
   }
 
   @Test
-  void goesOnWhereTheTargetIs() {
+  void resumesAfterTheLastEntryInTheTarget() {
     reader(5, Map.of());
     assertThat(consumer.position(ZERO)).isEqualTo(3);
     assertThat(consumer.position(ONE)).isEqualTo(2);
   }
 
   @Test
-  void committedOffsetsTellTheSequence() throws InterruptedException {
+  void committedOffsetsAddUpToTheSequence() throws InterruptedException {
     OrderedReader reader = reader(0, Map.of("group.id", "g", "flush.interval.ms", "0"));
     record(ZERO, 0, 1);
     record(ONE, 0, 2);
@@ -132,7 +132,7 @@ class OrderedReaderTest {
   }
 
   @Test
-  void tellsWhenTheTopicHasLostWhatTheTargetNeeds() {
+  void failsIfTheTopicNoLongerHasTheNextEntry() {
     OrderedReader reader = reader(0, Map.of());
     consumer.updateBeginningOffsets(Map.of(ZERO, 7L, ONE, 7L));
     assertThatThrownBy(reader::begin)

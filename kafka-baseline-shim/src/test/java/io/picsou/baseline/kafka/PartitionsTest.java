@@ -16,7 +16,7 @@ class PartitionsTest {
     assertThat(four.of(5)).isZero();
   }
 
-  /** The arithmetic says what counting says. */
+  /** The formulas agree with counting the entries one by one. */
   @Property
   void offsetsAreCounts(
       @ForAll @IntRange(min = 1, max = 9) int count,

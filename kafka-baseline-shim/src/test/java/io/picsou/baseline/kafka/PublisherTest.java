@@ -47,7 +47,7 @@ class PublisherTest {
   }
 
   @Test
-  void goesOnBehindWhatIsThere() throws InterruptedException {
+  void resumesAfterTheLastPublishedEntry() throws InterruptedException {
     publishAll(publisher(10, 1000));
     assertThat(producer.history()).extracting(PublisherTest::sequence).containsExactly(14L, 18L);
   }
@@ -76,7 +76,7 @@ class PublisherTest {
     assertThat(producer.history()).isEmpty();
   }
 
-  /** What follows an entry that failed must not get into the topic. */
+  /** Entries after a failed one must not reach the topic. */
   @Test
   void endsWithTheFirstEntryThatFails() throws InterruptedException {
     Publisher publisher = publisher(0, 1000);

@@ -20,7 +20,7 @@ class ReorderBufferTest {
   }
 
   /**
-   * However the partitions interleave, repeat and are paused: the log comes out, each entry once.
+   * Each entry is delivered once and in order, however the partitions interleave, repeat or pause.
    */
   @Property(tries = 300)
   void restoresTheLog(
@@ -41,7 +41,7 @@ class ReorderBufferTest {
     for (int round = 0; expected <= end; round++) {
       assertThat(round).as("stuck at entry " + expected).isLessThan(20_000);
       int p = random.nextInt(count);
-      if (next[p] <= end && !buffer.full(p)) {
+      if (next[p] <= end && !buffer.shouldPause(p)) {
         assertThat(buffer.add(p, next[p], entry(next[p]))).isTrue();
         next[p] = random.nextInt(8) == 0 ? Math.max(p + 1, next[p] - count) : next[p] + count;
       }
@@ -56,7 +56,7 @@ class ReorderBufferTest {
   }
 
   @Test
-  void tellsAGap() {
+  void detectsAGap() {
     ReorderBuffer buffer = new ReorderBuffer(new Partitions(2), 0, 1000, 1000);
     assertThat(buffer.add(0, 1, entry(1))).isTrue();
     assertThat(buffer.add(0, 5, entry(5))).isFalse();
@@ -64,7 +64,7 @@ class ReorderBufferTest {
   }
 
   @Test
-  void countsWhatIsRepeated() {
+  void countsDuplicates() {
     ReorderBuffer buffer = new ReorderBuffer(new Partitions(2), 4, 1000, 1000);
     assertThat(buffer.add(0, 3, entry(3))).isTrue();
     assertThat(buffer.add(0, 5, entry(5))).isTrue();
@@ -77,10 +77,10 @@ class ReorderBufferTest {
   void onlyThePartitionThatIsAheadIsFull() {
     ReorderBuffer buffer = new ReorderBuffer(new Partitions(2), 0, 2L * entry(1).remaining(), 1000);
     buffer.add(1, 2, entry(2));
-    assertThat(buffer.full(1)).isTrue();
-    assertThat(buffer.full(0)).isFalse();
+    assertThat(buffer.shouldPause(1)).isTrue();
+    assertThat(buffer.shouldPause(0)).isFalse();
     buffer.add(0, 1, entry(1));
     assertThat(buffer.next().last()).isEqualTo(2);
-    assertThat(buffer.roomy(1)).isTrue();
+    assertThat(buffer.canResume(1)).isTrue();
   }
 }

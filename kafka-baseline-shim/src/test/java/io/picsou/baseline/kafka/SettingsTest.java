@@ -26,7 +26,7 @@ class SettingsTest {
   }
 
   @Test
-  void whatTheShimDependsOnIsNotForOthersToSet() {
+  void requiredClientSettingsCannotBeOverridden() {
     assertThatThrownBy(() -> ProducerSettings.of(with("kafka.acks", "1")))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("kafka.acks");
@@ -34,7 +34,7 @@ class SettingsTest {
 
   /** Kafka's clients refuse a request timeout that is longer. */
   @Test
-  void requestsEndBeforeTheClusterIsGivenUp() {
+  void theRequestTimeoutDoesNotExceedTheUnreachableTimeout() {
     assertThat(ProducerSettings.of(with("unreachable.timeout.ms", "2000")).client())
         .containsEntry("request.timeout.ms", 2000);
     assertThat(ProducerSettings.of(with("unreachable.timeout.ms", "60000")).client())
@@ -50,7 +50,7 @@ class SettingsTest {
   }
 
   @Test
-  void theReplicaIsOneOfThem() {
+  void theReplicaMustBeBelowTheNumberOfReplicas() {
     assertThatThrownBy(() -> ProducerSettings.of(with("replica", "4")))
         .hasMessageContaining("below replicas");
   }

@@ -13,7 +13,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.Test;
 
-/** Nothing listens at the address: what brokers answer is given. */
+/** No broker runs. The tests supply the responses. */
 class TopicsTest {
   private static CommonSettings settings() {
     return new CommonSettings(

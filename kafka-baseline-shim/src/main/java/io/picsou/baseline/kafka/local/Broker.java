@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One broker as a process of its own, which ends with this one at the latest. */
+/** One broker process. It never outlives this process. */
 final class Broker {
   private static final long STOP_SECONDS = 30;
   private static final int OUTPUT_LINES = 20;
 
-  /** Who a broker is and where it listens. */
+  /** A broker's ID and listeners. */
   record Address(int id, String host, int port, int controllerPort) {}
 
   private final Address address;
@@ -29,7 +29,7 @@ final class Broker {
     command.addAll(List.of(BrokerMain.class.getName(), config.toString()));
   }
 
-  /** What starts a main class of this package in a place, with a broker's jars. */
+  /** Returns the command that starts a JVM with the broker's jars, without the main class. */
   static List<String> java(
       LocalKafkaOptions options, LocalKafkaOptions.Place place, List<String> jvm) {
     List<String> command = new ArrayList<>(place.command());
@@ -74,19 +74,19 @@ final class Broker {
     return process.pid();
   }
 
-  /** Ends it at once, as kill -9 does. */
+  /** Kills the broker with SIGKILL. */
   synchronized void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }
 
-  /** Asks it to end; see {@link #awaitStop}. */
+  /** Sends SIGTERM. Call {@link #awaitStop} next. */
   synchronized void requestStop() {
     if (process != null) {
       process.destroy();
     }
   }
 
-  /** Waits until it has ended, and ends it by force if that takes too long. */
+  /** Waits for the broker to exit, and kills it after a timeout. */
   synchronized void awaitStop() {
     if (process == null) {
       return;
@@ -105,7 +105,7 @@ final class Broker {
     return directory.resolve("output");
   }
 
-  /** What it has said last, for an error. */
+  /** Returns the last lines of the broker's output, for an error message. */
   String lastOutput() {
     try {
       List<String> lines = Files.readAllLines(output());

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 
-/** The files that a broker starts from. */
+/** Writes the files that a broker needs to start. */
 final class BrokerConfig {
   /** Enough for the largest entry that the shims carry by default. */
   private static final int MESSAGE_BYTES = 16 << 20;
 
-  /** Where a topic has a limit, what it keeps beyond that is some of these at most. */
+  /** Retention deletes whole segments, so a topic can exceed its size limit by a few of them. */
   private static final int SEGMENT_BYTES = 256 << 20;
 
   private BrokerConfig() {}
@@ -20,8 +20,8 @@ final class BrokerConfig {
   /**
    * Writes a broker's configuration and formats its data directory.
    *
-   * @param voters of the controllers' quorum: every broker is one
-   * @param brokers how many there are: the replication of Kafka's own topics
+   * @param voters the controller quorum, which consists of all brokers
+   * @param brokers the number of brokers, which limits the replication factors
    * @return the configuration file
    */
   static Path write(
@@ -71,11 +71,11 @@ final class BrokerConfig {
     config.put("log.segment.bytes", "" + SEGMENT_BYTES);
     config.put("log.retention.check.interval.ms", "5000");
     config.put("log.segment.delete.delay.ms", "1000");
-    // Benchmarks keep every core busy for seconds; that is no reason to take a broker for dead.
+    // Benchmarks saturate all CPUs for seconds, which must not make a broker appear dead.
     config.put("controller.quorum.fetch.timeout.ms", "6000");
     config.put("controller.quorum.election.timeout.ms", "3000");
     config.put("broker.session.timeout.ms", "18000");
-    // The system's own sizes, which grow with need; Kafka's fixed ones are smaller.
+    // Use the operating system's auto-tuned buffers. Kafka's fixed defaults are smaller.
     config.put("socket.send.buffer.bytes", "-1");
     config.put("socket.receive.buffer.bytes", "-1");
     config.put("replica.socket.receive.buffer.bytes", "-1");

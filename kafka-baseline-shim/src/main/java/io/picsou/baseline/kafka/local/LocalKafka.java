@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A Kafka cluster on this machine: brokers in KRaft mode, each a process of its own and a
- * controller as well, with new data. They end when this is closed, and also when this process ends
- * in any other way. Thread-safe.
+ * A new Kafka cluster on this machine. Each broker is a separate process in KRaft mode, and is also
+ * a controller. The brokers stop when this object is closed, or when this process exits for any
+ * reason. Thread-safe.
  */
 public final class LocalKafka implements AutoCloseable {
   private static final List<String> SMALL_JVM =
@@ -39,10 +39,10 @@ public final class LocalKafka implements AutoCloseable {
   }
 
   /**
-   * Starts a cluster and waits until every broker answers.
+   * Starts a cluster and waits until every broker responds.
    *
-   * @throws IOException if the jars are missing, a broker ends, or they take too long; nothing is
-   *     left running then
+   * @throws IOException if the jars are missing, a broker exits, or the start times out. No broker
+   *     is left running in that case
    */
   public static LocalKafka start(LocalKafkaOptions options)
       throws IOException, InterruptedException {
@@ -64,31 +64,31 @@ public final class LocalKafka implements AutoCloseable {
     }
   }
 
-  /** What clients begin with: every broker. */
+  /** Returns the value for {@code bootstrap.servers}, which lists every broker. */
   public String bootstrap() {
     return brokers.stream()
         .map(each -> each.address().host() + ":" + each.address().port())
         .collect(Collectors.joining(","));
   }
 
-  /** The process ids of the brokers that run, for their use of memory and time. */
+  /** Returns the process IDs of the running brokers, for measuring their memory and CPU use. */
   public List<Long> pids() {
     return brokers.stream().filter(Broker::isAlive).map(Broker::pid).toList();
   }
 
-  /** Ends all brokers at once, for data that nobody needs any more. */
+  /** Kills all brokers with SIGKILL, which is faster if their data is no longer needed. */
   public void kill() throws InterruptedException {
     for (Broker each : brokers) {
       each.kill();
     }
   }
 
-  /** Ends a broker at once, as kill -9 does; brokers count from 0. */
+  /** Kills one broker with SIGKILL. Brokers are numbered from 0. */
   public void kill(int broker) throws InterruptedException {
     brokers.get(broker).kill();
   }
 
-  /** Starts a broker again with the data that it has, and waits until all brokers answer. */
+  /** Restarts a broker with its data, and waits until all brokers respond. */
   public void restart(int broker) throws IOException, InterruptedException {
     brokers.get(broker).start();
     awaitReady();
@@ -109,7 +109,9 @@ public final class LocalKafka implements AutoCloseable {
     }
   }
 
-  /** Brokers that run behind a command may be out of reach for this process. */
+  /**
+   * A wrapper command may put the brokers in a network namespace that this process cannot reach.
+   */
   private Readiness readiness() throws IOException {
     LocalKafkaOptions.Place place = options.places().get(0);
     if (place.command().isEmpty()) {

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a local cluster is like.
+ * The options of a {@link LocalKafka}.
  *
- * @param libs the directory with the jars of a broker
- * @param directory where data and logs of the brokers go; made if need be, left to the caller
- * @param places where each broker runs; one broker each
- * @param jvm options of each broker's Java virtual machine
- * @param broker settings of every broker, over those that are chosen here
- * @param startTimeout how long the brokers may take until all of them answer
+ * @param libs the directory with the broker's jars
+ * @param directory the directory for the brokers' data and logs. It is created if necessary, and
+ *     the caller deletes it
+ * @param places one element per broker, which says where it runs
+ * @param jvm the JVM options of each broker
+ * @param broker settings that override the defaults of every broker
+ * @param startTimeout how long to wait until all brokers respond
  */
 public record LocalKafkaOptions(
     Path libs,
@@ -32,8 +33,8 @@ public record LocalKafkaOptions(
    * Where a broker runs.
    *
    * @param host the address that it binds and advertises
-   * @param command what stands before its command line, such as {@code ip netns exec NAME}; it has
-   *     to pass standard input and signals on
+   * @param command a prefix for its command line, such as {@code ip netns exec NAME}. It must
+   *     forward standard input and signals
    */
   public record Place(String host, List<String> command) {
     public Place {
@@ -56,8 +57,8 @@ public record LocalKafkaOptions(
   }
 
   /**
-   * Three brokers on the loopback interface, with the heap that Kafka's own start script gives
-   * them, from the jars that {@link #LIBS} names.
+   * Returns the defaults: three brokers on the loopback interface, with the same heap as in Kafka's
+   * start script, and the jars from the system property {@link #LIBS}.
    */
   public static LocalKafkaOptions in(Path directory) {
     return new LocalKafkaOptions(
@@ -74,21 +75,24 @@ public record LocalKafkaOptions(
     return new LocalKafkaOptions(otherLibs, directory, places, jvm, broker, startTimeout);
   }
 
-  /** The same with brokers in other places. */
+  /** Returns a copy with one broker in each of the given places. */
   public LocalKafkaOptions at(List<Place> others) {
     return new LocalKafkaOptions(libs, directory, others, jvm, broker, startTimeout);
   }
 
   /**
-   * The same with another heap for each broker.
+   * Returns a copy with another heap size for each broker.
    *
-   * @param size as in Java's option {@code -Xmx}
+   * @param size as in the JVM option {@code -Xmx}
    */
   public LocalKafkaOptions withHeap(String size) {
     return new LocalKafkaOptions(libs, directory, places, java(size), broker, startTimeout);
   }
 
-  /** Huge pages, as for those who host replicas; Linux alone knows the option. */
+  /**
+   * Enables huge pages, as the benchmarks do for Picsou's replicas. Only Linux JVMs know that
+   * option.
+   */
   private static List<String> java(String heap) {
     return List.of(
         "-Xmx" + heap,

@@ -2,9 +2,7 @@ package io.picsou.baseline.kafka.local;
 
 import java.io.IOException;
 
-/**
- * Ends this process with the one that started it, however that ends: standard input does so, too.
- */
+/** Halts this process when standard input closes, which happens however the parent exits. */
 final class ParentWatch {
   private ParentWatch() {}
 
@@ -20,7 +18,7 @@ final class ParentWatch {
         // Nobody writes; only the end matters.
       }
     } catch (IOException e) {
-      // As good as the end.
+      // A read error also means that the parent is gone.
     }
     Runtime.getRuntime().halt(1);
   }

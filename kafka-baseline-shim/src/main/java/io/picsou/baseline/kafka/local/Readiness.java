@@ -8,10 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Tells whether every broker of a cluster answers. */
+/** Checks whether every broker of a cluster responds. */
 interface Readiness extends AutoCloseable {
   /**
-   * @throws IOException if that cannot be found out
+   * Returns true if all brokers respond.
+   *
+   * @throws IOException if the check itself fails
    */
   boolean reached() throws IOException, InterruptedException;
 
@@ -55,7 +57,7 @@ interface Readiness extends AutoCloseable {
     }
   }
 
-  /** A process that runs {@link ReadinessMain} where the brokers can be reached. */
+  /** Asks through a {@link ReadinessMain} process that runs in the brokers' network namespace. */
   record There(Process process) implements Readiness {
     @Override
     public boolean reached() throws IOException {

@@ -9,7 +9,7 @@ final class ReadinessMain {
   private ReadinessMain() {}
 
   /**
-   * @param args what clients begin with, and how many brokers there are
+   * @param args the bootstrap servers, and the number of brokers
    */
   public static void main(String[] args) throws IOException, InterruptedException {
     ParentWatch.start();
