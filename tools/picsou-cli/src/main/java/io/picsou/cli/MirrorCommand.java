@@ -1,6 +1,10 @@
 package io.picsou.cli;
 
+import io.picsou.cli.failover.EtcdLogin;
 import io.picsou.cli.failover.RescueOptions;
+import io.picsou.cli.mirror.MirrorServer;
+import io.picsou.cli.mirror.MirrorStatus;
+import io.picsou.cli.mirror.OptionsFile;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorCheck;

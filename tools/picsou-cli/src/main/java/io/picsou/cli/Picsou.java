@@ -3,7 +3,10 @@ package io.picsou.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.picsou.cli.connect.ConnectCommand;
+import io.picsou.cli.failover.PromoteCommand;
+import io.picsou.cli.failover.RescueCommand;
 import io.picsou.cli.log.LogCommand;
+import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.status.StatusCommand;
 import java.io.PrintWriter;
 import java.util.ServiceLoader;

@@ -1,13 +1,12 @@
 package io.picsou.cli;
 
+import io.picsou.cli.process.Terminal;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
 /** A progress bar on standard error where there is a terminal, and nothing elsewhere. */
 public final class Progress implements AutoCloseable {
-  /** The launcher sets it: only the shell can tell on every Java whether there is one. */
-  private static final String TERMINAL = "picsou.terminal";
 
   private static final int INTERVAL_MILLIS = 200;
 
@@ -17,18 +16,13 @@ public final class Progress implements AutoCloseable {
     this.bar = bar;
   }
 
-  /** Whether somebody watches. */
-  static boolean onTerminal() {
-    return Boolean.getBoolean(TERMINAL);
-  }
-
   /**
    * Starts a bar.
    *
    * @param max how much there is to do; below 0 if that is not known
    */
   public static Progress start(String task, long max) {
-    if (!onTerminal()) {
+    if (!Terminal.isAttached()) {
       return new Progress(null);
     }
     return new Progress(

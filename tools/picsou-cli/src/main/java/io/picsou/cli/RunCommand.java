@@ -1,5 +1,7 @@
 package io.picsou.cli;
 
+import io.picsou.cli.process.ErrorReport;
+import io.picsou.cli.process.StopConditions;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.runner.Pipeline;

@@ -3,6 +3,7 @@ package io.picsou.cli;
 import io.picsou.baseline.kafka.local.LocalKafka;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions.Place;
+import io.picsou.cli.process.StopConditions;
 import io.picsou.cli.process.TemporaryFiles;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,6 +1,8 @@
 package io.picsou.cli;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.cli.process.ErrorReport;
+import io.picsou.cli.process.StopConditions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

@@ -2,6 +2,7 @@ package io.picsou.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.cli.mirror.MirrorStatus;
 import io.picsou.rsm.etcd.mirror.MirrorProgress;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import java.io.IOException;

@@ -1,5 +1,10 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.check.Finding;
+import io.picsou.cli.connect.check.Preflight;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RestLogin;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RestLogin;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,6 +1,8 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Role;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.time.Duration;

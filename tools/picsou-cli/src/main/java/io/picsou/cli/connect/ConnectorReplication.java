@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.Workers;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.Replication;
@@ -211,7 +214,7 @@ final class ConnectorReplication implements Replication {
   /** Starts a connector that is stopped or has failed. Returns false if it runs already. */
   static boolean start(Sites sites, ConnectMirror link, Role role, JsonNode connector)
       throws InterruptedException {
-    if (Sites.isStopped(connector)) {
+    if (Workers.isStopped(connector)) {
       sites.resume(link, role);
     } else if (!Sites.failures(Map.of(role, connector)).isEmpty()) {
       sites.restart(link, role);

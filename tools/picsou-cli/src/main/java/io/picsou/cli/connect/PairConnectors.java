@@ -1,6 +1,10 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.connect.pair.Workers;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.pair.Pair;
 import java.nio.file.Path;
 import picocli.CommandLine.Parameters;
 

@@ -1,5 +1,8 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.failover.Confirmation;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdLease;

@@ -2,6 +2,8 @@ package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Role;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,6 +1,14 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.picsou.cli.connect.check.Finding;
+import io.picsou.cli.connect.check.Negotiation;
+import io.picsou.cli.connect.check.Preflight;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.connect.pair.Workers;
 import io.picsou.cli.rest.RestLogin;
 import io.picsou.cli.status.Trace;
 import io.picsou.rsm.RsmException;
@@ -263,11 +271,5 @@ final class Sites {
           }
         });
     return failures.stream().distinct().toList();
-  }
-
-  /** Whether a connector was stopped by somebody. */
-  static boolean isStopped(JsonNode connector) {
-    String state = connector.path("status").path("connector").path("state").asText();
-    return state.equals("STOPPED") || state.equals("PAUSED");
   }
 }

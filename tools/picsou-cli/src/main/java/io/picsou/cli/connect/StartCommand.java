@@ -1,5 +1,6 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.planner.Request;

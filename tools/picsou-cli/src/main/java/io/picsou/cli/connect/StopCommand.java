@@ -1,5 +1,8 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import java.util.ArrayList;
 import java.util.HashSet;

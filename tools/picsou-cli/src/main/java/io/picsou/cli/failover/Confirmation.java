@@ -1,20 +1,17 @@
 package io.picsou.cli.failover;
 
+import io.picsou.cli.process.Terminal;
 import java.io.Console;
 import java.util.Locale;
 
 /** Asks the operator before a step that cannot be undone. */
 public final class Confirmation {
-  /** The launcher sets this property if standard error is a terminal. */
-  private static final String TERMINAL = "picsou.terminal";
 
   private Confirmation() {}
 
   /** Returns true if the operator answers yes, or if there is no terminal to ask at. */
-  @SuppressWarnings(
-      "SystemConsoleNull") // Newer versions of Java have a console without a terminal.
   public static boolean ask(String question) {
-    Console console = Boolean.getBoolean(TERMINAL) ? System.console() : null;
+    Console console = Terminal.console();
     if (console == null) {
       return true;
     }

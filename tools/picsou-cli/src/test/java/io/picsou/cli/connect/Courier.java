@@ -1,5 +1,6 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdApplier;

@@ -1,0 +1,108 @@
+package io.picsou.cli.connect.check;
+
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.Workers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A connector's settings as a Connect cluster accepts them. The REST API does not show a worker's
+ * configuration, but validation reveals its override policy and its exactly-once support. Defaults
+ * of the command that these forbid are dropped. What the pair file asks for is never dropped.
+ *
+ * @param settings what to register
+ * @param dropped the defaults that the workers forbid
+ * @param errors what the workers still refuse, by setting
+ * @param validated false if the validation endpoint cannot be reached
+ */
+public record Negotiation(
+    Map<String, String> settings,
+    Set<String> dropped,
+    Map<String, String> errors,
+    boolean validated) {
+  private static final String EXACTLY_ONCE = "exactly.once.support";
+  private static final String OVERRIDE = ".override.";
+
+  /** What the worker's own configuration must have where an override is dropped. */
+  private static final Map<String, String> REQUIRED_OF_WORKER =
+      Map.of(
+          "consumer.override.isolation.level",
+          "consumer.isolation.level=read_committed, if it has exactly-once support",
+          "producer.override.max.request.size",
+          "producer.max.request.size above the largest etcd revision (its default is 1 MB)",
+          "producer.override.batch.size",
+          "producer.batch.size no larger than the topic's max.message.bytes");
+
+  public static Negotiation with(Workers workers, ConnectMirror mirror, Role role)
+      throws InterruptedException {
+    Map<String, String> settings = new TreeMap<>(mirror.settings(role));
+    Optional<Map<String, String>> first = workers.validate(mirror.name(role), settings);
+    Map<String, String> errors = first.orElse(Map.of());
+    Set<String> dropped = new TreeSet<>(errors.keySet());
+    dropped.retainAll(settings.keySet());
+    dropped.removeIf(key -> !isOptional(key) || mirror.isSetInFile(role, key));
+    if (!dropped.isEmpty()) {
+      settings.keySet().removeAll(dropped);
+      errors = workers.validate(mirror.name(role), settings).orElse(Map.of());
+    }
+    return new Negotiation(settings, dropped, errors, first.isPresent());
+  }
+
+  private static boolean isOptional(String key) {
+    return key.contains(OVERRIDE) || key.equals(EXACTLY_ONCE);
+  }
+
+  public List<Finding> findings(ConnectMirror mirror, Role role) {
+    String side = mirror.at(role).name();
+    List<Finding> findings = new ArrayList<>();
+    errors.forEach(
+        (key, error) ->
+            findings.add(
+                Finding.error(
+                    "%s: the workers refuse %s of %s: %s%s"
+                        .formatted(side, key, mirror.name(role), error, remedy(key)))));
+    if (dropped.contains(EXACTLY_ONCE)) {
+      findings.add(
+          Finding.warning(
+              side
+                  + ": the workers have no exactly-once support. Records may repeat in the topics"
+                  + " after a restart; the sinks skip them. To avoid that, set"
+                  + " exactly.once.source.support=enabled on the workers"));
+    }
+    List<String> required =
+        dropped.stream()
+            .filter(REQUIRED_OF_WORKER::containsKey)
+            .map(REQUIRED_OF_WORKER::get)
+            .toList();
+    if (!required.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              "%s: the override policy forbids %s overrides, so the worker's own settings apply. The REST API does not show them. Make sure that each worker has %s"
+                  .formatted(
+                      side,
+                      role.isSource() ? "producer" : "consumer",
+                      String.join(", and ", required))));
+    }
+    if (!validated) {
+      findings.add(
+          Finding.unknown(
+              side
+                  + ": whether the workers accept the settings. Allow /connector-plugins at the gateway"));
+    } else if (errors.isEmpty()) {
+      findings.add(Finding.ok("%s: the workers accept %s".formatted(side, mirror.name(role))));
+    }
+    return findings;
+  }
+
+  private static String remedy(String key) {
+    return isOptional(key)
+        ? " Remove the setting from the pair file, or allow it on the workers"
+        : "";
+  }
+}

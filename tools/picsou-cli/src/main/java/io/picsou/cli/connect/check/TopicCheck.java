@@ -1,0 +1,142 @@
+package io.picsou.cli.connect.check;
+
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.Side;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * Checks the topic that a source connector writes to. Connect's REST API does not show topics, so
+ * this needs client settings for Kafka in the pair file.
+ */
+final class TopicCheck {
+  private static final int TIMEOUT_MILLIS = 15_000;
+
+  /** A value of etcd's default maximum size, 1.5 MiB, and the record around it. */
+  private static final long LARGEST_RECORD = 1_600_000;
+
+  /** The interval between two snapshots. */
+  private static final Duration LEAST_RETENTION = Duration.ofDays(1);
+
+  private final Side side;
+  private final String topic;
+  private final String setting;
+  private final Map<String, String> connector;
+
+  /**
+   * @param connector the settings that the source connector gets
+   */
+  TopicCheck(ConnectMirror mirror, Role source, Map<String, String> connector) {
+    this.side = mirror.at(source);
+    this.topic = mirror.topic(source);
+    this.setting = source.topicSetting();
+    this.connector = connector;
+  }
+
+  List<Finding> run() throws InterruptedException {
+    if (!side.settings().containsKey(setting)) {
+      return List.of(
+          Finding.unknown(
+              "%s: whether the workers may create topics. If not, create one with %s, and name it in %s.%s"
+                  .formatted(side.name(), requirements(), side.name(), setting)));
+    }
+    Map<String, Object> client = new HashMap<>(side.kafka());
+    if (client.isEmpty()) {
+      return List.of(
+          Finding.unknown(
+              about("needs %s. To check that, set %s.command.kafka.bootstrap.servers")
+                  .formatted(requirements(), side.name())));
+    }
+    client.putIfAbsent(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+    client.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+    try (Admin admin = Admin.create(client)) {
+      return describe(admin);
+    } catch (ExecutionException | KafkaException e) {
+      return List.of(failure(e.getCause() == null ? e : e.getCause()));
+    }
+  }
+
+  private Finding failure(Throwable cause) {
+    if (cause instanceof UnknownTopicOrPartitionException) {
+      return Finding.error(about("does not exist. Create it with " + requirements()));
+    }
+    return Finding.unknown(
+        about("cannot be described (" + cause.getMessage() + "). It needs " + requirements()));
+  }
+
+  private List<Finding> describe(Admin admin) throws ExecutionException, InterruptedException {
+    int partitions =
+        admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().size();
+    if (partitions != side.replicas()) {
+      return List.of(
+          Finding.error(
+              about("has %d partitions, but needs one for each etcd member. Create it with %s")
+                  .formatted(partitions, requirements())));
+    }
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    Config config = admin.describeConfigs(List.of(resource)).all().get().get(resource);
+    Map<String, String> values = new HashMap<>();
+    for (ConfigEntry entry : config.entries()) {
+      values.put(entry.name(), entry.value());
+    }
+    return judge(values);
+  }
+
+  /** Checks the topic's configuration. */
+  List<Finding> judge(Map<String, String> config) {
+    List<Finding> findings = new ArrayList<>();
+    if (config.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains("compact")) {
+      findings.add(
+          Finding.error(about("is compacted, which loses entries. Set cleanup.policy=delete")));
+    }
+    long limit = number(config, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Long.MAX_VALUE);
+    long batch = number(connector, "producer.override.batch.size", 0);
+    if (limit < batch) {
+      findings.add(
+          Finding.error(
+              about("has max.message.bytes=%d. Raise it, or lower producer.override.batch.size=%d")
+                  .formatted(limit, batch)));
+    } else if (limit < LARGEST_RECORD) {
+      findings.add(
+          Finding.warning(
+              about("has max.message.bytes=%d, so a larger etcd revision fails the task. Raise it")
+                  .formatted(limit)));
+    }
+    long retention = number(config, TopicConfig.RETENTION_MS_CONFIG, -1);
+    if (retention >= 0 && retention < LEAST_RETENTION.toMillis()) {
+      findings.add(
+          Finding.warning(
+              about(
+                      "has retention.ms=%d. Keep it above etcd.snapshot.interval.ms, by default a day")
+                  .formatted(retention)));
+    }
+    return findings.isEmpty() ? List.of(Finding.ok(about("is suitable"))) : findings;
+  }
+
+  private static long number(Map<String, String> settings, String key, long otherwise) {
+    String value = settings.get(key);
+    return value != null && value.matches("-?\\d{1,18}") ? Long.parseLong(value) : otherwise;
+  }
+
+  private String about(String text) {
+    return side.name() + ": topic " + topic + " " + text;
+  }
+
+  private String requirements() {
+    return "partitions=%d, cleanup.policy=delete, retention.ms=604800000, max.message.bytes=16777216"
+        .formatted(side.replicas());
+  }
+}

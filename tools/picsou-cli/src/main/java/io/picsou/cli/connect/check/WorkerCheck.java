@@ -1,0 +1,120 @@
+package io.picsou.cli.connect.check;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.connect.pair.Workers;
+import io.picsou.cli.rest.ConnectClient;
+import io.picsou.cli.rest.ConnectClient.Request;
+import io.picsou.cli.rest.RestResponse;
+import io.picsou.cli.rest.UnreachableException;
+import io.picsou.cli.rest.WorkerAddress;
+import io.picsou.connect.config.PluginVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Checks the Kafka version and the plugins of each worker of a side. A task may run on any. */
+final class WorkerCheck {
+  private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4}).*");
+
+  private final Side side;
+  private final List<Finding> findings = new ArrayList<>();
+  private final Set<String> kafkaClusters = new TreeSet<>();
+
+  WorkerCheck(Side side, Workers workers) throws InterruptedException {
+    this.side = side;
+    for (WorkerAddress address : side.addresses()) {
+      check(side.name() + ": worker " + address, workers.clientOf(List.of(address)));
+    }
+    if (kafkaClusters.size() > 1) {
+      findings.add(
+          Finding.error(
+              "%s: the workers use different Kafka clusters %s. List one Connect cluster in %s.workers"
+                  .formatted(side.name(), kafkaClusters, side.name())));
+    }
+  }
+
+  List<Finding> findings() {
+    return findings;
+  }
+
+  /** Whether both sides are known to use the same Kafka cluster. */
+  boolean sharesKafkaWith(WorkerCheck other) {
+    return !kafkaClusters.isEmpty() && kafkaClusters.equals(other.kafkaClusters);
+  }
+
+  private void check(String worker, ConnectClient client) throws InterruptedException {
+    try {
+      checkVersion(worker, client.send(Request.get("/")).json());
+      RestResponse plugins = client.send(Request.get("/connector-plugins"));
+      if (plugins.json().isArray()) {
+        checkPlugins(worker, plugins.json());
+      } else {
+        findings.add(Finding.unknown(worker + " does not list its plugins: " + plugins.error()));
+      }
+    } catch (UnreachableException e) {
+      findings.add(
+          Finding.warning(
+              "%s is unreachable (%s). Start it, or correct %s.workers"
+                  .formatted(worker, e.getMessage(), side.name())));
+    }
+  }
+
+  private void checkVersion(String worker, JsonNode about) {
+    if (about.hasNonNull("kafka_cluster_id")) {
+      kafkaClusters.add(about.get("kafka_cluster_id").asText());
+    }
+    String text = about.path("version").asText();
+    Matcher version = VERSION.matcher(text);
+    if (!version.matches()) {
+      findings.add(Finding.unknown(worker + " does not report its version. It needs Kafka 3.7"));
+    } else if (isTooOld(Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)))) {
+      findings.add(
+          Finding.error("%s runs Kafka %s. Upgrade it to 3.7 or later".formatted(worker, text)));
+    } else {
+      findings.add(Finding.ok(worker + " runs Kafka " + text));
+    }
+  }
+
+  /**
+   * Before Kafka 3.7 a connector cannot be created STOPPED. Confluent Platform reports its own
+   * versions, from 5.0 on, of which 7.7 contains Kafka 3.7.
+   */
+  private static boolean isTooOld(int major, int minor) {
+    return major < 3 || ((major == 3 || major == 7) && minor < 7);
+  }
+
+  private void checkPlugins(String worker, JsonNode plugins) {
+    Set<String> versions = new TreeSet<>();
+    Set<String> missing = new TreeSet<>();
+    for (Role role : Role.values()) {
+      boolean found = false;
+      for (JsonNode plugin : plugins) {
+        if (plugin.path("class").asText().equals(role.type())) {
+          found = true;
+          versions.add(plugin.path("version").asText());
+        }
+      }
+      if (!found) {
+        missing.add(role.isSource() ? "picsou-connect-source" : "picsou-connect-sink");
+      }
+    }
+    if (!missing.isEmpty()) {
+      findings.add(
+          Finding.error(
+              "%s lacks the plugin %s. Unpack its archive into plugin.path and restart the worker"
+                  .formatted(worker, String.join(" and ", missing))));
+    } else if (versions.equals(Set.of(PluginVersion.current()))) {
+      findings.add(Finding.ok(worker + " has the plugins, version " + PluginVersion.current()));
+    } else {
+      findings.add(
+          Finding.warning(
+              "%s has the plugins in version %s, and this command is %s. Install the same version"
+                  .formatted(worker, String.join(" and ", versions), PluginVersion.current())));
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package io.picsou.cli.connect.pair;
+
+import io.picsou.connect.config.RecordSettings;
+import io.picsou.rsm.etcd.EtcdConfig;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The four connectors that copy one side's keys to the other. Each start from the beginning has an
+ * id, so that nothing old is read: it is in the names of the link and of both topics. Immutable.
+ *
+ * @param id of this start, such as a-to-b-20260131-235959-3fa2c1
+ * @param baseRevision of the copied cluster, behind which to begin; 0 for its whole history
+ * @param replace whether the keys of the other cluster may change that the mirror did not write
+ */
+public record ConnectMirror(
+    Pair pair, Side from, Side to, String id, long baseRevision, boolean replace) {
+  public static final String LINK = "picsou.link.id";
+
+  /**
+   * With a snapshot each day, a week is enough for any new target. A worker's producer waits for
+   * each batch, so batches are just below 1,000,000 bytes, a common limit. The system sizes socket
+   * buffers better than Kafka's fixed defaults do.
+   */
+  private static final Map<String, String> SOURCE =
+      Map.of(
+          "exactly.once.support", "required",
+          "producer.override.max.request.size", "16777216",
+          "producer.override.batch.size", "990000",
+          "producer.override.linger.ms", "5",
+          "producer.override.send.buffer.bytes", "-1",
+          "topic.creation.default.replication.factor", "-1",
+          "topic.creation.default.cleanup.policy", "delete",
+          "topic.creation.default.retention.ms", "604800000",
+          "topic.creation.default.max.message.bytes", "16777216");
+
+  private static final String SNAPSHOT_INTERVAL_MILLIS = "86400000";
+
+  private static final Map<String, String> SINK =
+      Map.of(
+          "consumer.override.isolation.level", "read_committed",
+          "consumer.override.max.partition.fetch.bytes", "16777216",
+          "consumer.override.max.poll.records", "5000",
+          "consumer.override.receive.buffer.bytes", "-1",
+          "consumer.override.allow.auto.create.topics", "false",
+          "consumer.override.partition.assignment.strategy",
+              "org.apache.kafka.clients.consumer.CooperativeStickyAssignor",
+          "consumer.override.session.timeout.ms", "10000");
+
+  private static final Map<String, String> CONVERTERS =
+      Map.of(
+          "key.converter", "org.apache.kafka.connect.converters.ByteArrayConverter",
+          "value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter",
+          "header.converter", "org.apache.kafka.connect.storage.StringConverter");
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+
+  /** A mirror that begins now. */
+  public static ConnectMirror anew(Pair pair, Side from, Side to, boolean replace) {
+    String id =
+        title(from, to)
+            + "-"
+            + TIME.format(Instant.now())
+            + "-%06x".formatted(RANDOM.nextInt(1 << 24));
+    return new ConnectMirror(pair, from, to, id, 0, replace);
+  }
+
+  private static String title(Side from, Side to) {
+    return from.name() + "-to-" + to.name();
+  }
+
+  /** The same from a revision on. */
+  public ConnectMirror behind(long revision) {
+    return new ConnectMirror(pair, from, to, id, revision, replace);
+  }
+
+  /** The name of a connector, which stays the same for ever. */
+  public String name(Role role) {
+    return title(from, to) + "-" + role;
+  }
+
+  /** Where a connector is. */
+  public Side at(Role role) {
+    return role.reads() ? from : to;
+  }
+
+  /** The settings of a connector. */
+  public Map<String, String> settings(Role role) {
+    Side at = at(role);
+    Map<String, String> settings = new TreeMap<>(CONVERTERS);
+    settings.putAll(role.isSource() ? SOURCE : SINK);
+    settings.put("connector.class", role.type());
+    settings.put("tasks.max", Integer.toString(at.replicas()));
+    settings.put(role.isSource() ? "topic" : "topics", topic(role));
+    if (at.settings().containsKey(role.topicSetting())) {
+      settings.put(RecordSettings.LINK_ID, id);
+    }
+    if (role.isSource()) {
+      settings.put("topic.creation.default.partitions", Integer.toString(at.replicas()));
+    }
+    settings.putAll(role.usesEtcd() ? etcd(role) : link(role));
+    putTaken(role, pair.common(), settings);
+    putTaken(role, at.settings(), settings);
+    // An empty value in the pair file removes one of Connect's own settings.
+    settings.entrySet().removeIf(each -> each.getValue().isEmpty() && !role.defines(each.getKey()));
+    return settings;
+  }
+
+  /** The topic of a connector. One that the pair file names outlives the link. */
+  public String topic(Role role) {
+    String generated = id + (role.reads() ? "-sent" : "-received");
+    return at(role).settings().getOrDefault(role.topicSetting(), generated);
+  }
+
+  /** Whether the pair file has a setting for a connector. */
+  public boolean isSetInFile(Role role, String key) {
+    return at(role).settings().containsKey(key) || pair.common().containsKey(key);
+  }
+
+  private static void putTaken(Role role, Map<String, String> given, Map<String, String> to) {
+    given.entrySet().stream()
+        .filter(each -> role.takes(each.getKey()) && !each.getKey().equals(Side.PLACES))
+        .forEach(each -> to.put(each.getKey(), each.getValue()));
+  }
+
+  private Map<String, String> etcd(Role role) {
+    Map<String, String> settings = new HashMap<>(Map.of("rsm.id", from.name()));
+    if (!role.isSource()) {
+      settings.put(EtcdConfig.FOREIGN_KEYS, replace ? "replace" : "fail");
+      return settings;
+    }
+    // Only one direction runs at a time, so all keys are this side's own.
+    settings.put(EtcdConfig.FORWARD_APPLIED, "true");
+    settings.put(EtcdConfig.SNAPSHOT_INTERVAL, SNAPSHOT_INTERVAL_MILLIS);
+    for (String setting : List.of(EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE)) {
+      if (!scope(setting).isEmpty()) {
+        settings.put(setting, scope(setting));
+      }
+    }
+    if (baseRevision > 0) {
+      settings.put(EtcdConfig.BASE_REVISION, Long.toString(baseRevision));
+    }
+    return settings;
+  }
+
+  private Map<String, String> link(Role role) {
+    Map<String, String> settings =
+        new HashMap<>(
+            Map.of(
+                LINK,
+                id,
+                "picsou.sending.cluster",
+                from.name(),
+                "picsou.sending.replicas",
+                replicas(from),
+                "picsou.receiving.cluster",
+                to.name(),
+                "picsou.receiving.replicas",
+                replicas(to),
+                Side.PLACES,
+                to.places()));
+    if (role.isSource()) {
+      settings.put("picsou.listen", "0.0.0.0:7100-7109");
+    }
+    return settings;
+  }
+
+  /** The beginnings of the keys that are copied; all are if there is none. */
+  public List<String> prefixes() {
+    return list(EtcdConfig.INCLUDE);
+  }
+
+  /** The beginnings of keys that are not copied. */
+  public List<String> excluded() {
+    return list(EtcdConfig.EXCLUDE);
+  }
+
+  private List<String> list(String setting) {
+    return Side.items(scope(setting));
+  }
+
+  /** The prefixes of one side also apply to the way back, which would otherwise delete keys. */
+  private String scope(String setting) {
+    String ofOtherSide = to.settings().getOrDefault(setting, "");
+    return from.settings().getOrDefault(setting, pair.common().getOrDefault(setting, ofOtherSide));
+  }
+
+  private static String replicas(Side side) {
+    return IntStream.range(0, side.replicas())
+        .mapToObj(Integer::toString)
+        .collect(Collectors.joining(","));
+  }
+
+  @Override
+  public String toString() {
+    return from.name() + " to " + to.name();
+  }
+}

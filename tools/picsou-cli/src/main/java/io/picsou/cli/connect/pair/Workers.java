@@ -1,0 +1,253 @@
+package io.picsou.cli.connect.pair;
+
+import static io.picsou.cli.rest.ConnectClient.connectorPath;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.picsou.cli.rest.ConnectClient;
+import io.picsou.cli.rest.ConnectClient.Request;
+import io.picsou.cli.rest.RestResponse;
+import io.picsou.cli.rest.RestSecurity;
+import io.picsou.cli.rest.UnreachableException;
+import io.picsou.cli.rest.WorkerAddress;
+import io.picsou.rsm.RsmException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The operations on connectors that the commands need, at the Connect cluster of one side. */
+public final class Workers {
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+  /** How long a rebalance may take, as after the loss of a worker. */
+  private static final Duration REBALANCE_TIMEOUT = Duration.ofMinutes(2);
+
+  /** Validation does not wait for a rebalance, so an error that lasts is permanent. */
+  private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final Side side;
+  private final RestSecurity defaults;
+  private final Consumer<String> out;
+  private ConnectClient client;
+
+  /**
+   * @param defaults the credentials of the command line
+   */
+  public Workers(Side side, RestSecurity defaults, Consumer<String> out) {
+    this.side = side;
+    this.defaults = defaults;
+    this.out = out;
+  }
+
+  /**
+   * All connectors by name, each with its info and status. It takes two requests, because Connect
+   * omits a connector that has no status yet from a list that expands the status.
+   */
+  public Map<String, JsonNode> connectors() throws InterruptedException {
+    JsonNode infos = get("/connectors?expand=info");
+    JsonNode statuses = get("/connectors?expand=status");
+    Map<String, JsonNode> connectors = new TreeMap<>();
+    for (Map.Entry<String, JsonNode> each : infos.properties()) {
+      String name = each.getKey();
+      JsonNode status = statuses.path(name).path("status");
+      ObjectNode connector = JSON.createObjectNode();
+      connector.set("info", each.getValue().path("info"));
+      connector.set("status", status.isObject() ? status : unassigned(name));
+      connectors.put(name, connector);
+    }
+    return connectors;
+  }
+
+  private static JsonNode unassigned(String name) {
+    return JSON.valueToTree(
+        Map.of("name", name, "connector", Map.of("state", "UNASSIGNED"), "tasks", List.of()));
+  }
+
+  /**
+   * The errors that the workers find in a connector's settings, by setting. Absent if a gateway
+   * does not route validation requests.
+   */
+  public Optional<Map<String, String>> validate(String name, Map<String, String> settings)
+      throws InterruptedException {
+    ObjectNode named = JSON.<ObjectNode>valueToTree(settings).put("name", name);
+    String path = "/connector-plugins/" + settings.get("connector.class") + "/config/validate";
+    Request request = new Request("PUT", path, named);
+    RestResponse response = send(request, VALIDATION_TIMEOUT);
+    if (response.status() == RestResponse.NOT_FOUND) {
+      return Optional.empty();
+    }
+    Map<String, String> errors = new TreeMap<>();
+    for (JsonNode config : json(request, response).path("configs")) {
+      JsonNode value = config.path("value");
+      for (JsonNode error : value.path("errors")) {
+        errors.putIfAbsent(value.path("name").asText(), Secrets.redact(error.asText(), settings));
+      }
+    }
+    return Optional.of(errors);
+  }
+
+  /** The committed offsets of a connector. */
+  public JsonNode offsets(String name) throws InterruptedException {
+    return get(connectorPath(name) + "/offsets").path("offsets");
+  }
+
+  /** Whether a connector in what {@link #connectors} returned has exactly these settings. */
+  public static boolean hasSettings(JsonNode connector, Map<String, String> wanted) {
+    Map<String, String> settings = settings(connector);
+    settings.remove("name");
+    return settings.equals(wanted);
+  }
+
+  /** Whether a connector is stopped or absent, and none of its tasks is still running. */
+  public boolean isAtRest(String name) throws InterruptedException {
+    JsonNode connector = connectors().get(name);
+    return connector == null
+        || (isStopped(connector) && connector.path("status").path("tasks").isEmpty());
+  }
+
+  /** Returns true if a connector from {@link #connectors} is stopped or paused. */
+  public static boolean isStopped(JsonNode connector) {
+    String state = connector.path("status").path("connector").path("state").asText();
+    return state.equals("STOPPED") || state.equals("PAUSED");
+  }
+
+  /** The settings of a connector in what {@link #connectors} returned. */
+  public static Map<String, String> settings(JsonNode connector) {
+    return JSON.convertValue(
+        connector.path("info").path("config"), new TypeReference<TreeMap<String, String>>() {});
+  }
+
+  /** Creates a connector in the state STOPPED. */
+  public void create(String name, Map<String, String> settings) throws InterruptedException {
+    Object body = Map.of("name", name, "config", settings, "initial_state", "STOPPED");
+    Request request = new Request("POST", "/connectors", JSON.valueToTree(body));
+    RestResponse response = send(request, REBALANCE_TIMEOUT);
+    if (!existsAlready(response)) {
+      requireSuccess(request, response);
+      return;
+    }
+    // That is a success only if this very request arrived twice.
+    JsonNode existing = connectors().get(name);
+    if (existing == null || !hasSettings(existing, settings)) {
+      throw RsmException.fatal(
+          "connector %s already exists at %s with other settings. Run this command again"
+              .formatted(name, side.name()));
+    }
+  }
+
+  public void change(String name, Map<String, String> settings) throws InterruptedException {
+    apply(new Request("PUT", connectorPath(name) + "/config", JSON.valueToTree(settings)));
+  }
+
+  /** Stops the connector's tasks. It keeps its offsets. */
+  public void stop(String name) throws InterruptedException {
+    apply("PUT", name, "/stop");
+  }
+
+  public void resume(String name) throws InterruptedException {
+    apply("PUT", name, "/resume");
+  }
+
+  /** Restarts a connector and its tasks, or only those that have failed. */
+  public void restart(String name, boolean onlyFailed) throws InterruptedException {
+    apply("POST", name, "/restart?includeTasks=true&onlyFailed=" + onlyFailed);
+  }
+
+  /** Resets the offsets of a stopped connector. */
+  public void resetOffsets(String name) throws InterruptedException {
+    apply("DELETE", name, "/offsets");
+  }
+
+  public void remove(String name) throws InterruptedException {
+    apply("DELETE", name, "");
+  }
+
+  /** A client for some of the side's workers. */
+  public ConnectClient clientOf(List<WorkerAddress> addresses) {
+    return new ConnectClient(addresses, side.restSecurity().orElse(defaults), REQUEST_TIMEOUT);
+  }
+
+  private void apply(String method, String name, String action) throws InterruptedException {
+    apply(new Request(method, connectorPath(name) + action, null));
+  }
+
+  private void apply(Request request) throws InterruptedException {
+    RestResponse response = send(request, REBALANCE_TIMEOUT);
+    // A request whose response was lost arrives twice.
+    if (response.status() != RestResponse.NOT_FOUND || !request.method().equals("DELETE")) {
+      requireSuccess(request, response);
+    }
+  }
+
+  private JsonNode get(String path) throws InterruptedException {
+    Request request = Request.get(path);
+    return json(request, send(request, REBALANCE_TIMEOUT));
+  }
+
+  private JsonNode json(Request request, RestResponse response) {
+    requireSuccess(request, response);
+    JsonNode json = response.json();
+    if (!json.isObject()) {
+      throw RsmException.fatal(
+          "the response to %s is not Kafka Connect's. Check %s.workers"
+              .formatted(request, side.name()));
+    }
+    return json;
+  }
+
+  private void requireSuccess(Request request, RestResponse response) {
+    if (!response.isSuccess()) {
+      throw RsmException.fatal(
+          "the workers of %s refuse %s: %s"
+              .formatted(side.name(), request, redact(response.error(), request)));
+    }
+  }
+
+  /** Workers quote settings in their errors. */
+  private static String redact(String error, Request request) {
+    if (request.body() == null) {
+      return error;
+    }
+    JsonNode config = request.body().has("config") ? request.body().get("config") : request.body();
+    return Secrets.redact(
+        error, JSON.convertValue(config, new TypeReference<Map<String, String>>() {}));
+  }
+
+  private RestResponse send(Request request, Duration limit) throws InterruptedException {
+    if (client == null) {
+      client = clientOf(side.addresses());
+    }
+    try {
+      return client.retry(
+          request,
+          limit,
+          Workers::isTemporary,
+          reason ->
+              out.accept(
+                  "  waiting for the workers of %s: %s"
+                      .formatted(side.name(), redact(reason, request))));
+    } catch (UnreachableException e) {
+      throw new RsmException(
+          "no worker of %s answers (%s)".formatted(side.name(), e.getMessage()), true, null);
+    }
+  }
+
+  /** Whether the cluster is rebalancing, or the tasks of a stopped connector still run. */
+  private static boolean isTemporary(RestResponse response) {
+    return !response.isSuccess()
+        && ((response.status() == RestResponse.CONFLICT && !existsAlready(response))
+            || response.isServerError()
+            || response.body().contains("STOPPED state"));
+  }
+
+  private static boolean existsAlready(RestResponse response) {
+    return response.status() == RestResponse.CONFLICT && response.body().contains("already exists");
+  }
+}

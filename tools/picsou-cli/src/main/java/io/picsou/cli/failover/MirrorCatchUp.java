@@ -1,0 +1,101 @@
+package io.picsou.cli.failover;
+
+import io.picsou.rsm.etcd.EtcdLease;
+import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.failover.Site;
+import io.picsou.rsm.etcd.internal.failover.Standbys;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.mirror.Mirror;
+import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import io.picsou.rsm.etcd.mirror.MirrorOptions;
+import io.picsou.rsm.etcd.mirror.MirrorProgress;
+import io.picsou.rsm.etcd.mirror.MirrorSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** Lets a promotion copy the last writes itself if no instance of the standby's mirror runs. */
+final class MirrorCatchUp implements Replication {
+  private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(15);
+
+  private final Site standby;
+  private final MirrorEnd target;
+  private final Duration timeout;
+  private final Consumer<String> out;
+
+  /** Null if the primary is lost. */
+  private final MirrorSettings settings;
+
+  private volatile Mirror running;
+  private long position;
+  private long movedNanos;
+
+  /**
+   * @param primary null if it is lost; then {@code source} is null too
+   * @param timeout how long the mirror may make no progress
+   */
+  MirrorCatchUp(
+      Site standby,
+      Site primary,
+      MirrorEnd target,
+      MirrorEnd source,
+      Duration timeout,
+      Consumer<String> out) {
+    this.standby = standby;
+    this.target = target;
+    this.timeout = timeout;
+    this.out = out;
+    this.settings =
+        primary == null
+            ? null
+            : new MirrorSettings(
+                source,
+                target,
+                primary.root().toStringUtf8(),
+                standby.root().toStringUtf8(),
+                false);
+  }
+
+  @Override
+  public boolean advance() throws InterruptedException {
+    if (!isActive()) {
+      MirrorOptions options = new MirrorOptions(Path.of(""), 0, true);
+      try (Mirror mirror = new Mirror(settings, options, this::hasStalled, out)) {
+        follow(mirror);
+        mirror.run(true);
+      }
+    }
+    return true;
+  }
+
+  private synchronized void follow(Mirror mirror) {
+    movedNanos = System.nanoTime();
+    running = mirror;
+  }
+
+  /** A mirror waits for an unreachable cluster without a limit, but a promotion must not. */
+  private synchronized boolean hasStalled() {
+    if (running == null) {
+      return false;
+    }
+    MirrorProgress progress = running.progress();
+    long now = progress.revision() + progress.compared();
+    if (now != position) {
+      position = now;
+      movedNanos = System.nanoTime();
+    }
+    return System.nanoTime() - movedNanos > timeout.toNanos();
+  }
+
+  @Override
+  public boolean beginDrain() throws InterruptedException {
+    return isActive();
+  }
+
+  private boolean isActive() throws InterruptedException {
+    MirrorCheckpoint mark = Standbys.mark(standby);
+    try (EtcdLease leases = new EtcdLease(target.config(), LEASE_TIMEOUT)) {
+      return mark != null && leases.lives(mark.lease());
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package io.picsou.cli.failover;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.failover.Operator;
+import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.failover.Site;
+import io.picsou.rsm.etcd.internal.failover.Standbys;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import io.picsou.runner.InvalidConfigurationException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.config.ConfigException;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code picsou promote}: makes a standby the primary. */
+@Command(
+    name = "promote",
+    description = {
+      "Makes a standby etcd cluster the primary, so that clients may write to it.",
+      "It works for a standby of picsou mirror and of connectors, and fences both: they cannot write"
+          + " to the cluster again. Repeat the command if it is interrupted.",
+      "The --dest-* options log in to the standby. With --lost, the options without dest- do so too."
+    })
+public final class PromoteCommand implements Callable<Integer>, Operator {
+  private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(15);
+
+  @Parameters(
+      index = "0",
+      paramLabel = "STANDBY",
+      description = "Client addresses of the standby's members, separated by commas.")
+  private String standby;
+
+  @ArgGroup(multiplicity = "1")
+  private Mode mode;
+
+  private static final class Mode {
+    @Option(
+        names = "--source",
+        paramLabel = "PRIMARY",
+        description =
+            "Client addresses of the current primary. Waits until its clients have stopped and the"
+                + " standby has all their writes.")
+    private String source;
+
+    @Option(
+        names = "--lost",
+        description = "The primary is lost. Promote the standby with what it has received.")
+    @SuppressWarnings("UnusedVariable") // It is the alternative to --source.
+    private boolean lost;
+  }
+
+  @Option(
+      names = "--allow-incomplete",
+      description = "With --lost: promote the standby even if its copy is incomplete.")
+  private boolean allowIncomplete;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description =
+          "Promote only the replication that writes these keys of the standby. For connectors that"
+              + " were registered by hand, repeat it for each of etcd.include.prefixes."
+              + " Default: all")
+  private List<String> prefixes = new ArrayList<>();
+
+  @Option(
+      names = "--applied-prefix",
+      paramLabel = "PREFIX",
+      defaultValue = EtcdConfig.DEFAULT_APPLIED_PREFIX,
+      description = "The connectors' etcd.applied.prefix. Default: ${DEFAULT-VALUE}")
+  private String appliedPrefix;
+
+  @Option(
+      names = "--give-up",
+      paramLabel = "SECONDS",
+      defaultValue = "120",
+      description = "The longest time to wait without any progress. Default: ${DEFAULT-VALUE}")
+  private long timeoutSeconds;
+
+  @Option(names = "--dry-run", description = "Print what the command would do, and change nothing.")
+  private boolean dryRun;
+
+  @Mixin private EtcdLogin.Source sourceLogin;
+  @Mixin private EtcdLogin.Target targetLogin;
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    boolean planned = mode.source != null;
+    if (planned && allowIncomplete) {
+      throw new ParameterException(spec.commandLine(), "--allow-incomplete needs --lost");
+    }
+    EtcdLogin login = !planned && !targetLogin.isGiven() ? sourceLogin : targetLogin;
+    MirrorEnd to = connect(login, "STANDBY", standby);
+    MirrorEnd from = planned ? connect(sourceLogin, "--source", mode.source) : null;
+    try (EtcdRequests target = new EtcdRequests(to.config(), ETCD_TIMEOUT);
+        EtcdRequests source = planned ? new EtcdRequests(from.config(), ETCD_TIMEOUT) : null) {
+      Standbys standbys = new Standbys(standby, target, to.config(), to.addresses());
+      List<Site> ranges = select(standbys);
+      List<Executor> executors = new ArrayList<>();
+      for (Site range : ranges) {
+        executors.add(executor(range, to, from, source));
+      }
+      promote(executors, planned ? new Request.Switch() : new Request.PromoteLost(allowIncomplete));
+      if (!planned && !dryRun && ranges.stream().anyMatch(range -> !range.isMirror())) {
+        say(
+            "If the sink was stopped or had failed, its topic may hold entries that were not"
+                + " applied. picsou connect failover --lost applies those before it promotes.");
+      }
+      return ExitCode.OK;
+    } catch (ConfigException e) {
+      throw new InvalidConfigurationException(List.of(e.getMessage()));
+    }
+  }
+
+  private MirrorEnd connect(EtcdLogin login, String label, String addresses) {
+    MirrorEnd end = login.connect(label, addresses);
+    Map<String, String> settings = new HashMap<>(end.settings());
+    settings.put(EtcdConfig.APPLIED_PREFIX, appliedPrefix);
+    return new MirrorEnd(settings, end.names());
+  }
+
+  private List<Site> select(Standbys standbys) throws InterruptedException {
+    Scope wanted = Scope.of(prefixes, List.of());
+    List<Site> ranges = standbys.find(wanted);
+    if (ranges.isEmpty()) {
+      throw RsmException.fatal(
+          "%s is not a standby for %s: this user sees no checkpoint and no role record there."
+              .formatted(standby, wanted));
+    }
+    for (Site range : ranges) {
+      if (!wanted.contains(range.scope())) {
+        throw RsmException.fatal(
+            "%s replicates %s as one, so --prefix cannot promote only a part of them."
+                .formatted(standby, range.scope()));
+      }
+    }
+    return ranges;
+  }
+
+  private Executor executor(Site range, MirrorEnd to, MirrorEnd from, EtcdRequests source)
+      throws InterruptedException {
+    Site primary = null;
+    if (from != null && range.isMirror()) {
+      ByteString prefix = Standbys.sourcePrefix(range);
+      primary = Site.ofMirror(mode.source, source, from.config(), from.addresses(), prefix);
+    } else if (from != null) {
+      primary = range.peerOfSink(mode.source, source, from.config(), from.addresses());
+    }
+    Duration timeout = Duration.ofSeconds(timeoutSeconds);
+    Replication replication =
+        range.isMirror()
+            ? new MirrorCatchUp(range, primary, to, from, timeout, this::say)
+            : new Replication() {};
+    return new Executor(primary, range, replication, this, null, timeout);
+  }
+
+  /** A refusal for one range must come before any other range is changed. */
+  private void promote(List<Executor> executors, Request request) throws InterruptedException {
+    if (executors.size() > 1) {
+      for (Executor each : executors) {
+        each.check(request);
+      }
+    }
+    for (Executor each : executors) {
+      if (!(dryRun ? each.dryRun(request) : each.run(request))) {
+        say("%s is the primary already; clients may write to it.".formatted(standby));
+      }
+    }
+  }
+
+  @Override
+  public void say(String line) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(line);
+    out.flush();
+  }
+
+  @Override
+  public boolean confirm(String question) {
+    return Confirmation.ask(question);
+  }
+}

@@ -1,0 +1,89 @@
+package io.picsou.cli.mirror;
+
+import io.picsou.cli.mirror.ProbeServer.Response;
+import io.picsou.rsm.etcd.mirror.MirrorProgress;
+import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
+import io.picsou.runner.InvalidConfigurationException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Serves a mirror's state at the paths that etcd uses: /livez, /readyz and /metrics. */
+public final class MirrorServer implements AutoCloseable {
+  private static final Pattern ADDRESS =
+      Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:]+]):([0-9]{1,5})");
+  private static final int LAST_PORT = 65_535;
+  private static final int OK = 200;
+  private static final int UNAVAILABLE = 503;
+  private static final String TEXT = "text/plain; charset=utf-8";
+
+  private final String host;
+  private final ProbeServer server;
+
+  private MirrorServer(InetSocketAddress address, Supplier<MirrorProgress> progress)
+      throws IOException {
+    host = address.getHostString();
+    server =
+        new ProbeServer(
+            address,
+            Map.of(
+                "/livez", () -> new Response(OK, TEXT, "ok\n"),
+                "/readyz", () -> readiness(progress.get()),
+                "/metrics", () -> metrics(progress.get())));
+  }
+
+  /**
+   * Starts the server.
+   *
+   * @param listen the host and port that the user gave; null for no server
+   * @return null if there is none
+   * @throws InvalidConfigurationException if the address cannot be bound
+   */
+  public static MirrorServer start(String listen, Supplier<MirrorProgress> progress) {
+    if (listen == null) {
+      return null;
+    }
+    Matcher form = ADDRESS.matcher(listen);
+    if (!form.matches() || Integer.parseInt(form.group(2)) > LAST_PORT) {
+      throw invalid("--listen: '" + listen + "' is not an address such as 0.0.0.0:7180");
+    }
+    try {
+      int port = Integer.parseInt(form.group(2));
+      return new MirrorServer(new InetSocketAddress(form.group(1), port), progress);
+    } catch (IOException e) {
+      throw invalid("--listen: cannot listen on " + listen + ": " + e.getMessage());
+    }
+  }
+
+  private static InvalidConfigurationException invalid(String problem) {
+    return new InvalidConfigurationException(List.of(problem));
+  }
+
+  /** Where it listens, as host:port. */
+  public String address() {
+    return host + ":" + server.port();
+  }
+
+  private static Response readiness(MirrorProgress now) {
+    String text = MirrorStatus.state(now) + MirrorStatus.outage(now) + "\n";
+    return new Response(isReady(now) ? OK : UNAVAILABLE, TEXT, text);
+  }
+
+  private static Response metrics(MirrorProgress now) {
+    return new Response(OK, MirrorMetrics.CONTENT_TYPE, MirrorMetrics.text(now));
+  }
+
+  /** A standby instance is ready if it reaches both clusters, so that it could take over. */
+  static boolean isReady(MirrorProgress now) {
+    return now.outage() == null && (now.phase() == Phase.FOLLOWING || now.phase() == Phase.WAITING);
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

@@ -1,0 +1,68 @@
+package io.picsou.cli.mirror;
+
+import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.runner.TextFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.Stack;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Puts the options of a properties file in the place of {@code --config FILE}, so that passwords do
+ * not stand in the list of processes.
+ */
+public final class OptionsFile implements IParameterPreprocessor {
+  /** Those that make no sense in a file. */
+  private static final Set<String> NOT_IN_FILES = Set.of("config", "help", "version", "verbose");
+
+  /** The clusters, the last one first: what is pushed last is read first. */
+  private static final List<String> PLACES = List.of("to", "from");
+
+  @Override
+  @SuppressWarnings("JdkObsolete") // The interface is older than better stacks.
+  public boolean preprocess(
+      Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+    if (arguments.isEmpty()) {
+      return false;
+    }
+    String file = arguments.pop();
+    Properties given = read(command, file);
+    Set<String> known =
+        command.optionsMap().keySet().stream()
+            .filter(name -> name.startsWith("--"))
+            .map(name -> name.substring(2))
+            .filter(name -> !NOT_IN_FILES.contains(name))
+            .collect(Collectors.toCollection(TreeSet::new));
+    for (String place : PLACES) {
+      if (given.remove(place) instanceof String addresses) {
+        arguments.push(addresses.strip());
+      }
+    }
+    for (String name : new TreeSet<>(given.stringPropertyNames())) {
+      if (!known.contains(name)) {
+        throw new ParameterException(
+            command.commandLine(),
+            "%s: there is no option '%s'; valid options are from, to, %s"
+                .formatted(file, name, String.join(", ", known)));
+      }
+      arguments.push("--" + name + "=" + given.getProperty(name).strip());
+    }
+    return true;
+  }
+
+  private static Properties read(CommandSpec command, String file) {
+    try {
+      return TextFile.properties(Path.of(file));
+    } catch (InvalidConfigurationException e) {
+      throw new ParameterException(command.commandLine(), "--config " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.picsou.cli.process;
+
+import io.picsou.runner.ConnectorProgress;
+import io.picsou.runner.Pipeline;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** When a command that would run for ever stops by itself. Not thread-safe. */
+public final class StopConditions {
+  @Option(names = "--for", paramLabel = "SECONDS", description = "Stop after this time.")
+  private Double seconds;
+
+  @Option(
+      names = "--until-idle",
+      paramLabel = "SECONDS",
+      description =
+          "Stop when every source has reached its log, all records are acknowledged, and no"
+              + " new record has arrived for this long. Failed connectors are ignored.")
+  private Double idleSeconds;
+
+  @Option(
+      names = "--give-up",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description =
+          "With --until-idle: fail if there is no progress for this long while a source"
+              + " cannot reach its log or records are unacknowledged. Default:"
+              + " ${DEFAULT-VALUE}")
+  private double giveUpSeconds;
+
+  @Option(
+      names = "--until-eof",
+      description =
+          "Stop when standard input is closed, for example when the parent process exits.")
+  private boolean untilEndOfInput;
+
+  @Option(
+      names = "--until-failure",
+      description = "Stop when a connector fails, so that a supervisor can restart the process.")
+  private boolean untilFailure;
+
+  private final long start = System.nanoTime();
+  private long movedAt = start;
+  private long drainedSince = start;
+  private boolean stuck;
+  private String unfinished = "not everything that was read is confirmed";
+  private Object last;
+  private volatile boolean endOfInput;
+
+  /** Begins to watch what has to be watched in the background. */
+  public void begin() {
+    if (untilEndOfInput) {
+      Thread thread = new Thread(this::awaitEndOfInput, "standard input");
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  private void awaitEndOfInput() {
+    try {
+      while (System.in.read() >= 0) {
+        // Only the end of the input matters.
+      }
+    } catch (IOException e) {
+      // An input that cannot be read has ended.
+    }
+    endOfInput = true;
+  }
+
+  /** Whether it is time to stop. To be asked regularly: idleness is seen between two calls. */
+  public boolean met(Pipeline pipeline) {
+    boolean failed = untilFailure && !pipeline.failures().isEmpty();
+    boolean met = met(pipeline.progress(), pipeline.drained()) || failed;
+    if (stuck) {
+      unfinished = unfinished(pipeline);
+    }
+    return met;
+  }
+
+  /**
+   * As {@link #met(Pipeline)}, for work of any other kind.
+   *
+   * @param progress equals the last one if nothing has come
+   * @param drained whether everything read is confirmed
+   */
+  public boolean met(Object progress, boolean drained) {
+    long now = System.nanoTime();
+    if (!progress.equals(last)) {
+      last = progress;
+      movedAt = now;
+    }
+    if (!drained) {
+      drainedSince = now;
+      stuck = idleSeconds != null && passed(giveUpSeconds, now - movedAt);
+    }
+    long idle = now - Math.max(movedAt, drainedSince);
+    return stuck || endOfInput || passed(seconds, now - start) || passed(idleSeconds, idle);
+  }
+
+  /** The message if it ended because nothing moved, with what is unfinished; null if not. */
+  public String stuck() {
+    if (!stuck) {
+      return null;
+    }
+    return ("nothing has moved for %.0f s, but work is left: %s. Nothing is lost: fix the cause, then"
+            + " restart to resume")
+        .formatted(giveUpSeconds, unfinished);
+  }
+
+  private static String unfinished(Pipeline pipeline) {
+    List<String> unfinished = new ArrayList<>();
+    pipeline
+        .outages()
+        .forEach((source, why) -> unfinished.add(source + " cannot read its log: " + why));
+    for (ConnectorProgress connector : pipeline.progress()) {
+      long left = connector.records() - connector.confirmed();
+      if (left > 0) {
+        unfinished.add(connector.connector() + " has " + left + " records that are not confirmed");
+      }
+    }
+    return String.join("; ", unfinished);
+  }
+
+  private static boolean passed(Double limitSeconds, long nanos) {
+    return limitSeconds != null && nanos >= limitSeconds * 1e9;
+  }
+}

@@ -1,0 +1,147 @@
+package io.picsou.cli.connect.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.connect.pair.Workers;
+import io.picsou.cli.rest.RestSecurity;
+import io.picsou.connect.config.PluginVersion;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the checks make of a worker's responses, and of a topic's configuration. */
+class WorkerCheckTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private volatile String kafka = "3.7.0";
+  private volatile String pluginVersion = PluginVersion.current();
+  private volatile String installed = "io.picsou";
+  private volatile String refused = "nothing";
+  private HttpServer server;
+  private Side side;
+  private Workers workers;
+
+  @BeforeEach
+  void start() throws IOException {
+    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext("/", this::respond);
+    server.start();
+    String address = "127.0.0.1:" + server.getAddress().getPort();
+    side = new Side("a", Map.of("workers", address, "etcd.endpoints", "a0:1", "topic.sent", "t"));
+    workers = new Workers(side, new RestSecurity(null, null, null, null), line -> {});
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  private void respond(HttpExchange exchange) throws IOException {
+    Object body =
+        switch (exchange.getRequestURI().getPath()) {
+          case "/" -> Map.of("version", kafka);
+          case "/connector-plugins" ->
+              Stream.of(Role.values())
+                  .filter(role -> role.type().contains(installed))
+                  .map(role -> Map.of("class", role.type(), "version", pluginVersion))
+                  .toList();
+          default -> validation(JSON.readTree(exchange.getRequestBody()));
+        };
+    try (exchange) {
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().write(JSON.writeValueAsBytes(body));
+    }
+  }
+
+  private Object validation(JsonNode settings) {
+    List<Object> configs = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> each : settings.properties()) {
+      if (each.getKey().matches(refused)) {
+        List<String> errors = List.of("Invalid value " + each.getValue().asText());
+        configs.add(Map.of("value", Map.of("name", each.getKey(), "errors", errors)));
+      }
+    }
+    return Map.of("configs", configs);
+  }
+
+  private ConnectMirror link(Map<String, String> common) {
+    Side other = new Side("b", Map.of("workers", "b0", "etcd.endpoints", "b0:1"));
+    return ConnectMirror.anew(new Pair("pair", List.of(side, other), common), side, other, false);
+  }
+
+  private String findings() throws InterruptedException {
+    return new WorkerCheck(side, workers).findings().toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2.8.1,error",
+    "3.6.2,error",
+    "3.10.0,ok",
+    "4.0.0,ok",
+    "7.6.1-ccs,error",
+    "8.0.0-ce,ok"
+  })
+  void needsARecentKafka(String version, String level) throws InterruptedException {
+    kafka = version;
+    assertThat(findings()).startsWith("[" + level + ": ");
+  }
+
+  @Test
+  void namesAMissingPluginAndAnotherVersion() throws InterruptedException {
+    pluginVersion = "0.1";
+    assertThat(findings()).contains("warning: ", "in version 0.1");
+    installed = ".source.";
+    assertThat(findings()).contains("error: ", "lacks the plugin picsou-connect-sink.");
+  }
+
+  @Test
+  void dropsOnlyTheDefaultsThatTheWorkersForbid() throws InterruptedException {
+    refused = "producer.override.(linger.ms|batch.size)|exactly.once.support|etcd.password";
+    ConnectMirror link =
+        link(Map.of("producer.override.linger.ms", "1", "etcd.password", "sesame"));
+
+    Negotiation result = Negotiation.with(workers, link, Role.ETCD_SOURCE);
+
+    assertThat(result.dropped())
+        .containsExactly("exactly.once.support", "producer.override.batch.size");
+    assertThat(result.settings()).containsKey("producer.override.max.request.size");
+    assertThat(result.errors()).containsOnlyKeys("etcd.password", "producer.override.linger.ms");
+    assertThat(result.findings(link, Role.ETCD_SOURCE).toString())
+        .contains("producer.batch.size no larger")
+        .doesNotContain("sesame");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "cleanup.policy | compact,delete | ERROR",
+        "max.message.bytes | 500000 | ERROR",
+        "max.message.bytes | 1048588 | WARNING",
+        "retention.ms | 3600000 | WARNING",
+        "retention.ms | -1 | OK"
+      })
+  void judgesATopic(String key, String value, Finding.Level level) {
+    ConnectMirror link = link(Map.of());
+    TopicCheck check = new TopicCheck(link, Role.ETCD_SOURCE, link.settings(Role.ETCD_SOURCE));
+
+    assertThat(check.judge(Map.of(key, value))).extracting(Finding::level).containsExactly(level);
+  }
+}

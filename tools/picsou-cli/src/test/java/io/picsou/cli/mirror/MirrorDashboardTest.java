@@ -1,0 +1,49 @@
+package io.picsou.cli.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.rsm.etcd.mirror.MirrorProgress;
+import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** The mirrors' dashboard asks for figures that a mirror has. */
+class MirrorDashboardTest {
+  private static final Path FILE = Path.of("..", "..", "examples", "grafana", "mirror.json");
+
+  @Test
+  void asksForWhatThereIs() throws IOException {
+    JsonNode board = new ObjectMapper().readTree(FILE.toFile());
+    MirrorProgress progress = new MirrorProgress(Phase.FOLLOWING, 1, 1, 1, 1, 1, null);
+
+    assertThat(figures(board.findValuesAsText("expr") + "" + board.findValuesAsText("query")))
+        .hasSizeGreaterThan(5)
+        .isSubsetOf(figures(MirrorMetrics.text(progress)));
+  }
+
+  @Test
+  void soDoTheAlerts() throws IOException {
+    String alerts = Files.readString(Path.of("..", "..", "examples", "prometheus", "alerts.yml"));
+    MirrorProgress progress = new MirrorProgress(Phase.FOLLOWING, 1, 1, 1, 1, 1, null);
+
+    assertThat(figures(alerts.substring(alerts.indexOf("- name: picsou-mirror"))))
+        .hasSizeGreaterThan(2)
+        .isSubsetOf(figures(MirrorMetrics.text(progress)));
+  }
+
+  private static Set<String> figures(String text) {
+    return Pattern.compile("picsou_\\w+")
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .collect(Collectors.toSet());
+  }
+}
