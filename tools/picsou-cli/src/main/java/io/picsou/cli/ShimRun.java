@@ -44,7 +44,7 @@ final class ShimRun {
   @Spec(Target.MIXEE)
   private CommandSpec spec;
 
-  private final ActiveSpan span = new ActiveSpan();
+  private final ThroughputMeter span = new ThroughputMeter();
 
   /** Waits until it is time to stop, showing progress. */
   void await(View view, Interruption interruption) throws InterruptedException {

@@ -43,7 +43,7 @@ final class CheckCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     Pair pair = file.read();
-    Preflight preflight = new Sites(pair, login, out::println).preflight();
+    Preflight preflight = new PairWorkers(pair, login, out::println).preflight();
     for (Side source : from == null ? pair.sides() : List.of(pair.side(from))) {
       preflight.check(ConnectMirror.anew(pair, source, pair.other(source), false));
     }

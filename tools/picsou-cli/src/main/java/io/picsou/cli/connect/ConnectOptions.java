@@ -36,7 +36,7 @@ final class ConnectOptions {
    * @param lost the side that is expected not to answer; null if both are needed
    */
   PairSession open(Pair pair, Side lost) {
-    Sites sites = new Sites(pair, login, this::say);
+    PairWorkers sites = new PairWorkers(pair, login, this::say);
     return new PairSession(pair, sites, this::say, Duration.ofSeconds(patienceSeconds), lost);
   }
 }

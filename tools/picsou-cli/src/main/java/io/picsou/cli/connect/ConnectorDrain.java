@@ -2,7 +2,7 @@ package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.time.Duration;
@@ -25,7 +25,7 @@ final class ConnectorDrain {
   private static final long POLL_MILLIS = 300;
 
   private final PairSession session;
-  private final Sites sites;
+  private final PairWorkers sites;
   private final ConnectMirror link;
   private final List<PairConnectors> sides;
   private final boolean allowIncomplete;
@@ -52,9 +52,9 @@ final class ConnectorDrain {
   void begin() throws InterruptedException {
     for (PairConnectors side : sides) {
       try {
-        for (Map.Entry<Role, JsonNode> each : side.found().entrySet()) {
-          if (each.getKey() == Role.ETCD_SOURCE) {
-            read = sites.lastSequence(link, Role.ETCD_SOURCE);
+        for (Map.Entry<ConnectorRole, JsonNode> each : side.found().entrySet()) {
+          if (each.getKey() == ConnectorRole.ETCD_SOURCE) {
+            read = sites.lastSequence(link, ConnectorRole.ETCD_SOURCE);
           } else {
             ConnectorReplication.start(sites, link, each.getKey(), each.getValue());
           }
@@ -73,9 +73,9 @@ final class ConnectorDrain {
   void finish(Position applied) throws InterruptedException {
     awaitLink(applied);
     // Without exactly-once support, a connector's offsets are current only after it has stopped.
-    sites.stop(link, Role.PICSOU_SOURCE);
+    sites.stop(link, ConnectorRole.PICSOU_SOURCE);
     try {
-      long received = sites.lastSequence(link, Role.PICSOU_SOURCE);
+      long received = sites.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
       awaitSink(applied, received);
       if (read > received) {
         session.say(
@@ -84,7 +84,7 @@ final class ConnectorDrain {
       }
     } finally {
       // The promotion may still be refused or declined.
-      sites.resume(link, Role.PICSOU_SOURCE);
+      sites.resume(link, ConnectorRole.PICSOU_SOURCE);
     }
   }
 
@@ -92,7 +92,7 @@ final class ConnectorDrain {
     long received = -1;
     long deadline = 0;
     while (received < read) {
-      long now = Math.max(applied.read(), sites.lastSequence(link, Role.PICSOU_SOURCE));
+      long now = Math.max(applied.read(), sites.lastSequence(link, ConnectorRole.PICSOU_SOURCE));
       if (now > received) {
         received = now;
         deadline = System.nanoTime() + LINK_TIMEOUT.toNanos();
@@ -123,7 +123,7 @@ final class ConnectorDrain {
       if (!restarted) {
         // An idle sink checkpoints entries without changes only rarely, but a new task does so
         // soon.
-        sites.restartTasks(link, Role.ETCD_SINK);
+        sites.restartTasks(link, ConnectorRole.ETCD_SINK);
         restarted = true;
         movedNanos = System.nanoTime();
         continue;
@@ -137,8 +137,8 @@ final class ConnectorDrain {
   }
 
   private List<String> sinkFailures() throws InterruptedException {
-    JsonNode sink = sites.find(link, link.to()::equals).get(Role.ETCD_SINK);
-    return sink == null ? List.of() : Sites.failures(Map.of(Role.ETCD_SINK, sink));
+    JsonNode sink = sites.find(link, link.to()::equals).get(ConnectorRole.ETCD_SINK);
+    return sink == null ? List.of() : PairWorkers.failures(Map.of(ConnectorRole.ETCD_SINK, sink));
   }
 
   private void giveUp(long entries, List<String> failures) {

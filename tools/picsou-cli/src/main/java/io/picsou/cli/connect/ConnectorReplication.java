@@ -5,8 +5,8 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Role;
-import io.picsou.cli.connect.pair.Workers;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.Replication;
@@ -36,7 +36,7 @@ final class ConnectorReplication implements Replication {
   private static final long POLL_MILLIS = 300;
 
   private final PairSession session;
-  private final Sites sites;
+  private final PairWorkers sites;
   private final ConnectMirror wanted;
   private final boolean allowIncomplete;
 
@@ -90,7 +90,7 @@ final class ConnectorReplication implements Replication {
     String id = atTarget == Presence.BOTH ? receiving.link() : "";
     boolean oneLink = atSource != Presence.BOTH || sending.link().equals(id);
     String base =
-        sending == null ? "" : sending.setting(Role.ETCD_SOURCE, EtcdConfig.BASE_REVISION);
+        sending == null ? "" : sending.setting(ConnectorRole.ETCD_SOURCE, EtcdConfig.BASE_REVISION);
     long baseRevision = base.matches("[0-9]{1,18}") ? Long.parseLong(base) : 0;
     if (reader == Step.Side.SOURCE) {
       link = new ConnectMirror(wanted.pair(), wanted.from(), wanted.to(), id, baseRevision, false);
@@ -101,7 +101,7 @@ final class ConnectorReplication implements Replication {
         id,
         atSource == Presence.BOTH ? Math.max(1, baseRevision) : 0,
         receiving != null
-            && receiving.setting(Role.ETCD_SINK, EtcdConfig.FOREIGN_KEYS).equals("replace"),
+            && receiving.setting(ConnectorRole.ETCD_SINK, EtcdConfig.FOREIGN_KEYS).equals("replace"),
         problem(direction, atSource, sending, atTarget, receiving));
   }
 
@@ -161,7 +161,7 @@ final class ConnectorReplication implements Replication {
     long begin =
         writeToSource(Requests.put(keys.snapshotMarker(), ByteString.copyFromUtf8("begin")));
     link = ConnectMirror.anew(wanted.pair(), wanted.from(), wanted.to(), false).behind(begin - 1);
-    for (Role role : PairConnectors.CREATION_ORDER) {
+    for (ConnectorRole role : PairConnectors.CREATION_ORDER) {
       sites.create(link, role);
     }
     created = true;
@@ -192,8 +192,8 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public void resumeConnectors() throws InterruptedException {
-    Map<Role, JsonNode> found = created ? Map.of() : sites.find(link);
-    for (Role role : Role.values()) {
+    Map<ConnectorRole, JsonNode> found = created ? Map.of() : sites.find(link);
+    for (ConnectorRole role : ConnectorRole.values()) {
       JsonNode connector = found.get(role);
       if (connector == null) {
         sites.resume(link, role);
@@ -212,11 +212,11 @@ final class ConnectorReplication implements Replication {
   }
 
   /** Starts a connector that is stopped or has failed. Returns false if it runs already. */
-  static boolean start(Sites sites, ConnectMirror link, Role role, JsonNode connector)
+  static boolean start(PairWorkers sites, ConnectMirror link, ConnectorRole role, JsonNode connector)
       throws InterruptedException {
-    if (Workers.isStopped(connector)) {
+    if (ConnectCluster.isStopped(connector)) {
       sites.resume(link, role);
-    } else if (!Sites.failures(Map.of(role, connector)).isEmpty()) {
+    } else if (!PairWorkers.failures(Map.of(role, connector)).isEmpty()) {
       sites.restart(link, role);
     } else {
       return false;
@@ -237,12 +237,12 @@ final class ConnectorReplication implements Replication {
     sites.awaitAllReplicas(link);
     long deadline = System.nanoTime() + session.timeout().plus(PROBATION).toNanos();
     while (true) {
-      Map<Role, JsonNode> found = sites.find(link);
+      Map<ConnectorRole, JsonNode> found = sites.find(link);
       if (!restartedWithin(STALE_STATUS)) {
         refuseFailures(found);
       }
       boolean running =
-          found.size() == Role.values().length
+          found.size() == ConnectorRole.values().length
               && found.values().stream().allMatch(ConnectorReplication::isRunning);
       if (running && !restartedWithin(PROBATION)) {
         return;
@@ -265,8 +265,8 @@ final class ConnectorReplication implements Replication {
     return restarted && System.nanoTime() - restartedNanos < time.toNanos();
   }
 
-  private static void refuseFailures(Map<Role, JsonNode> found) {
-    List<String> failures = Sites.failures(found);
+  private static void refuseFailures(Map<ConnectorRole, JsonNode> found) {
+    List<String> failures = PairWorkers.failures(found);
     if (!failures.isEmpty()) {
       throw RsmException.fatal(
           "%s%nFix that, then repeat this command."

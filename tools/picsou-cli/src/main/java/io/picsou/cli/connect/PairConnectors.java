@@ -2,9 +2,9 @@ package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.connect.pair.Workers;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Collections;
 import java.util.List;
@@ -18,16 +18,16 @@ import java.util.stream.Collectors;
  *
  * @param found the connectors by role, with their settings and status
  */
-record PairConnectors(ConnectMirror direction, Side side, Map<Role, JsonNode> found) {
+record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, JsonNode> found) {
   /** The etcd connector shows whose a side's connectors are, so it is created first. */
-  static final List<Role> CREATION_ORDER =
-      List.of(Role.ETCD_SINK, Role.ETCD_SOURCE, Role.PICSOU_SOURCE, Role.PICSOU_SINK);
+  static final List<ConnectorRole> CREATION_ORDER =
+      List.of(ConnectorRole.ETCD_SINK, ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE, ConnectorRole.PICSOU_SINK);
 
   /** For the same reason it is removed last. */
-  private static final List<Role> REMOVAL_ORDER =
-      List.of(Role.PICSOU_SOURCE, Role.PICSOU_SINK, Role.ETCD_SINK, Role.ETCD_SOURCE);
+  private static final List<ConnectorRole> REMOVAL_ORDER =
+      List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.PICSOU_SINK, ConnectorRole.ETCD_SINK, ConnectorRole.ETCD_SOURCE);
 
-  static PairConnectors find(Sites sites, ConnectMirror direction, Side side)
+  static PairConnectors find(PairWorkers sites, ConnectMirror direction, Side side)
       throws InterruptedException {
     return new PairConnectors(direction, side, sites.find(direction, side::equals));
   }
@@ -38,12 +38,12 @@ record PairConnectors(ConnectMirror direction, Side side, Map<Role, JsonNode> fo
 
   /** The ID of the link that they belong to; empty if the link's connector is missing. */
   String link() {
-    return setting(isSourceSide() ? Role.PICSOU_SINK : Role.PICSOU_SOURCE, ConnectMirror.LINK);
+    return setting(isSourceSide() ? ConnectorRole.PICSOU_SINK : ConnectorRole.PICSOU_SOURCE, ConnectMirror.LINK);
   }
 
   /** A setting of a connector; empty if either is missing. */
-  String setting(Role role, String key) {
-    return found.containsKey(role) ? Workers.settings(found.get(role)).getOrDefault(key, "") : "";
+  String setting(ConnectorRole role, String key) {
+    return found.containsKey(role) ? ConnectCluster.settings(found.get(role)).getOrDefault(key, "") : "";
   }
 
   /**
@@ -56,8 +56,8 @@ record PairConnectors(ConnectMirror direction, Side side, Map<Role, JsonNode> fo
       return false;
     }
     String endpoints =
-        setting(isSourceSide() ? Role.ETCD_SOURCE : Role.ETCD_SINK, EtcdConfig.ENDPOINTS);
-    String receivers = setting(Role.PICSOU_SINK, Side.PLACES);
+        setting(isSourceSide() ? ConnectorRole.ETCD_SOURCE : ConnectorRole.ETCD_SINK, EtcdConfig.ENDPOINTS);
+    String receivers = setting(ConnectorRole.PICSOU_SINK, Side.PLACES);
     return !share(endpoints, side.settings().get(EtcdConfig.ENDPOINTS))
         || (!receivers.isEmpty() && !share(receivers, direction.to().places()));
   }
@@ -83,8 +83,8 @@ record PairConnectors(ConnectMirror direction, Side side, Map<Role, JsonNode> fo
   }
 
   /** Stops them, the one that writes first. */
-  void stop(Sites sites) throws InterruptedException {
-    for (Role role : Role.TO_STOP) {
+  void stop(PairWorkers sites) throws InterruptedException {
+    for (ConnectorRole role : ConnectorRole.TO_STOP) {
       if (found.containsKey(role)) {
         sites.stop(direction, role);
       }
@@ -92,9 +92,9 @@ record PairConnectors(ConnectMirror direction, Side side, Map<Role, JsonNode> fo
   }
 
   /** Stops and deletes them. */
-  void remove(Sites sites) throws InterruptedException {
+  void remove(PairWorkers sites) throws InterruptedException {
     stop(sites);
-    for (Role role : REMOVAL_ORDER) {
+    for (ConnectorRole role : REMOVAL_ORDER) {
       if (found.containsKey(role)) {
         sites.remove(direction, role);
       }

@@ -31,7 +31,7 @@ final class PairSession implements Operator, AutoCloseable {
   private static final Duration LOST_TIMEOUT = Duration.ofSeconds(5);
 
   private final Pair pair;
-  private final Sites sites;
+  private final PairWorkers sites;
   private final Consumer<String> out;
   private final Duration timeout;
   private final Side lost;
@@ -42,7 +42,7 @@ final class PairSession implements Operator, AutoCloseable {
    * @param timeout the longest time to wait without progress
    * @param lost the side that is expected not to answer; null if both are needed
    */
-  PairSession(Pair pair, Sites sites, Consumer<String> out, Duration timeout, Side lost) {
+  PairSession(Pair pair, PairWorkers sites, Consumer<String> out, Duration timeout, Side lost) {
     this.pair = pair;
     this.sites = sites;
     this.out = out;
@@ -50,7 +50,7 @@ final class PairSession implements Operator, AutoCloseable {
     this.lost = lost;
   }
 
-  Sites sites() {
+  PairWorkers sites() {
     return sites;
   }
 

@@ -3,7 +3,7 @@ package io.picsou.cli.connect;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ final class SettingsCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     ConnectMirror mirror = arguments.mirror(replace);
-    for (Role role : Role.values()) {
+    for (ConnectorRole role : ConnectorRole.values()) {
       Path file = directory.resolve(mirror.at(role).name()).resolve(mirror.name(role) + ".json");
       Files.createDirectories(file.getParent());
       writePrivately(file, JSON.writeValueAsString(mirror.settings(role)) + System.lineSeparator());

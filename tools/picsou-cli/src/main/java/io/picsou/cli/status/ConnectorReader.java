@@ -66,7 +66,7 @@ final class ConnectorReader {
 
   /** Null if it is not ours. */
   private static String kind(JsonNode connector) {
-    return Kinds.of(connector.path("info").path("config").path("connector.class").asText());
+    return ConnectorKinds.of(connector.path("info").path("config").path("connector.class").asText());
   }
 
   private static ConnectorStatus connector(
@@ -99,7 +99,7 @@ final class ConnectorReader {
               task.path("id").asInt(),
               task.path("worker_id").asText(),
               task.path("state").asText(),
-              task.has("trace") ? Trace.summary(task.path("trace").asText()) : null));
+              task.has("trace") ? StackTraces.summary(task.path("trace").asText()) : null));
     }
     return tasks;
   }

@@ -140,7 +140,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Inquiry inquiry = new Inquiry(Duration.ofSeconds(timeoutSeconds));
+    ParallelQuery inquiry = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));
     Map<String, Callable<List<ConnectorStatus>>> byRest = restQuestions();
     Map<String, Callable<List<Bean>>> byJmx = jmxQuestions();
     List<ConnectorStatus> connectors = inquiry.ask(byRest);

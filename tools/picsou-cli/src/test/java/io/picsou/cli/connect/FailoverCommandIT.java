@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What operators do on the hard days, with real etcd clusters and a {@link Courier} for Kafka
+ * What operators do on the hard days, with real etcd clusters and a {@link FakeConnectMirror} for Kafka
  * Connect: clients move to the other side and back, and one side is lost.
  */
 @Tag("slow")
@@ -28,7 +28,7 @@ class FailoverCommandIT {
   void clientsMoveAndNothingIsLostOrOld() throws Exception {
     try (EtcdCluster first = EtcdCluster.start(directory.resolve("a"), 1);
         EtcdCluster second = EtcdCluster.start(directory.resolve("b"), 1);
-        Courier courier = new Courier();
+        FakeConnectMirror courier = new FakeConnectMirror();
         MovingClients clients = new MovingClients()) {
       a = first;
       b = second;
@@ -63,7 +63,7 @@ class FailoverCommandIT {
   /**
    * The cluster that clients write to dies with its workers, after a write that has not left it.
    */
-  private void loseA(Courier courier) throws Exception {
+  private void loseA(FakeConnectMirror courier) throws Exception {
     assertThat(operator.connect(0, "stop")).contains("stopped a-to-b-etcd-sink");
     courier.workers("a").kill();
     try (EtcdClient late = new EtcdClient(a.endpoint(0))) {
@@ -79,7 +79,7 @@ class FailoverCommandIT {
     assertThat(operator.connect(0, "failover", "b", "--lost")).contains("a has all");
   }
 
-  private void describe(Courier courier) throws IOException {
+  private void describe(FakeConnectMirror courier) throws IOException {
     Files.write(
         directory.resolve("pair.properties"),
         List.of(

@@ -1,9 +1,9 @@
 package io.picsou.cli.connect.check;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.connect.pair.Workers;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
 import java.util.ArrayList;
@@ -15,12 +15,12 @@ import java.util.Set;
 
 /** Checks what a link needs of both sides, and changes nothing. Not thread-safe. */
 public final class Preflight {
-  private final Map<Side, Workers> workers;
+  private final Map<Side, ConnectCluster> workers;
   private final Map<Side, WorkerCheck> checked = new HashMap<>();
   private final Set<Finding> findings = new LinkedHashSet<>();
   private boolean unreachable;
 
-  public Preflight(Map<Side, Workers> workers) {
+  public Preflight(Map<Side, ConnectCluster> workers) {
     this.workers = workers;
   }
 
@@ -42,11 +42,11 @@ public final class Preflight {
     }
     WorkerCheck from = checked.get(mirror.from());
     WorkerCheck to = checked.get(mirror.to());
-    String topic = mirror.topic(Role.ETCD_SOURCE);
+    String topic = mirror.topic(ConnectorRole.ETCD_SOURCE);
     if (from != null
         && to != null
         && from.sharesKafkaWith(to)
-        && topic.equals(mirror.topic(Role.PICSOU_SOURCE))) {
+        && topic.equals(mirror.topic(ConnectorRole.PICSOU_SOURCE))) {
       findings.add(
           Finding.error(
               "both sides use topic %s of the same Kafka cluster. Name four different topics"
@@ -55,7 +55,7 @@ public final class Preflight {
   }
 
   private void checkConnect(ConnectMirror mirror, Side side) throws InterruptedException {
-    Workers at = workers.get(side);
+    ConnectCluster at = workers.get(side);
     at.connectors(); // fails if no worker responds, or the login is wrong
     if (!checked.containsKey(side)) {
       checked.put(side, new WorkerCheck(side, at));
@@ -66,9 +66,9 @@ public final class Preflight {
       return;
     }
     List<Finding> ofTopics = new ArrayList<>();
-    for (Role role : Role.values()) {
+    for (ConnectorRole role : ConnectorRole.values()) {
       if (mirror.at(role).equals(side)) {
-        Negotiation negotiation = Negotiation.with(at, mirror, role);
+        AcceptedSettings negotiation = AcceptedSettings.with(at, mirror, role);
         findings.addAll(negotiation.findings(mirror, role));
         if (role.isSource()) {
           ofTopics.addAll(new TopicCheck(mirror, role, negotiation.settings()).run());

@@ -1,7 +1,7 @@
 package io.picsou.cli.connect.check;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class TopicCheck {
   /**
    * @param connector the settings that the source connector gets
    */
-  TopicCheck(ConnectMirror mirror, Role source, Map<String, String> connector) {
+  TopicCheck(ConnectMirror mirror, ConnectorRole source, Map<String, String> connector) {
     this.side = mirror.at(source);
     this.topic = mirror.topic(source);
     this.setting = source.topicSetting();

@@ -1,9 +1,9 @@
 package io.picsou.cli.connect.check;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.connect.pair.Workers;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RestResponse;
@@ -25,7 +25,7 @@ final class WorkerCheck {
   private final List<Finding> findings = new ArrayList<>();
   private final Set<String> kafkaClusters = new TreeSet<>();
 
-  WorkerCheck(Side side, Workers workers) throws InterruptedException {
+  WorkerCheck(Side side, ConnectCluster workers) throws InterruptedException {
     this.side = side;
     for (WorkerAddress address : side.addresses()) {
       check(side.name() + ": worker " + address, workers.clientOf(List.of(address)));
@@ -91,7 +91,7 @@ final class WorkerCheck {
   private void checkPlugins(String worker, JsonNode plugins) {
     Set<String> versions = new TreeSet<>();
     Set<String> missing = new TreeSet<>();
-    for (Role role : Role.values()) {
+    for (ConnectorRole role : ConnectorRole.values()) {
       boolean found = false;
       for (JsonNode plugin : plugins) {
         if (plugin.path("class").asText().equals(role.type())) {

@@ -85,17 +85,17 @@ public record ConnectMirror(
   }
 
   /** The name of a connector, which stays the same for ever. */
-  public String name(Role role) {
+  public String name(ConnectorRole role) {
     return title(from, to) + "-" + role;
   }
 
   /** Where a connector is. */
-  public Side at(Role role) {
+  public Side at(ConnectorRole role) {
     return role.reads() ? from : to;
   }
 
   /** The settings of a connector. */
-  public Map<String, String> settings(Role role) {
+  public Map<String, String> settings(ConnectorRole role) {
     Side at = at(role);
     Map<String, String> settings = new TreeMap<>(CONVERTERS);
     settings.putAll(role.isSource() ? SOURCE : SINK);
@@ -117,23 +117,23 @@ public record ConnectMirror(
   }
 
   /** The topic of a connector. One that the pair file names outlives the link. */
-  public String topic(Role role) {
+  public String topic(ConnectorRole role) {
     String generated = id + (role.reads() ? "-sent" : "-received");
     return at(role).settings().getOrDefault(role.topicSetting(), generated);
   }
 
   /** Whether the pair file has a setting for a connector. */
-  public boolean isSetInFile(Role role, String key) {
+  public boolean isSetInFile(ConnectorRole role, String key) {
     return at(role).settings().containsKey(key) || pair.common().containsKey(key);
   }
 
-  private static void putTaken(Role role, Map<String, String> given, Map<String, String> to) {
+  private static void putTaken(ConnectorRole role, Map<String, String> given, Map<String, String> to) {
     given.entrySet().stream()
         .filter(each -> role.takes(each.getKey()) && !each.getKey().equals(Side.PLACES))
         .forEach(each -> to.put(each.getKey(), each.getValue()));
   }
 
-  private Map<String, String> etcd(Role role) {
+  private Map<String, String> etcd(ConnectorRole role) {
     Map<String, String> settings = new HashMap<>(Map.of("rsm.id", from.name()));
     if (!role.isSource()) {
       settings.put(EtcdConfig.FOREIGN_KEYS, replace ? "replace" : "fail");
@@ -153,7 +153,7 @@ public record ConnectMirror(
     return settings;
   }
 
-  private Map<String, String> link(Role role) {
+  private Map<String, String> link(ConnectorRole role) {
     Map<String, String> settings =
         new HashMap<>(
             Map.of(

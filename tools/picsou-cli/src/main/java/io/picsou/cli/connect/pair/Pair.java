@@ -135,7 +135,7 @@ public record Pair(String file, List<Side> sides, Map<String, String> common) {
   }
 
   private void addProblem(String prefix, String key, List<String> problems) {
-    String problem = Role.problem(key, !prefix.isEmpty());
+    String problem = ConnectorRole.problem(key, !prefix.isEmpty());
     if (problem != null) {
       problems.add("%s: %s%s: %s".formatted(file, prefix, key, problem));
     }

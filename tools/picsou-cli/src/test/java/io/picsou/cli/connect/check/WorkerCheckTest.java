@@ -8,9 +8,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.connect.pair.Workers;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.connect.config.PluginVersion;
 import java.io.IOException;
@@ -35,7 +35,7 @@ class WorkerCheckTest {
   private volatile String refused = "nothing";
   private HttpServer server;
   private Side side;
-  private Workers workers;
+  private ConnectCluster workers;
 
   @BeforeEach
   void start() throws IOException {
@@ -44,7 +44,7 @@ class WorkerCheckTest {
     server.start();
     String address = "127.0.0.1:" + server.getAddress().getPort();
     side = new Side("a", Map.of("workers", address, "etcd.endpoints", "a0:1", "topic.sent", "t"));
-    workers = new Workers(side, new RestSecurity(null, null, null, null), line -> {});
+    workers = new ConnectCluster(side, new RestSecurity(null, null, null, null), line -> {});
   }
 
   @AfterEach
@@ -57,7 +57,7 @@ class WorkerCheckTest {
         switch (exchange.getRequestURI().getPath()) {
           case "/" -> Map.of("version", kafka);
           case "/connector-plugins" ->
-              Stream.of(Role.values())
+              Stream.of(ConnectorRole.values())
                   .filter(role -> role.type().contains(installed))
                   .map(role -> Map.of("class", role.type(), "version", pluginVersion))
                   .toList();
@@ -117,13 +117,13 @@ class WorkerCheckTest {
     ConnectMirror link =
         link(Map.of("producer.override.linger.ms", "1", "etcd.password", "sesame"));
 
-    Negotiation result = Negotiation.with(workers, link, Role.ETCD_SOURCE);
+    AcceptedSettings result = AcceptedSettings.with(workers, link, ConnectorRole.ETCD_SOURCE);
 
     assertThat(result.dropped())
         .containsExactly("exactly.once.support", "producer.override.batch.size");
     assertThat(result.settings()).containsKey("producer.override.max.request.size");
     assertThat(result.errors()).containsOnlyKeys("etcd.password", "producer.override.linger.ms");
-    assertThat(result.findings(link, Role.ETCD_SOURCE).toString())
+    assertThat(result.findings(link, ConnectorRole.ETCD_SOURCE).toString())
         .contains("producer.batch.size no larger")
         .doesNotContain("sesame");
   }
@@ -140,7 +140,7 @@ class WorkerCheckTest {
       })
   void judgesATopic(String key, String value, Finding.Level level) {
     ConnectMirror link = link(Map.of());
-    TopicCheck check = new TopicCheck(link, Role.ETCD_SOURCE, link.settings(Role.ETCD_SOURCE));
+    TopicCheck check = new TopicCheck(link, ConnectorRole.ETCD_SOURCE, link.settings(ConnectorRole.ETCD_SOURCE));
 
     assertThat(check.judge(Map.of(key, value))).extracting(Finding::level).containsExactly(level);
   }

@@ -2,15 +2,15 @@ package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.check.Finding;
-import io.picsou.cli.connect.check.Negotiation;
+import io.picsou.cli.connect.check.AcceptedSettings;
 import io.picsou.cli.connect.check.Preflight;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Role;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.connect.pair.Workers;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.rest.RestLogin;
-import io.picsou.cli.status.Trace;
+import io.picsou.cli.status.StackTraces;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The workers of both sides, with the mirror's connectors that they have. Not thread-safe. */
-final class Sites {
+final class PairWorkers {
   private static final long STOP_NANOS = 60_000_000_000L;
   private static final long PAUSE_MILLIS = 200;
 
@@ -34,11 +34,11 @@ final class Sites {
 
   private static final Duration OFFSETS_INTERVAL = Duration.ofSeconds(2);
 
-  private final Map<Side, Workers> workers = new HashMap<>();
+  private final Map<Side, ConnectCluster> workers = new HashMap<>();
   private final Consumer<String> out;
 
-  Sites(Pair pair, RestLogin login, Consumer<String> out) {
-    pair.sides().forEach(side -> workers.put(side, new Workers(side, login.security(), out)));
+  PairWorkers(Pair pair, RestLogin login, Consumer<String> out) {
+    pair.sides().forEach(side -> workers.put(side, new ConnectCluster(side, login.security(), out)));
     this.out = out;
   }
 
@@ -47,16 +47,16 @@ final class Sites {
    *
    * @param where the sides whose workers to ask
    */
-  Map<Role, JsonNode> find(ConnectMirror mirror, Predicate<Side> where)
+  Map<ConnectorRole, JsonNode> find(ConnectMirror mirror, Predicate<Side> where)
       throws InterruptedException {
     Map<Side, Map<String, JsonNode>> all = new HashMap<>();
-    for (Map.Entry<Side, Workers> each : workers.entrySet()) {
+    for (Map.Entry<Side, ConnectCluster> each : workers.entrySet()) {
       if (where.test(each.getKey())) {
         all.put(each.getKey(), each.getValue().connectors());
       }
     }
-    Map<Role, JsonNode> found = new EnumMap<>(Role.class);
-    for (Role role : Role.values()) {
+    Map<ConnectorRole, JsonNode> found = new EnumMap<>(ConnectorRole.class);
+    for (ConnectorRole role : ConnectorRole.values()) {
       JsonNode connector = all.getOrDefault(mirror.at(role), Map.of()).get(mirror.name(role));
       if (connector != null) {
         found.put(role, connector);
@@ -65,7 +65,7 @@ final class Sites {
     return found;
   }
 
-  Map<Role, JsonNode> find(ConnectMirror mirror) throws InterruptedException {
+  Map<ConnectorRole, JsonNode> find(ConnectMirror mirror) throws InterruptedException {
     return find(mirror, side -> true);
   }
 
@@ -74,10 +74,10 @@ final class Sites {
     List<String> names = new ArrayList<>();
     List<String> members = addresses(side.settings());
     for (Map.Entry<String, JsonNode> each : workers.get(side).connectors().entrySet()) {
-      Map<String, String> settings = Workers.settings(each.getValue());
+      Map<String, String> settings = ConnectCluster.settings(each.getValue());
       boolean isSink = settings.getOrDefault("connector.class", "").contains("EtcdSink");
       if (isSink
-          && !each.getKey().equals(mirror.name(Role.ETCD_SINK))
+          && !each.getKey().equals(mirror.name(ConnectorRole.ETCD_SINK))
           && !Collections.disjoint(members, addresses(settings))) {
         names.add(each.getKey());
       }
@@ -120,19 +120,19 @@ final class Sites {
   }
 
   /** Whether a registered connector has the settings that {@link #change} would give it. */
-  boolean isCurrent(ConnectMirror mirror, Role role, JsonNode connector)
+  boolean isCurrent(ConnectMirror mirror, ConnectorRole role, JsonNode connector)
       throws InterruptedException {
-    return Workers.hasSettings(connector, accepted(mirror, role));
+    return ConnectCluster.hasSettings(connector, accepted(mirror, role));
   }
 
   /** A connector's settings without the defaults that its workers forbid. */
-  private Map<String, String> accepted(ConnectMirror mirror, Role role)
+  private Map<String, String> accepted(ConnectMirror mirror, ConnectorRole role)
       throws InterruptedException {
-    return Negotiation.with(workers.get(mirror.at(role)), mirror, role).settings();
+    return AcceptedSettings.with(workers.get(mirror.at(role)), mirror, role).settings();
   }
 
   /** The highest entry sequence in the committed offsets of a source connector; 0 if none. */
-  long lastSequence(ConnectMirror mirror, Role role) throws InterruptedException {
+  long lastSequence(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     long last = 0;
     for (JsonNode each : workers.get(mirror.at(role)).offsets(mirror.name(role))) {
       last = Math.max(last, each.path("offset").path("seq").asLong());
@@ -148,7 +148,7 @@ final class Sites {
   void awaitAllReplicas(ConnectMirror mirror) throws InterruptedException {
     long end = System.nanoTime() + FIRST_RECORD_TIMEOUT.toNanos();
     for (int round = 0; System.nanoTime() - end < 0; round++) {
-      if ((haveWritten(mirror, Role.ETCD_SOURCE) && haveWritten(mirror, Role.PICSOU_SOURCE))
+      if ((haveWritten(mirror, ConnectorRole.ETCD_SOURCE) && haveWritten(mirror, ConnectorRole.PICSOU_SOURCE))
           || !failures(find(mirror)).isEmpty()) {
         return;
       }
@@ -159,7 +159,7 @@ final class Sites {
     }
   }
 
-  private boolean haveWritten(ConnectMirror mirror, Role source) throws InterruptedException {
+  private boolean haveWritten(ConnectMirror mirror, ConnectorRole source) throws InterruptedException {
     Side side = mirror.at(source);
     if (side.replicas() == 1) {
       return true;
@@ -169,7 +169,7 @@ final class Sites {
   }
 
   /** Restarts all tasks of a connector, not only those that have failed. */
-  void restartTasks(ConnectMirror mirror, Role role) throws InterruptedException {
+  void restartTasks(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     workers.get(mirror.at(role)).restart(mirror.name(role), false);
     say("restarted", mirror, role);
   }
@@ -178,8 +178,8 @@ final class Sites {
    * Creates a connector of a new link in the state STOPPED. A source's offsets are reset. A sink
    * keeps those of a named topic, and skips the records of earlier links.
    */
-  void create(ConnectMirror mirror, Role role) throws InterruptedException {
-    Workers at = workers.get(mirror.at(role));
+  void create(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
+    ConnectCluster at = workers.get(mirror.at(role));
     String name = mirror.name(role);
     at.create(name, accepted(mirror, role));
     if (role.isSource()) {
@@ -189,19 +189,19 @@ final class Sites {
   }
 
   /** Gives a connector the settings that it should have. */
-  void change(ConnectMirror mirror, Role role) throws InterruptedException {
-    Workers at = workers.get(mirror.at(role));
+  void change(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
+    ConnectCluster at = workers.get(mirror.at(role));
     refuseOtherTopic(mirror, role, at.connectors().get(mirror.name(role)));
     at.change(mirror.name(role), accepted(mirror, role));
     say("changed the settings of", mirror, role);
   }
 
   /** The entries that a sink has not read from the old topic would be lost. */
-  private static void refuseOtherTopic(ConnectMirror mirror, Role role, JsonNode connector) {
+  private static void refuseOtherTopic(ConnectMirror mirror, ConnectorRole role, JsonNode connector) {
     if (connector == null) {
       return;
     }
-    String topic = Workers.settings(connector).get(role.isSource() ? "topic" : "topics");
+    String topic = ConnectCluster.settings(connector).get(role.isSource() ? "topic" : "topics");
     if (!mirror.topic(role).equals(topic)) {
       throw RsmException.fatal(
           ("%s uses topic %s, but the pair file now gives %s. A link cannot change its topics."
@@ -211,20 +211,20 @@ final class Sites {
   }
 
   /** Resumes a stopped connector. */
-  void resume(ConnectMirror mirror, Role role) throws InterruptedException {
+  void resume(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     workers.get(mirror.at(role)).resume(mirror.name(role));
     say("started", mirror, role);
   }
 
   /** Restarts a connector and its tasks, as far as they have failed. */
-  void restart(ConnectMirror mirror, Role role) throws InterruptedException {
+  void restart(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     workers.get(mirror.at(role)).restart(mirror.name(role), true);
     say("restarted", mirror, role);
   }
 
   /** Stops a connector, and waits until its tasks have ended. It keeps its offsets. */
-  void stop(ConnectMirror mirror, Role role) throws InterruptedException {
-    Workers at = workers.get(mirror.at(role));
+  void stop(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
+    ConnectCluster at = workers.get(mirror.at(role));
     String name = mirror.name(role);
     if (at.isAtRest(name)) {
       return;
@@ -243,17 +243,17 @@ final class Sites {
   }
 
   /** Removes a connector that was stopped. */
-  void remove(ConnectMirror mirror, Role role) throws InterruptedException {
+  void remove(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     workers.get(mirror.at(role)).remove(mirror.name(role));
     say("removed", mirror, role);
   }
 
-  private void say(String what, ConnectMirror mirror, Role role) {
+  private void say(String what, ConnectMirror mirror, ConnectorRole role) {
     out.accept("  %s %s at %s".formatted(what, mirror.name(role), mirror.at(role).name()));
   }
 
   /** Why connectors do not run, a line for each; those that are about to start do not count. */
-  static List<String> failures(Map<Role, JsonNode> found) {
+  static List<String> failures(Map<ConnectorRole, JsonNode> found) {
     List<String> failures = new ArrayList<>();
     found.forEach(
         (role, connector) -> {
@@ -266,7 +266,7 @@ final class Sites {
                   "%s has failed: %s"
                       .formatted(
                           status.path("name").asText(),
-                          Trace.summary(part.path("trace").asText())));
+                          StackTraces.summary(part.path("trace").asText())));
             }
           }
         });

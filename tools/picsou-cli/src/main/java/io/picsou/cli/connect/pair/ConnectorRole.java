@@ -12,14 +12,14 @@ import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
 
 /** What each of the four connectors of a mirror does, in the order in which they are started. */
-public enum Role {
+public enum ConnectorRole {
   PICSOU_SOURCE("picsou-source", "io.picsou.connect.source.PicsouSourceConnector", false),
   ETCD_SINK("etcd-sink", "io.picsou.connect.sink.EtcdSinkConnector", false),
   ETCD_SOURCE("etcd-source", "io.picsou.connect.source.EtcdSourceConnector", true),
   PICSOU_SINK("picsou-sink", "io.picsou.connect.sink.PicsouSinkConnector", true);
 
   /** In this order nothing is written any more after the first of them has stopped. */
-  public static final List<Role> TO_STOP =
+  public static final List<ConnectorRole> TO_STOP =
       List.of(ETCD_SINK, PICSOU_SOURCE, PICSOU_SINK, ETCD_SOURCE);
 
   /** Settings that belong to the mirror as a whole. */
@@ -68,7 +68,7 @@ public enum Role {
    * @param type the class of the connector
    * @param reads whether it is on the side that is copied
    */
-  Role(String title, String type, boolean reads) {
+  ConnectorRole(String title, String type, boolean reads) {
     this.title = title;
     this.type = type;
     this.reads = reads;
@@ -82,7 +82,7 @@ public enum Role {
   }
 
   private static <T extends Connector> Stream<ServiceLoader.Provider<T>> installed(Class<T> kind) {
-    return ServiceLoader.load(kind, Role.class.getClassLoader()).stream();
+    return ServiceLoader.load(kind, ConnectorRole.class.getClassLoader()).stream();
   }
 
   public boolean isSource() {

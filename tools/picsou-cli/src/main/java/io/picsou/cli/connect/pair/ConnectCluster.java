@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The operations on connectors that the commands need, at the Connect cluster of one side. */
-public final class Workers {
+public final class ConnectCluster {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
   /** How long a rebalance may take, as after the loss of a worker. */
@@ -40,7 +40,7 @@ public final class Workers {
   /**
    * @param defaults the credentials of the command line
    */
-  public Workers(Side side, RestSecurity defaults, Consumer<String> out) {
+  public ConnectCluster(Side side, RestSecurity defaults, Consumer<String> out) {
     this.side = side;
     this.defaults = defaults;
     this.out = out;
@@ -228,7 +228,7 @@ public final class Workers {
       return client.retry(
           request,
           limit,
-          Workers::isTemporary,
+          ConnectCluster::isTemporary,
           reason ->
               out.accept(
                   "  waiting for the workers of %s: %s"

@@ -17,7 +17,7 @@ import java.util.Map;
  * Workers of two sides, and what the four connectors of a mirror do together once all of them run:
  * a real reader and a real applier of etcd, with their settings, and no Kafka between.
  */
-final class Courier implements AutoCloseable {
+final class FakeConnectMirror implements AutoCloseable {
   private final Map<String, FakeWorkers> sides = new HashMap<>();
   private final Map<String, EtcdPlace> places = new HashMap<>();
 
@@ -27,7 +27,7 @@ final class Courier implements AutoCloseable {
   private Thread thread;
   private volatile boolean stopped;
 
-  Courier() throws IOException {
+  FakeConnectMirror() throws IOException {
     sides.put("a", new FakeWorkers(this::update));
     sides.put("b", new FakeWorkers(this::update));
   }

@@ -9,7 +9,7 @@ import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
 
 /** Tells Picsou's connectors from others by their class, under every name that Connect takes. */
-final class Kinds {
+final class ConnectorKinds {
   private static final String PACKAGE = "io.picsou.";
   private static final String SUFFIX = "Connector";
 
@@ -17,13 +17,13 @@ final class Kinds {
       Stream.concat(installed(SourceConnector.class), installed(SinkConnector.class))
           .collect(Collectors.toUnmodifiableSet());
 
-  private Kinds() {}
+  private ConnectorKinds() {}
 
   private static <T extends Connector> Stream<String> installed(Class<T> type) {
-    return ServiceLoader.load(type, Kinds.class.getClassLoader()).stream()
+    return ServiceLoader.load(type, ConnectorKinds.class.getClassLoader()).stream()
         .map(provider -> provider.type().getName())
         .filter(name -> name.startsWith(PACKAGE))
-        .map(Kinds::last);
+        .map(ConnectorKinds::last);
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.picsou.cli.connect.check;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Role;
-import io.picsou.cli.connect.pair.Workers;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * @param errors what the workers still refuse, by setting
  * @param validated false if the validation endpoint cannot be reached
  */
-public record Negotiation(
+public record AcceptedSettings(
     Map<String, String> settings,
     Set<String> dropped,
     Map<String, String> errors,
@@ -39,7 +39,7 @@ public record Negotiation(
           "producer.override.batch.size",
           "producer.batch.size no larger than the topic's max.message.bytes");
 
-  public static Negotiation with(Workers workers, ConnectMirror mirror, Role role)
+  public static AcceptedSettings with(ConnectCluster workers, ConnectMirror mirror, ConnectorRole role)
       throws InterruptedException {
     Map<String, String> settings = new TreeMap<>(mirror.settings(role));
     Optional<Map<String, String>> first = workers.validate(mirror.name(role), settings);
@@ -51,14 +51,14 @@ public record Negotiation(
       settings.keySet().removeAll(dropped);
       errors = workers.validate(mirror.name(role), settings).orElse(Map.of());
     }
-    return new Negotiation(settings, dropped, errors, first.isPresent());
+    return new AcceptedSettings(settings, dropped, errors, first.isPresent());
   }
 
   private static boolean isOptional(String key) {
     return key.contains(OVERRIDE) || key.equals(EXACTLY_ONCE);
   }
 
-  public List<Finding> findings(ConnectMirror mirror, Role role) {
+  public List<Finding> findings(ConnectMirror mirror, ConnectorRole role) {
     String side = mirror.at(role).name();
     List<Finding> findings = new ArrayList<>();
     errors.forEach(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Finds the words for people in a task's stack trace. */
-public final class Trace {
+public final class StackTraces {
   private static final String CAUSE = "Caused by: ";
 
   /** Without words behind it, the class is the message. */
@@ -32,7 +32,7 @@ public final class Trace {
           + " lower producer.override.batch.size below it, then"
           + " restart the task";
 
-  private Trace() {}
+  private StackTraces() {}
 
   /** The outermost message, which names the entry, and the innermost, which has the reason. */
   public static String summary(String trace) {

@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Asks several servers at once, and waits for none of them longer than the deadline. */
-final class Inquiry {
+final class ParallelQuery {
   private final Duration timeout;
   private final List<String> silent = new ArrayList<>();
 
-  Inquiry(Duration timeout) {
+  ParallelQuery(Duration timeout) {
     this.timeout = timeout;
   }
 
@@ -28,7 +28,7 @@ final class Inquiry {
    * @param questions by the name of the server
    */
   <T> List<T> ask(Map<String, Callable<List<T>>> questions) throws InterruptedException {
-    ExecutorService threads = Executors.newCachedThreadPool(Inquiry::thread);
+    ExecutorService threads = Executors.newCachedThreadPool(ParallelQuery::thread);
     long end = System.nanoTime() + timeout.toNanos();
     Map<String, Future<List<T>>> pending = new LinkedHashMap<>();
     questions.forEach((server, question) -> pending.put(server, threads.submit(question)));

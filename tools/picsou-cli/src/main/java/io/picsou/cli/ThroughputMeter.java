@@ -4,7 +4,7 @@ package io.picsou.cli;
  * How fast something went between the first and the last time that it was seen to move: waiting
  * before and after does not count. Not thread-safe.
  */
-final class ActiveSpan {
+final class ThroughputMeter {
   private long firstNanos;
   private long firstEntries;
   private long firstBytes;
