@@ -26,7 +26,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code picsou demo}: the whole path on real processes, with a crash on either side. */
+/**
+ * {@code picsou demo}: end-to-end replication between real processes, with a crash on each side.
+ */
 @Command(
     name = "demo",
     description = {
@@ -163,7 +165,7 @@ final class DemoCommand implements Callable<Integer> {
     out.flush();
   }
 
-  /** Where the page goes; by default where it outlives the demo's temporary directory. */
+  /** Returns the path of the HTML report. By default it is outside the temporary directory. */
   private Path page(Path directory) {
     if (page != null) {
       return page.toAbsolutePath();
@@ -200,7 +202,7 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  /** Null if it was not asked for. */
+  /** Runs the comparison, or returns null without {@code --compare}. */
   private HeadToHead.Result compare(Path directory, Interruption interruption, DemoPage content)
       throws IOException, InterruptedException {
     if (!compare) {

@@ -5,18 +5,18 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A short comparison of Picsou with other systems, which {@code picsou demo --compare} adds. The
- * module with the measurements provides it, registered for {@link java.util.ServiceLoader}.
+ * The short comparison of Picsou with other systems that {@code picsou demo --compare} runs.
+ * picsou-bench provides the implementation through {@link java.util.ServiceLoader}.
  */
 public interface HeadToHead {
   /**
-   * The result.
+   * The result of a comparison.
    *
-   * @param text for a terminal
+   * @param text the report for a terminal
    * @param summary how it was measured, in a sentence or two
-   * @param table rows of text, the first one being the head
-   * @param problems broken guarantees; empty if there were none
-   * @param details everything that was measured, for JSON
+   * @param table the rows of the result table, starting with the header
+   * @param problems the guarantees that were violated, if any
+   * @param details all measurements, for the JSON output
    */
   record Result(
       String text,
@@ -28,9 +28,9 @@ public interface HeadToHead {
   /**
    * Runs the comparison.
    *
-   * @param version of the {@code picsou} command
-   * @param directory for temporary files
-   * @throws InterruptedException if the user gave it up
+   * @param version the version of the {@code picsou} command
+   * @param directory a directory for temporary files
+   * @throws InterruptedException if the user interrupted it
    */
   Result run(String version, Path directory, Interruption interruption)
       throws IOException, InterruptedException;

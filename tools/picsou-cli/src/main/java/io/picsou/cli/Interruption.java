@@ -4,12 +4,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Turns SIGINT and SIGTERM into a request that a subcommand sees, waits until it has cleaned up,
- * and then ends the process with the subcommand's own exit code: a stop that was asked for is no
- * failure.
+ * Shuts a subcommand down gracefully on SIGINT and SIGTERM. The signal sets a flag that the
+ * subcommand polls. Once it has cleaned up, the process exits with the subcommand's own exit code,
+ * because a requested stop is not a failure.
  */
 public final class Interruption {
-  /** A subcommand that looks at {@link #requested} often. */
+  /** The work of a subcommand. It must poll {@link #requested} frequently. */
   public interface Body {
     /** Does the work and returns the exit code. */
     int run(Interruption interruption) throws Exception;
@@ -37,7 +37,7 @@ public final class Interruption {
     }
   }
 
-  /** Whether the subcommand is to clean up and end. */
+  /** Returns true if the subcommand should clean up and return. */
   public boolean requested() {
     return requested;
   }
@@ -53,7 +53,7 @@ public final class Interruption {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      requested = true; // the shutdown began just now, and the hook is at work
+      requested = true; // the shutdown has just begun, and the hook is running
     }
   }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code picsou mirror}: one etcd cluster into another. */
+/** {@code picsou mirror}: replicates one etcd cluster to another. */
 @Command(
     name = "mirror",
     description = {
@@ -105,7 +105,8 @@ final class MirrorCommand implements Callable<Integer> {
       description =
           "Properties file with more of these options, such as password=secret, and with from=FROM"
               + " and to=TO. They do not appear in the process list.")
-  @SuppressWarnings("UnusedVariable") // The preprocessor has put the options in its place.
+  @SuppressWarnings(
+      "UnusedVariable") // The preprocessor replaces this option with those in the file.
   private String config;
 
   @Spec private CommandSpec spec;

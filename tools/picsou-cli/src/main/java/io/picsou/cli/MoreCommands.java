@@ -3,10 +3,9 @@ package io.picsou.cli;
 import java.util.List;
 
 /**
- * Subcommands of {@code picsou} that another module adds: a class with a public constructor without
- * parameters, registered for {@link java.util.ServiceLoader}.
+ * Lets another module add subcommands to {@code picsou}, through {@link java.util.ServiceLoader}.
  */
 public interface MoreCommands {
-  /** New objects with picocli's annotations, in the order in which the help lists them. */
+  /** Returns new instances of picocli commands, in the order in which the help should list them. */
   List<Object> commands();
 }

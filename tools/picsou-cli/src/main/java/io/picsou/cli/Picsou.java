@@ -44,7 +44,10 @@ import picocli.CommandLine.ScopeType;
 public final class Picsou {
   private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
-  /** Kafka's clients warn at every attempt; what matters of it is in our own errors. */
+  /**
+   * Kafka's clients warn on every retry, so they have their own level. Picsou's errors give the
+   * cause.
+   */
   private static final String KAFKA_LOG_LEVEL = "org.slf4j.simpleLogger.log.org.apache.kafka";
 
   @Option(
@@ -63,8 +66,8 @@ public final class Picsou {
   }
 
   /**
-   * The command, ready to be executed in this process: its own subcommands, and those of every
-   * {@link MoreCommands} on the class path.
+   * Returns the command, with its own subcommands and those of every {@link MoreCommands} on the
+   * class path.
    */
   public static CommandLine commandLine() {
     Picsou picsou = new Picsou();
@@ -93,7 +96,7 @@ public final class Picsou {
     }
   }
 
-  /** Has to come before the first logger is made. */
+  /** Must run before the first logger is created, because that reads the levels. */
   private void setUpLogging() {
     if (verbose.length > 0) {
       String level = verbose.length > 1 ? "debug" : "info";

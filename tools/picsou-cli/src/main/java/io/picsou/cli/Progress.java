@@ -5,7 +5,7 @@ import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
-/** A progress bar on standard error where there is a terminal, and nothing elsewhere. */
+/** A progress bar on standard error. It does nothing without a terminal. */
 public final class Progress implements AutoCloseable {
 
   private static final int INTERVAL_MILLIS = 200;
@@ -19,7 +19,7 @@ public final class Progress implements AutoCloseable {
   /**
    * Starts a bar.
    *
-   * @param max how much there is to do; below 0 if that is not known
+   * @param max the total amount of work, or a negative number if it is unknown
    */
   public static Progress start(String task, long max) {
     if (!Terminal.isAttached()) {
@@ -34,14 +34,14 @@ public final class Progress implements AutoCloseable {
             .build());
   }
 
-  /** Moves the bar. */
+  /** Sets the amount of work done. */
   public void to(long done) {
     if (bar != null) {
       bar.stepTo(done);
     }
   }
 
-  /** Tells what is going on. */
+  /** Shows a message next to the bar. */
   public void say(String what) {
     if (bar != null) {
       bar.setExtraMessage(" " + what);

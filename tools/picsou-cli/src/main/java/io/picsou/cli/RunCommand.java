@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
           + " is then 1."
     })
 final class RunCommand implements Callable<Integer> {
-  /** How often statistics are written and the conditions to stop looked at. */
+  /** How often the statistics are written and the stop conditions are checked. */
   private static final Duration TICK = Duration.ofMillis(100);
 
   @Parameters(
@@ -65,8 +65,8 @@ final class RunCommand implements Callable<Integer> {
       description = "Maximum time between two offset commits of a sink. Default: ${DEFAULT-VALUE}")
   private long commitMillis;
 
-  /** Whether it was said that they cannot be written. */
-  private boolean withoutStatistics;
+  /** True while writing the statistics fails, so that the failure is reported only once. */
+  private boolean statisticsFailing;
 
   @Spec private CommandSpec spec;
 
@@ -136,20 +136,20 @@ final class RunCommand implements Callable<Integer> {
     } while (!pipeline.await(TICK) && !interruption.requested() && !stop.met(pipeline));
   }
 
-  /** The connectors matter more than their figures. */
+  /** A failure to write the statistics must not stop the connectors. */
   private void writeStatistics(Pipeline pipeline) {
     try {
       StatisticsFile.write(statistics, pipeline.progress());
-      withoutStatistics = false;
+      statisticsFailing = false;
     } catch (IOException e) {
-      if (!withoutStatistics) {
+      if (!statisticsFailing) {
         say(
             "--stats "
                 + statistics
                 + " cannot be written; the connectors continue without it: "
                 + e);
       }
-      withoutStatistics = true;
+      statisticsFailing = true;
     }
   }
 }

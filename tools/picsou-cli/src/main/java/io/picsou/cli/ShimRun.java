@@ -16,18 +16,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Spec.Target;
 
-/** What both shims' subcommands have in common: running until told to stop, and the figures. */
+/**
+ * The part that both shim subcommands share: it waits for a stop condition, and prints the results.
+ */
 final class ShimRun {
   private static final long TICK_MILLIS = 100;
 
   /**
-   * How a subcommand looks at its shim.
+   * Gives uniform access to a producer shim or a consumer shim.
    *
-   * @param counters a record, equal to the last one if nothing has come
-   * @param entries of the counters, that are done
-   * @param bytes of the counters, that are done
-   * @param drained whether everything that has come is done
-   * @param failure why it has ended; null if it has not
+   * @param counters all counters; equal records mean that there was no progress
+   * @param entries the number of completed entries
+   * @param bytes the size of the completed entries
+   * @param drained whether all entries that were read are completed
+   * @param failure the error that stopped the shim, or null
    */
   record View(
       Supplier<Record> counters,
@@ -44,7 +46,7 @@ final class ShimRun {
   @Spec(Target.MIXEE)
   private CommandSpec spec;
 
-  private final ThroughputMeter span = new ThroughputMeter();
+  private final ThroughputMeter meter = new ThroughputMeter();
 
   /** Waits until it is time to stop, showing progress. */
   void await(View view, Interruption interruption) throws InterruptedException {
@@ -53,7 +55,7 @@ final class ShimRun {
       do {
         Thread.sleep(TICK_MILLIS);
         long entries = view.entries().get();
-        span.saw(entries, view.bytes().get(), System.nanoTime());
+        meter.sample(entries, view.bytes().get(), System.nanoTime());
         progress.to(entries);
       } while (view.failure().get() == null
           && !interruption.requested()
@@ -61,20 +63,23 @@ final class ShimRun {
     }
   }
 
-  /** Prints the figures of a shim that is closed, and its failure if there is one. */
+  /** Prints the results of a closed shim and any failure, and returns the exit code. */
   int report(View view) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      Map<String, Object> figures = new LinkedHashMap<>();
-      figures.put("seconds", span.seconds());
-      figures.put("entriesPerSecond", span.entriesPerSecond());
-      figures.put("megabytesPerSecond", span.megabytesPerSecond());
-      figures.put("counters", view.counters().get());
-      out.println(JsonMapper.builder().build().writeValueAsString(figures));
+      Map<String, Object> results = new LinkedHashMap<>();
+      results.put("seconds", meter.seconds());
+      results.put("entriesPerSecond", meter.entriesPerSecond());
+      results.put("megabytesPerSecond", meter.megabytesPerSecond());
+      results.put("counters", view.counters().get());
+      out.println(JsonMapper.builder().build().writeValueAsString(results));
     } else {
       out.printf(
           "%d entries, from the first to the last %.1f s: %.0f entries/s, %.1f MB/s%n",
-          view.entries().get(), span.seconds(), span.entriesPerSecond(), span.megabytesPerSecond());
+          view.entries().get(),
+          meter.seconds(),
+          meter.entriesPerSecond(),
+          meter.megabytesPerSecond());
       out.println(view.counters().get());
     }
     out.flush();

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine.Option;
 
-/** Where a shim's settings come from: a file, and what the command line says over it. */
+/** The options that provide a shim's settings: a file, and overrides on the command line. */
 final class ShimSettings {
   @Option(
       names = "--config",
@@ -28,18 +28,18 @@ final class ShimSettings {
       names = "--set",
       paramLabel = "KEY=VALUE",
       description = "Override a setting in the file. May be repeated.")
-  private Map<String, String> over = Map.of();
+  private Map<String, String> overrides = Map.of();
 
   /**
-   * Parses them.
+   * Merges and parses the settings.
    *
-   * @throws InvalidConfigurationException naming the file if they are not valid
+   * @throws InvalidConfigurationException naming the file, if they are invalid
    */
   <S> S read(Function<Map<String, String>, S> parser) {
     ConnectorFile read =
         file == null ? new ConnectorFile("command line", Map.of()) : ConnectorFile.read(file);
     Map<String, String> settings = new TreeMap<>(read.settings());
-    settings.putAll(over);
+    settings.putAll(overrides);
     if (bootstrap != null) {
       settings.put("bootstrap.servers", bootstrap);
     }

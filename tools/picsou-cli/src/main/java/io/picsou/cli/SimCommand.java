@@ -84,9 +84,9 @@ final class SimCommand implements Callable<Integer> {
   }
 
   /**
-   * A command for histories that are run otherwise.
+   * Lets tests replace the simulator.
    *
-   * @param simulator runs each history, on any thread
+   * @param simulator runs one history; it is called from several threads
    */
   SimCommand(Function<Scenario, Outcome> simulator) {
     this.simulator = simulator;

@@ -10,16 +10,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What {@code picsou sim} says.
+ * The report of {@code picsou sim}. The component names are the keys of its JSON output.
  *
- * @param seeds how many histories
+ * @param seeds the number of histories
  * @param from the first seed
- * @param violations how many of them broke an invariant
- * @param failures those, with all their options
- * @param trace the hash over the one history that was replayed, or null
- * @param scenario every option of the one history that was replayed, or null
- * @param faults how many faults of which kind were injected
- * @param histories how many histories of which strategy and kind of trouble
+ * @param violations the number of histories that violated an invariant
+ * @param failures those histories, with all their options
+ * @param trace the hash of the replayed history; null unless a single seed was replayed
+ * @param scenario the options of the replayed history; null unless a single seed was replayed
+ * @param faults the number of injected faults, by kind
+ * @param histories the number of histories, by strategy and fault profile
  */
 record SimReport(
     long seeds,
@@ -33,9 +33,9 @@ record SimReport(
     Map<String, Long> faults,
     Map<String, Long> histories) {
   /**
-   * One history that broke an invariant.
+   * A history that violated an invariant.
    *
-   * @param scenario every option, of the smallest history found if it was made smaller
+   * @param scenario its options, after shrinking if that was done
    * @param replay the command that runs it again
    */
   record Failure(
@@ -58,7 +58,7 @@ record SimReport(
           replayOf(campaign, seed));
     }
 
-    /** What a seed stands for depends on what is drawn from. */
+    /** The history of a seed also depends on the strategies and fault profiles to choose from. */
     private static String replayOf(Campaign campaign, long seed) {
       Campaign everything = Campaign.everything();
       String command = "picsou sim --seed " + seed;
@@ -71,8 +71,8 @@ record SimReport(
       return command;
     }
 
-    private static String names(List<? extends Enum<?>> drawnFrom) {
-      return drawnFrom.stream().map(Enum::name).collect(Collectors.joining(","));
+    private static String names(List<? extends Enum<?>> choices) {
+      return choices.stream().map(Enum::name).collect(Collectors.joining(","));
     }
 
     String text() {

@@ -1,8 +1,8 @@
 package io.picsou.cli;
 
 /**
- * How fast something went between the first and the last time that it was seen to move: waiting
- * before and after does not count. Not thread-safe.
+ * Measures throughput between the first and the last observed progress, so that idle time before
+ * and after does not count. Not thread-safe.
  */
 final class ThroughputMeter {
   private long firstNanos;
@@ -12,8 +12,8 @@ final class ThroughputMeter {
   private long lastEntries;
   private long lastBytes;
 
-  /** Told of running totals, often. */
-  void saw(long entries, long bytes, long nowNanos) {
+  /** Records the current totals. The more often it is called, the more exact the result is. */
+  void sample(long entries, long bytes, long nowNanos) {
     if (entries == lastEntries) {
       return;
     }
@@ -31,7 +31,7 @@ final class ThroughputMeter {
     return (lastNanos - firstNanos) / 1e9;
   }
 
-  /** Zero if it was seen to move only once. */
+  /** Returns 0 if progress was observed only once. */
   double entriesPerSecond() {
     return seconds() == 0 ? 0 : (lastEntries - firstEntries) / seconds();
   }

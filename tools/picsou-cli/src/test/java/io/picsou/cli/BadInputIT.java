@@ -19,10 +19,10 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Damaged files, wrong settings and missing peers: each gets the message that
- * docs/troubleshooting.md quotes, what can be delivered is, and nothing hangs. Links that go on in
- * spite of it share a process, so each also shows that it holds up no other. The tests run side by
- * side, as most of them wait most of the time.
+ * Damaged files, wrong settings and missing peers each produce the message that
+ * docs/troubleshooting.md quotes. Everything deliverable is delivered, and nothing hangs. The links
+ * that survive their fault share one process, which also shows that none blocks the others. The
+ * tests run concurrently, because they mostly wait.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class BadInputIT {
@@ -87,7 +87,7 @@ class BadInputIT {
   }
 
   @Test
-  void whatIsInFrontOfADamagedRecordIsDeliveredThoughBothLogsAreDamaged() throws Exception {
+  void entriesBeforeADamagedRecordAreDeliveredThoughBothLogsAreDamaged() throws Exception {
     damaged.awaitDelivered(all, DAMAGED - 1, DAMAGED - 1);
     awaitOutput("all-damaged-a-0-source failed: ");
     awaitOutput("all-damaged-a-1-source failed: ");
@@ -96,7 +96,7 @@ class BadInputIT {
   }
 
   @Test
-  void aReplicaWithADamagedLogHoldsUpNobody() {
+  void aReplicaWithADamagedLogDoesNotBlockOthers() {
     halfDamaged.awaitDelivered(all, ENTRIES, ENTRIES);
     awaitOutput("half-damaged-a-0-source failed: ");
   }
@@ -109,12 +109,12 @@ class BadInputIT {
   }
 
   @Test
-  void aPeerOfAnotherLinkIsRefusedAndHoldsUpNobody() throws Exception {
+  void aPeerOfAnotherLinkIsRefusedAndDoesNotBlockOthers() throws Exception {
     assertRefusedAndAllDelivered(otherLink, "picsou.link.id differs");
   }
 
   @Test
-  void aPeerOfAnotherClusterIsRefusedAndHoldsUpNobody() throws Exception {
+  void aPeerOfAnotherClusterIsRefusedAndDoesNotBlockOthers() throws Exception {
     assertRefusedAndAllDelivered(otherCluster, "picsou.receiving.cluster differs");
   }
 
@@ -131,7 +131,7 @@ class BadInputIT {
   }
 
   @Test
-  void aTargetThatLostWhatItHadConfirmedIsNamedAndHoldsUpNobody() throws Exception {
+  void aTargetThatLostAcknowledgedEntriesIsReportedAndDoesNotBlockOthers() throws Exception {
     FileLink link = new FileLink(directory, "link");
     try (PicsouProcess run = run(directory, List.of(link), "--until-idle=2")) {
       link.awaitDelivered(run, ENTRIES, ENTRIES);
@@ -156,7 +156,7 @@ class BadInputIT {
 
   /** Senders without receivers, receivers without senders, and a source without its log. */
   @Test
-  void whoeverCannotBeReachedIsNamedAndGivenUp() throws Exception {
+  void unreachablePeersAndLogsAreReportedAfterTheTimeout() throws Exception {
     FileLink senders = new FileLink(directory, "senders").without("b");
     FileLink receivers = new FileLink(directory, "receivers").without("a");
     FileLink etcd = new FileLink(directory, "etcd").without("a").without("b");
@@ -187,7 +187,7 @@ class BadInputIT {
   }
 
   @Test
-  void wrongSettingsEndTheCommandAtOnceAllTogether() throws Exception {
+  void allInvalidSettingsAreReportedTogetherAtTheStart() throws Exception {
     FileLink link = new FileLink(directory, "link");
     link.set("a-0-sink", "picsou.sending.u", "2");
     link.set("a-1-source", "file.pth", "x");

@@ -51,7 +51,7 @@ class ChainExamplesIT {
     places.put("127.0.0.1:7401", "127.0.0.1:" + ports.get(1));
   }
 
-  /** Runs the command until nothing comes any more. */
+  /** Runs the command until it is idle. */
   private void run(String example) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("run", "--until-idle=3"));
     arguments.addAll(List.of("--offsets", directory.resolve("offsets").toString()));

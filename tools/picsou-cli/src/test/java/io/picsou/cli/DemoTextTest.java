@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the demo says and writes, without any process. */
+/** The demo's text and HTML reports, without starting any process. */
 class DemoTextTest {
   @TempDir private Path directory;
 

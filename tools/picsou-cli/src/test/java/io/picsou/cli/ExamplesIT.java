@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files in examples/file/ as they are, but for ports and places. */
+/** Runs the files in examples/file/, with only their ports and paths changed. */
 @Tag("slow")
 class ExamplesIT {
   private static final Path EXAMPLES = Path.of("..", "..", "examples", "file");
@@ -64,7 +64,7 @@ class ExamplesIT {
       assertThat(directory.resolve(b)).hasSameBinaryContentAs(a.get(0));
     }
 
-    // A second run goes on where the first one ended.
+    // A second run resumes where the first one ended.
     for (Path log : a) {
       picsou(List.of("log", "append", log.toString(), "one more"));
     }

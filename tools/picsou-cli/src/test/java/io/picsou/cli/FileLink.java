@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
  * test may change, and its files, which a test may damage.
  */
 final class FileLink {
-  /** In each log of the sending side at first. */
+  /** The initial number of entries in each log of the sending side. */
   static final int ENTRIES = 500;
 
   /** The entry that {@link #damage} changes. */
@@ -61,7 +61,7 @@ final class FileLink {
     }
   }
 
-  /** Adds a connector, whose name gets the link's in front. */
+  /** Adds a connector, with the link's name as a prefix of its name. */
   void add(String connector, String type, String... settings) {
     Map<String, String> all = new TreeMap<>();
     connectors.put(connector, all);
@@ -101,7 +101,7 @@ final class FileLink {
     }
   }
 
-  /** Flips a bit in the payload of an entry; all entries take the same room. */
+  /** Flips a bit in the payload of an entry. All entries have the same size. */
   void damage(int replica) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(log("a", replica).toFile(), "rw")) {
       long place = file.length() * DAMAGED / ENTRIES - PAYLOAD / 2;
@@ -131,7 +131,7 @@ final class FileLink {
     return files;
   }
 
-  /** All entries have the same size, so a log's length tells how many it has. */
+  /** All entries have the same size, so the number of entries follows from the log's length. */
   void awaitDelivered(PicsouProcess process, long at0, long at1) {
     long[] expected = {at0, at1};
     for (int i = 0; i < 2; i++) {

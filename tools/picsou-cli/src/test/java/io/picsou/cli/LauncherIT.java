@@ -108,7 +108,7 @@ class LauncherIT {
   }
 
   @Test
-  void oldJavaIsTurnedAway() throws Exception {
+  void oldJavaIsRejected() throws Exception {
     Result result = launch(root.resolve("picsou"), fakeJava("11.0.2"), "--version");
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.output()).contains("is Java 11").contains("17 or newer");

@@ -79,16 +79,18 @@ class MirrorCommandTest {
   void writesLinesOnlyWhenSomethingChanges() {
     MirrorProgress following = new MirrorProgress(Phase.FOLLOWING, 0, 1, 812, 0, 0, null);
     MirrorProgress later = new MirrorProgress(Phase.FOLLOWING, 0, 9, 999, 5, 2, null);
-    MirrorProgress away = new MirrorProgress(Phase.FOLLOWING, 0, 9, 999, 5, 2, "no answer");
+    MirrorProgress unreachable = new MirrorProgress(Phase.FOLLOWING, 0, 9, 999, 5, 2, "no answer");
     MirrorProgress copying = new MirrorProgress(Phase.COPYING, 0, 9, 999, 5, 2, null);
-    assertThat(MirrorStatus.isNews(following, later)).isFalse();
-    assertThat(MirrorStatus.isNews(later, away)).as("told by the mirror itself").isFalse();
-    assertThat(MirrorStatus.isNews(away, later)).isTrue();
-    assertThat(MirrorStatus.isNews(later, copying)).isTrue();
+    assertThat(MirrorStatus.isWorthLogging(following, later)).isFalse();
+    assertThat(MirrorStatus.isWorthLogging(later, unreachable))
+        .as("logged by the mirror itself")
+        .isFalse();
+    assertThat(MirrorStatus.isWorthLogging(unreachable, later)).isTrue();
+    assertThat(MirrorStatus.isWorthLogging(later, copying)).isTrue();
   }
 
   @Test
-  void tellsHowFarItHasGot() {
+  void describesItsProgress() {
     MirrorProgress copying = new MirrorProgress(Phase.COPYING, 45_000, 1_200, 7, 3, 0.25, null);
     assertThat(MirrorStatus.text(copying, 600))
         .isEqualTo(
@@ -99,8 +101,8 @@ class MirrorCommandTest {
     assertThat(MirrorStatus.text(far, 0))
         .startsWith("copying: 10 keys compared, about 90 keys or 9 s are left, 0 changes");
 
-    MirrorProgress away = new MirrorProgress(Phase.FOLLOWING, 0, 1, 812, 0, 0, "no answer");
-    assertThat(MirrorStatus.text(away, 0))
+    MirrorProgress unreachable = new MirrorProgress(Phase.FOLLOWING, 0, 1, 812, 0, 0, "no answer");
+    assertThat(MirrorStatus.text(unreachable, 0))
         .startsWith("following: at revision 812")
         .endsWith("; no answer");
   }

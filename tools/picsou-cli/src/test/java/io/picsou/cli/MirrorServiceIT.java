@@ -47,7 +47,7 @@ class MirrorServiceIT {
   }
 
   @Test
-  void tellsHowItIsAndWritesALineOnlyWhenThatChanges() throws Exception {
+  void reportsItsStateAndLogsOnlyChanges() throws Exception {
     try (EtcdCluster a = EtcdCluster.start(directory.resolve("a"), 1);
         EtcdCluster b = EtcdCluster.start(directory.resolve("b"), 1);
         EtcdClient source = new EtcdClient(a.endpoint(0))) {

@@ -57,7 +57,7 @@ public final class PicsouProcess implements AutoCloseable {
     awaitThat(what, LIMIT, happened);
   }
 
-  /** The same, with more patience. */
+  /** The same, with an explicit timeout. */
   public void awaitThat(String what, Duration limit, Callable<Boolean> happened) {
     await(what)
         .atMost(limit)
@@ -71,7 +71,7 @@ public final class PicsouProcess implements AutoCloseable {
     return awaitEnd();
   }
 
-  /** Presses Ctrl-C: every process of the group is told at once. */
+  /** Simulates Ctrl-C, which signals every process of the group at once. */
   public int interrupt(Duration limit) throws IOException, InterruptedException {
     assertThat(signalGroup("INT")).isZero();
     return awaitEnd(limit);
@@ -95,7 +95,7 @@ public final class PicsouProcess implements AutoCloseable {
     return awaitEnd(LIMIT);
   }
 
-  /** The same, with more patience. */
+  /** The same, with an explicit timeout. */
   public int awaitEnd(Duration limit) throws IOException, InterruptedException {
     boolean ended = process.waitFor(limit.toSeconds(), TimeUnit.SECONDS);
     assertThat(ended).as("it hangs: %s", output()).isTrue();

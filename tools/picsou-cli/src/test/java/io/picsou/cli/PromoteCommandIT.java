@@ -158,7 +158,7 @@ class PromoteCommandIT {
   }
 
   @Test
-  void anIncompleteCopyIsNotPromotedUnasked() {
+  void anIncompleteCopyIsPromotedOnlyIfAllowed() {
     mirror(0, a, b);
     String key = "picsou/mirror/" + PREFIX;
     clientB.put(key, clientB.content(key).get(key).replace("copied=all", "copied=<s"));

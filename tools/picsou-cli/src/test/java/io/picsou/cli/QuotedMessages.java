@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The messages that docs/troubleshooting.md quotes, one in each row of its table, with … for what
- * differs from case to case; and which of them were seen. Thread-safe.
+ * Tracks which of the messages in the table of docs/troubleshooting.md the tests have seen. In a
+ * quoted message, … stands for any text. Thread-safe.
  */
 final class QuotedMessages {
   private static final Pattern ROW = Pattern.compile("^\\| `([^`]+)` \\|", Pattern.MULTILINE);
@@ -44,7 +44,7 @@ final class QuotedMessages {
     assertThat(output).containsPattern(unseen.remove(quoted));
   }
 
-  /** Checks that there is no message left that nobody has seen. */
+  /** Checks that every quoted message was seen. */
   synchronized void assertAllSeen() {
     assertThat(unseen.keySet()).isEmpty();
   }

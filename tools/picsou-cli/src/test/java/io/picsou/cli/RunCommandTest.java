@@ -65,7 +65,7 @@ class RunCommandTest {
   }
 
   @Test
-  void goesOnWithoutStatisticsAndSaysSoOnce() throws IOException {
+  void continuesIfStatisticsCannotBeWrittenAndWarnsOnce() throws IOException {
     FakeConnectors.probe("source").limit = 100;
     Path statistics = directory.resolve("gone").resolve("stats.json");
     assertThat(run(source(), sink(), "--until-idle=0.5", "--stats", statistics)).isZero();
@@ -102,7 +102,7 @@ class RunCommandTest {
   }
 
   @Test
-  void givesUpWhenNothingMovesThoughSomethingWaits() throws IOException {
+  void givesUpIfPendingRecordsMakeNoProgress() throws IOException {
     FakeConnectors.probe("source").limit = 100;
     FakeConnectors.probe("sink").safe = 90;
     assertThat(run(source(), sink(), "--until-idle=0.2", "--give-up=0.5")).isEqualTo(1);
@@ -112,7 +112,7 @@ class RunCommandTest {
   }
 
   @Test
-  void aSourceWhoseLogGivesNoAnswerIsNamedAndEndsWithOne() throws IOException {
+  void aSourceWithAnUnreachableLogIsNamedAndExitsWithOne() throws IOException {
     FakeConnectors.probe("source").limit = 0;
     FakeConnectors.probe("source").outage = "no answer from a:1";
     assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=0.5")).isEqualTo(1);
@@ -120,7 +120,7 @@ class RunCommandTest {
   }
 
   @Test
-  void aLogThatGivesNoAnswerAnyMoreIsNoIdleLog() throws IOException {
+  void aLogThatBecomesUnreachableIsNotIdle() throws IOException {
     FakeConnectors.probe("source").limit = 100;
     FakeConnectors.probe("source").outage = "connection lost";
     assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=0.5")).isEqualTo(1);
@@ -129,7 +129,7 @@ class RunCommandTest {
   }
 
   @Test
-  void aSourceThatOnlyFailsForNowHasNotAnswered() throws IOException {
+  void aSourceWithRetriableFailuresIsNotIdle() throws IOException {
     FakeConnectors.probe("source").failuresToCome.set(Integer.MAX_VALUE);
     assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=0.5")).isEqualTo(1);
     assertThat(err.toString()).contains("source cannot read its log: not now");
@@ -152,7 +152,7 @@ class RunCommandTest {
   }
 
   @Test
-  void endsAtTheFirstFailureIfTold() throws IOException {
+  void exitsAtTheFirstFailureIfRequested() throws IOException {
     FakeConnectors.probe("sink").fatal = new IllegalStateException("disk full");
     assertThat(run(source(), sink(), "--until-failure")).isEqualTo(1);
     assertThat(FakeConnectors.probe("source").stopped).isTrue();

@@ -25,7 +25,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 
 class SimCommandTest {
-  /** A history where nobody checks what a sender says, as it was told that none lies. */
+  /**
+   * A history in which receivers do not verify entries, because no sender is declared Byzantine.
+   */
   private static final long SEED =
       LongStream.range(1, 1_000)
           .filter(SimCommandTest::believesEverySender)
@@ -69,7 +71,9 @@ class SimCommandTest {
         .allSatisfy(kind -> assertThat(kind).matches("[A-Z]+ (CALM|DEAD)"));
   }
 
-  /** A protocol that is broken, for its checkers: its scenarios know of no forger. */
+  /**
+   * The checkers see a broken protocol, because these scenarios do not declare the forging sender.
+   */
   private static Outcome withForger(Scenario scenario) {
     Fault forger = new Fault.LyingSender(Peer.sender(0), SenderLie.WRONG_PAYLOAD);
     Outcome forged = Simulation.run(scenario.with(List.of(forger)));
@@ -122,7 +126,7 @@ class SimCommandTest {
   }
 
   @Test
-  void aReplayedViolationIsMadeSmallerAndExitsWith1() throws IOException {
+  void aReplayedViolationIsShrunkAndExitsWith1() throws IOException {
     StringWriter out = new StringWriter();
     String[] replay = {"--seed=" + SEED, "--strategy=PICSOU", "--faults=CALM", "--json"};
 
@@ -139,7 +143,7 @@ class SimCommandTest {
   }
 
   @Test
-  void refusesWhatMakesNoSense() {
+  void rejectsInvalidOptions() {
     assertThat(run(new StringWriter(), "--seeds=0")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString()).contains("--seeds and --threads must be at least 1");
   }

@@ -45,7 +45,7 @@ final class CheckCommand implements Callable<Integer> {
     Pair pair = file.read();
     Preflight preflight = new PairWorkers(pair, login, out::println).preflight();
     for (Side source : from == null ? pair.sides() : List.of(pair.side(from))) {
-      preflight.check(ConnectMirror.anew(pair, source, pair.other(source), false));
+      preflight.check(ConnectMirror.withNewId(pair, source, pair.other(source), false));
     }
     preflight.findings().forEach(out::println);
     out.flush();

@@ -2,7 +2,7 @@ package io.picsou.cli.connect;
 
 import picocli.CommandLine.Command;
 
-/** {@code picsou connect}: one etcd cluster as a copy of another, by Kafka Connect. */
+/** {@code picsou connect}: mirrors one etcd cluster to another through Kafka Connect. */
 @Command(
     name = "connect",
     description = {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What all commands share that change connectors. */
+/** The options of all commands that change connectors. */
 final class ConnectOptions {
   @Mixin private RestLogin login;
 
@@ -19,7 +19,7 @@ final class ConnectOptions {
       paramLabel = "SECONDS",
       defaultValue = "120",
       description = "The longest time to wait without any progress. Default: ${DEFAULT-VALUE}")
-  private long patienceSeconds;
+  private long timeoutSeconds;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -36,7 +36,7 @@ final class ConnectOptions {
    * @param lost the side that is expected not to answer; null if both are needed
    */
   PairSession open(Pair pair, Side lost) {
-    PairWorkers sites = new PairWorkers(pair, login, this::say);
-    return new PairSession(pair, sites, this::say, Duration.ofSeconds(patienceSeconds), lost);
+    PairWorkers workers = new PairWorkers(pair, login, this::say);
+    return new PairSession(pair, workers, this::say, Duration.ofSeconds(timeoutSeconds), lost);
   }
 }

@@ -19,19 +19,19 @@ final class ConnectorDrain {
   /** How long the link may make no progress before the source's topic is given up. */
   private static final Duration LINK_TIMEOUT = Duration.ofSeconds(20);
 
-  /** How long the sink may stand still before it is restarted once. */
+  /** How long the sink may make no progress before it is restarted, which happens once. */
   private static final Duration SINK_IDLE = Duration.ofSeconds(3);
 
   private static final long POLL_MILLIS = 300;
 
   private final PairSession session;
-  private final PairWorkers sites;
+  private final PairWorkers workers;
   private final ConnectMirror link;
   private final List<PairConnectors> sides;
   private final boolean allowIncomplete;
 
   /** The last entry in the source's topic; 0 if that is not known. */
-  private long read;
+  private long lastAtSource;
 
   /**
    * @param sides the link's connectors at the sides whose workers answer
@@ -42,7 +42,7 @@ final class ConnectorDrain {
       List<PairConnectors> sides,
       boolean allowIncomplete) {
     this.session = session;
-    this.sites = session.sites();
+    this.workers = session.workers();
     this.link = link;
     this.sides = sides;
     this.allowIncomplete = allowIncomplete;
@@ -54,9 +54,9 @@ final class ConnectorDrain {
       try {
         for (Map.Entry<ConnectorRole, JsonNode> each : side.found().entrySet()) {
           if (each.getKey() == ConnectorRole.ETCD_SOURCE) {
-            read = sites.lastSequence(link, ConnectorRole.ETCD_SOURCE);
+            lastAtSource = workers.lastSequence(link, ConnectorRole.ETCD_SOURCE);
           } else {
-            ConnectorReplication.start(sites, link, each.getKey(), each.getValue());
+            ConnectorReplication.start(workers, link, each.getKey(), each.getValue());
           }
         }
       } catch (RsmException e) {
@@ -73,28 +73,29 @@ final class ConnectorDrain {
   void finish(Position applied) throws InterruptedException {
     awaitLink(applied);
     // Without exactly-once support, a connector's offsets are current only after it has stopped.
-    sites.stop(link, ConnectorRole.PICSOU_SOURCE);
+    workers.stop(link, ConnectorRole.PICSOU_SOURCE);
     try {
-      long received = sites.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
+      long received = workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
       awaitSink(applied, received);
-      if (read > received) {
+      if (lastAtSource > received) {
         session.say(
             "Entries %d to %d are still in the topic at %s, because the link does not deliver them."
-                .formatted(received + 1, read, link.from().name()));
+                .formatted(received + 1, lastAtSource, link.from().name()));
       }
     } finally {
       // The promotion may still be refused or declined.
-      sites.resume(link, ConnectorRole.PICSOU_SOURCE);
+      workers.resume(link, ConnectorRole.PICSOU_SOURCE);
     }
   }
 
   private void awaitLink(Position applied) throws InterruptedException {
     long received = -1;
     long deadline = 0;
-    while (received < read) {
-      long now = Math.max(applied.read(), sites.lastSequence(link, ConnectorRole.PICSOU_SOURCE));
-      if (now > received) {
-        received = now;
+    while (received < lastAtSource) {
+      long current =
+          Math.max(applied.read(), workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE));
+      if (current > received) {
+        received = current;
         deadline = System.nanoTime() + LINK_TIMEOUT.toNanos();
       } else if (System.nanoTime() - deadline > 0) {
         return;
@@ -106,26 +107,25 @@ final class ConnectorDrain {
 
   private void awaitSink(Position applied, long received) throws InterruptedException {
     long position = applied.read();
-    long movedNanos = System.nanoTime();
+    long progressNanos = System.nanoTime();
     boolean restarted = false;
     while (position < received) {
       Thread.sleep(POLL_MILLIS);
-      long now = applied.read();
-      if (now != position) {
-        position = now;
-        movedNanos = System.nanoTime();
+      long current = applied.read();
+      if (current != position) {
+        position = current;
+        progressNanos = System.nanoTime();
         continue;
       }
-      Duration idle = Duration.ofNanos(System.nanoTime() - movedNanos);
+      Duration idle = Duration.ofNanos(System.nanoTime() - progressNanos);
       if (idle.compareTo(SINK_IDLE) < 0) {
         continue;
       }
       if (!restarted) {
-        // An idle sink checkpoints entries without changes only rarely, but a new task does so
-        // soon.
-        sites.restartTasks(link, ConnectorRole.ETCD_SINK);
+        // An idle sink rarely checkpoints entries without changes, but a restarted task soon does.
+        workers.restartTasks(link, ConnectorRole.ETCD_SINK);
         restarted = true;
-        movedNanos = System.nanoTime();
+        progressNanos = System.nanoTime();
         continue;
       }
       List<String> failures = sinkFailures();
@@ -137,7 +137,7 @@ final class ConnectorDrain {
   }
 
   private List<String> sinkFailures() throws InterruptedException {
-    JsonNode sink = sites.find(link, link.to()::equals).get(ConnectorRole.ETCD_SINK);
+    JsonNode sink = workers.find(link, link.to()::equals).get(ConnectorRole.ETCD_SINK);
     return sink == null ? List.of() : PairWorkers.failures(Map.of(ConnectorRole.ETCD_SINK, sink));
   }
 

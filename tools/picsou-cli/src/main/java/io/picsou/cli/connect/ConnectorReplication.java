@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.Replication;
@@ -30,13 +30,13 @@ final class ConnectorReplication implements Replication {
   /** After a restart, the workers may report the previous failure for this long. */
   private static final Duration STALE_STATUS = Duration.ofSeconds(3);
 
-  /** A task that fails again after a restart does so within this time. */
+  /** If a restarted task is going to fail again, it does so within this time. */
   private static final Duration PROBATION = Duration.ofSeconds(6);
 
   private static final long POLL_MILLIS = 300;
 
   private final PairSession session;
-  private final PairWorkers sites;
+  private final PairWorkers workers;
   private final ConnectMirror wanted;
   private final boolean allowIncomplete;
 
@@ -58,7 +58,7 @@ final class ConnectorReplication implements Replication {
    */
   ConnectorReplication(PairSession session, ConnectMirror wanted, boolean allowIncomplete) {
     this.session = session;
-    this.sites = session.sites();
+    this.workers = session.workers();
     this.wanted = wanted;
     this.link = wanted;
     this.allowIncomplete = allowIncomplete;
@@ -67,7 +67,7 @@ final class ConnectorReplication implements Replication {
   private ConnectMirror direction(Step.Side reader) {
     return reader == Step.Side.SOURCE
         ? wanted
-        : ConnectMirror.anew(wanted.pair(), wanted.to(), wanted.from(), false);
+        : ConnectMirror.withNewId(wanted.pair(), wanted.to(), wanted.from(), false);
   }
 
   @Override
@@ -101,7 +101,9 @@ final class ConnectorReplication implements Replication {
         id,
         atSource == Presence.BOTH ? Math.max(1, baseRevision) : 0,
         receiving != null
-            && receiving.setting(ConnectorRole.ETCD_SINK, EtcdConfig.FOREIGN_KEYS).equals("replace"),
+            && receiving
+                .setting(ConnectorRole.ETCD_SINK, EtcdConfig.FOREIGN_KEYS)
+                .equals("replace"),
         problem(direction, atSource, sending, atTarget, receiving));
   }
 
@@ -113,7 +115,11 @@ final class ConnectorReplication implements Replication {
       return Presence.FOREIGN;
     }
     registered.add(connectors);
-    return List.of(Presence.NONE, Presence.ONE, Presence.BOTH).get(connectors.found().size());
+    return switch (connectors.found().size()) {
+      case 0 -> Presence.NONE;
+      case 1 -> Presence.ONE;
+      default -> Presence.BOTH;
+    };
   }
 
   private String problem(
@@ -136,19 +142,20 @@ final class ConnectorReplication implements Replication {
     ConnectMirror direction = direction(reader);
     session.requireTwoClusters();
     boolean writesAlready = reader == Step.Side.SOURCE && !link.id().isEmpty();
-    List<String> others = writesAlready ? List.of() : sites.othersAt(direction, direction.to());
+    List<String> others =
+        writesAlready ? List.of() : workers.otherEtcdSinks(direction, direction.to());
     if (!others.isEmpty()) {
       throw RsmException.fatal(
           "Another connector writes to etcd of %s: %s. Delete the connectors of its link first."
               .formatted(direction.to().name(), String.join(", ", others)));
     }
-    sites.validate(direction);
+    workers.validate(direction);
   }
 
   @Override
   public void removeConnectors() throws InterruptedException {
     for (PairConnectors each : registered) {
-      each.remove(sites);
+      each.remove(workers);
     }
     registered.clear();
   }
@@ -160,9 +167,11 @@ final class ConnectorReplication implements Replication {
     writeToSource(Requests.delete(keys.sourceName()));
     long begin =
         writeToSource(Requests.put(keys.snapshotMarker(), ByteString.copyFromUtf8("begin")));
-    link = ConnectMirror.anew(wanted.pair(), wanted.from(), wanted.to(), false).behind(begin - 1);
+    link =
+        ConnectMirror.withNewId(wanted.pair(), wanted.from(), wanted.to(), false)
+            .startingAfter(begin - 1);
     for (ConnectorRole role : PairConnectors.CREATION_ORDER) {
-      sites.create(link, role);
+      workers.create(link, role);
     }
     created = true;
     return new Link(link.id(), link.baseRevision());
@@ -192,18 +201,18 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public void resumeConnectors() throws InterruptedException {
-    Map<ConnectorRole, JsonNode> found = created ? Map.of() : sites.find(link);
+    Map<ConnectorRole, JsonNode> found = created ? Map.of() : workers.find(link);
     for (ConnectorRole role : ConnectorRole.values()) {
       JsonNode connector = found.get(role);
       if (connector == null) {
-        sites.resume(link, role);
+        workers.resume(link, role);
         continue;
       }
-      boolean outdated = !sites.isCurrent(link, role, connector);
+      boolean outdated = !workers.isCurrent(link, role, connector);
       if (outdated) {
-        sites.change(link, role);
+        workers.change(link, role);
       }
-      if (start(sites, link, role, connector) || outdated) {
+      if (start(workers, link, role, connector) || outdated) {
         restarted = true;
         restartedNanos = System.nanoTime();
       }
@@ -212,12 +221,13 @@ final class ConnectorReplication implements Replication {
   }
 
   /** Starts a connector that is stopped or has failed. Returns false if it runs already. */
-  static boolean start(PairWorkers sites, ConnectMirror link, ConnectorRole role, JsonNode connector)
+  static boolean start(
+      PairWorkers workers, ConnectMirror link, ConnectorRole role, JsonNode connector)
       throws InterruptedException {
     if (ConnectCluster.isStopped(connector)) {
-      sites.resume(link, role);
+      workers.resume(link, role);
     } else if (!PairWorkers.failures(Map.of(role, connector)).isEmpty()) {
-      sites.restart(link, role);
+      workers.restart(link, role);
     } else {
       return false;
     }
@@ -227,17 +237,17 @@ final class ConnectorReplication implements Replication {
   @Override
   public boolean advance() throws InterruptedException {
     if (resumed && !restartedWithin(STALE_STATUS)) {
-      refuseFailures(sites.find(link));
+      refuseFailures(workers.find(link));
     }
     return resumed;
   }
 
   @Override
   public void requireRunning() throws InterruptedException {
-    sites.awaitAllReplicas(link);
+    workers.awaitAllReplicas(link);
     long deadline = System.nanoTime() + session.timeout().plus(PROBATION).toNanos();
     while (true) {
-      Map<ConnectorRole, JsonNode> found = sites.find(link);
+      Map<ConnectorRole, JsonNode> found = workers.find(link);
       if (!restartedWithin(STALE_STATUS)) {
         refuseFailures(found);
       }

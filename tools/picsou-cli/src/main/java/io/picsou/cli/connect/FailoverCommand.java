@@ -57,8 +57,8 @@ final class FailoverCommand implements Callable<Integer> {
     Pair pair = file.read();
     Side primary = pair.side(to);
     Side old = pair.other(primary);
-    ConnectMirror forward = ConnectMirror.anew(pair, old, primary, false);
-    ConnectMirror reverse = ConnectMirror.anew(pair, primary, old, false);
+    ConnectMirror forward = ConnectMirror.withNewId(pair, old, primary, false);
+    ConnectMirror reverse = ConnectMirror.withNewId(pair, primary, old, false);
     checkUsage(forward, reverse);
     try (PairSession session = options.open(pair, lost ? old : null)) {
       Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();

@@ -8,7 +8,7 @@ import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Which pair of clusters, and in which direction. */
+/** The arguments that select a pair and a direction. */
 final class PairArguments {
   @Mixin private PairFile file;
 
@@ -18,7 +18,7 @@ final class PairArguments {
   @Parameters(index = "2", paramLabel = "TO", description = "The side that becomes its copy.")
   private String to;
 
-  /** A mirror that begins now. */
+  /** Returns a mirror with a new ID, in the selected direction. */
   ConnectMirror mirror(boolean replace) {
     Pair pair = file.read();
     Side source = pair.side(from);
@@ -26,6 +26,6 @@ final class PairArguments {
     if (source.equals(target)) {
       throw new InvalidConfigurationException(List.of("FROM and TO are both " + from));
     }
-    return ConnectMirror.anew(pair, source, target, replace);
+    return ConnectMirror.withNewId(pair, source, target, replace);
   }
 }

@@ -1,10 +1,10 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Collections;
 import java.util.List;
@@ -13,23 +13,33 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The connectors that have the names of one direction's connectors at one side. They belong to
- * another pair if that pair's file uses the same side names and the same workers. Immutable.
+ * The connectors at one side whose names match those of one direction. They may belong to another
+ * pair, if that pair's file uses the same side names and the same workers. Immutable.
  *
  * @param found the connectors by role, with their settings and status
  */
 record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, JsonNode> found) {
-  /** The etcd connector shows whose a side's connectors are, so it is created first. */
+  /**
+   * The etcd connector identifies the pair that owns a side's connectors, so it is created first.
+   */
   static final List<ConnectorRole> CREATION_ORDER =
-      List.of(ConnectorRole.ETCD_SINK, ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE, ConnectorRole.PICSOU_SINK);
+      List.of(
+          ConnectorRole.ETCD_SINK,
+          ConnectorRole.ETCD_SOURCE,
+          ConnectorRole.PICSOU_SOURCE,
+          ConnectorRole.PICSOU_SINK);
 
   /** For the same reason it is removed last. */
   private static final List<ConnectorRole> REMOVAL_ORDER =
-      List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.PICSOU_SINK, ConnectorRole.ETCD_SINK, ConnectorRole.ETCD_SOURCE);
+      List.of(
+          ConnectorRole.PICSOU_SOURCE,
+          ConnectorRole.PICSOU_SINK,
+          ConnectorRole.ETCD_SINK,
+          ConnectorRole.ETCD_SOURCE);
 
-  static PairConnectors find(PairWorkers sites, ConnectMirror direction, Side side)
+  static PairConnectors find(PairWorkers workers, ConnectMirror direction, Side side)
       throws InterruptedException {
-    return new PairConnectors(direction, side, sites.find(direction, side::equals));
+    return new PairConnectors(direction, side, workers.find(direction, side::equals));
   }
 
   private boolean isSourceSide() {
@@ -38,12 +48,16 @@ record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, Jso
 
   /** The ID of the link that they belong to; empty if the link's connector is missing. */
   String link() {
-    return setting(isSourceSide() ? ConnectorRole.PICSOU_SINK : ConnectorRole.PICSOU_SOURCE, ConnectMirror.LINK);
+    return setting(
+        isSourceSide() ? ConnectorRole.PICSOU_SINK : ConnectorRole.PICSOU_SOURCE,
+        ConnectMirror.LINK);
   }
 
   /** A setting of a connector; empty if either is missing. */
   String setting(ConnectorRole role, String key) {
-    return found.containsKey(role) ? ConnectCluster.settings(found.get(role)).getOrDefault(key, "") : "";
+    return found.containsKey(role)
+        ? ConnectCluster.settings(found.get(role)).getOrDefault(key, "")
+        : "";
   }
 
   /**
@@ -56,13 +70,15 @@ record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, Jso
       return false;
     }
     String endpoints =
-        setting(isSourceSide() ? ConnectorRole.ETCD_SOURCE : ConnectorRole.ETCD_SINK, EtcdConfig.ENDPOINTS);
-    String receivers = setting(ConnectorRole.PICSOU_SINK, Side.PLACES);
-    return !share(endpoints, side.settings().get(EtcdConfig.ENDPOINTS))
-        || (!receivers.isEmpty() && !share(receivers, direction.to().places()));
+        setting(
+            isSourceSide() ? ConnectorRole.ETCD_SOURCE : ConnectorRole.ETCD_SINK,
+            EtcdConfig.ENDPOINTS);
+    String receivers = setting(ConnectorRole.PICSOU_SINK, Side.RECEIVER_ADDRESSES);
+    return !overlap(endpoints, side.settings().get(EtcdConfig.ENDPOINTS))
+        || (!receivers.isEmpty() && !overlap(receivers, direction.to().receiverAddresses()));
   }
 
-  private static boolean share(String addresses, String others) {
+  private static boolean overlap(String addresses, String others) {
     return !Collections.disjoint(withoutSchemes(addresses), withoutSchemes(others));
   }
 
@@ -82,21 +98,21 @@ record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, Jso
             direction.pair().file());
   }
 
-  /** Stops them, the one that writes first. */
-  void stop(PairWorkers sites) throws InterruptedException {
-    for (ConnectorRole role : ConnectorRole.TO_STOP) {
+  /** Stops the connectors, starting with the one that writes to etcd. */
+  void stop(PairWorkers workers) throws InterruptedException {
+    for (ConnectorRole role : ConnectorRole.STOP_ORDER) {
       if (found.containsKey(role)) {
-        sites.stop(direction, role);
+        workers.stop(direction, role);
       }
     }
   }
 
   /** Stops and deletes them. */
-  void remove(PairWorkers sites) throws InterruptedException {
-    stop(sites);
+  void remove(PairWorkers workers) throws InterruptedException {
+    stop(workers);
     for (ConnectorRole role : REMOVAL_ORDER) {
       if (found.containsKey(role)) {
-        sites.remove(direction, role);
+        workers.remove(direction, role);
       }
     }
   }

@@ -27,11 +27,11 @@ import java.util.function.Consumer;
 final class PairSession implements Operator, AutoCloseable {
   private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(15);
 
-  /** A side that the operator calls lost must not delay the promotion for long. */
+  /** A side that the operator has declared lost must not delay the promotion for long. */
   private static final Duration LOST_TIMEOUT = Duration.ofSeconds(5);
 
   private final Pair pair;
-  private final PairWorkers sites;
+  private final PairWorkers workers;
   private final Consumer<String> out;
   private final Duration timeout;
   private final Side lost;
@@ -42,23 +42,23 @@ final class PairSession implements Operator, AutoCloseable {
    * @param timeout the longest time to wait without progress
    * @param lost the side that is expected not to answer; null if both are needed
    */
-  PairSession(Pair pair, PairWorkers sites, Consumer<String> out, Duration timeout, Side lost) {
+  PairSession(Pair pair, PairWorkers workers, Consumer<String> out, Duration timeout, Side lost) {
     this.pair = pair;
-    this.sites = sites;
+    this.workers = workers;
     this.out = out;
     this.timeout = timeout;
     this.lost = lost;
   }
 
-  PairWorkers sites() {
-    return sites;
+  PairWorkers workers() {
+    return workers;
   }
 
   Duration timeout() {
     return timeout;
   }
 
-  /** Runs requests whose source and target are those of a direction. */
+  /** Returns an executor for failover requests in the given direction. */
   Executor executor(ConnectMirror direction, Path rescueDirectory, boolean allowIncomplete) {
     return new Executor(
         site(direction, direction.from()),
@@ -82,7 +82,10 @@ final class PairSession implements Operator, AutoCloseable {
     return clusters.computeIfAbsent(side, each -> new EtcdRequests(each.etcd().config(), limit));
   }
 
-  /** Cluster IDs do not prove this, because they are derived from the configuration. */
+  /**
+   * Fails if both sides are the same cluster, by looking for a lease of one in the other. Cluster
+   * IDs cannot show this, because they are derived from the configuration.
+   */
   void requireTwoClusters() throws InterruptedException {
     EtcdLease first = new EtcdLease(etcd(pair.sides().get(0)));
     long lease = first.grant(ETCD_TIMEOUT);
@@ -101,8 +104,8 @@ final class PairSession implements Operator, AutoCloseable {
     }
     try {
       return side.equals(lost)
-          ? findSoon(direction, side)
-          : PairConnectors.find(sites, direction, side);
+          ? findWithTimeout(direction, side)
+          : PairConnectors.find(workers, direction, side);
     } catch (RsmException e) {
       if (!e.retriable() && !side.equals(lost)) {
         throw e;
@@ -113,9 +116,10 @@ final class PairSession implements Operator, AutoCloseable {
   }
 
   /** Workers whose Kafka cluster is lost accept requests, but do not answer them. */
-  private PairConnectors findSoon(ConnectMirror direction, Side side) throws InterruptedException {
+  private PairConnectors findWithTimeout(ConnectMirror direction, Side side)
+      throws InterruptedException {
     FutureTask<PairConnectors> task =
-        new FutureTask<>(() -> PairConnectors.find(sites, direction, side));
+        new FutureTask<>(() -> PairConnectors.find(workers, direction, side));
     Thread thread = new Thread(task, "workers-of-" + side.name());
     thread.setDaemon(true);
     thread.start();

@@ -1,14 +1,14 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.picsou.cli.connect.check.Finding;
 import io.picsou.cli.connect.check.AcceptedSettings;
+import io.picsou.cli.connect.check.Finding;
 import io.picsou.cli.connect.check.Preflight;
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.connect.pair.ConnectCluster;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RestLogin;
 import io.picsou.cli.status.StackTraces;
 import io.picsou.rsm.RsmException;
@@ -24,7 +24,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The workers of both sides, with the mirror's connectors that they have. Not thread-safe. */
+/**
+ * Finds, creates, starts and stops a mirror's connectors at the workers of both sides, and prints
+ * each change. Not thread-safe.
+ */
 final class PairWorkers {
   private static final long STOP_NANOS = 60_000_000_000L;
   private static final long PAUSE_MILLIS = 200;
@@ -38,14 +41,15 @@ final class PairWorkers {
   private final Consumer<String> out;
 
   PairWorkers(Pair pair, RestLogin login, Consumer<String> out) {
-    pair.sides().forEach(side -> workers.put(side, new ConnectCluster(side, login.security(), out)));
+    pair.sides()
+        .forEach(side -> workers.put(side, new ConnectCluster(side, login.security(), out)));
     this.out = out;
   }
 
   /**
-   * The connectors that are there of those that copy one side to the other.
+   * Returns those connectors of a mirror that exist.
    *
-   * @param where the sides whose workers to ask
+   * @param where selects the sides whose workers are queried
    */
   Map<ConnectorRole, JsonNode> find(ConnectMirror mirror, Predicate<Side> where)
       throws InterruptedException {
@@ -57,7 +61,7 @@ final class PairWorkers {
     }
     Map<ConnectorRole, JsonNode> found = new EnumMap<>(ConnectorRole.class);
     for (ConnectorRole role : ConnectorRole.values()) {
-      JsonNode connector = all.getOrDefault(mirror.at(role), Map.of()).get(mirror.name(role));
+      JsonNode connector = all.getOrDefault(mirror.sideOf(role), Map.of()).get(mirror.name(role));
       if (connector != null) {
         found.put(role, connector);
       }
@@ -69,8 +73,8 @@ final class PairWorkers {
     return find(mirror, side -> true);
   }
 
-  /** Connectors of others that write to a side's etcd cluster. */
-  List<String> othersAt(ConnectMirror mirror, Side side) throws InterruptedException {
+  /** Returns the names of other connectors that write to a side's etcd cluster. */
+  List<String> otherEtcdSinks(ConnectMirror mirror, Side side) throws InterruptedException {
     List<String> names = new ArrayList<>();
     List<String> members = addresses(side.settings());
     for (Map.Entry<String, JsonNode> each : workers.get(side).connectors().entrySet()) {
@@ -128,13 +132,13 @@ final class PairWorkers {
   /** A connector's settings without the defaults that its workers forbid. */
   private Map<String, String> accepted(ConnectMirror mirror, ConnectorRole role)
       throws InterruptedException {
-    return AcceptedSettings.with(workers.get(mirror.at(role)), mirror, role).settings();
+    return AcceptedSettings.negotiate(workers.get(mirror.sideOf(role)), mirror, role).settings();
   }
 
   /** The highest entry sequence in the committed offsets of a source connector; 0 if none. */
   long lastSequence(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     long last = 0;
-    for (JsonNode each : workers.get(mirror.at(role)).offsets(mirror.name(role))) {
+    for (JsonNode each : workers.get(mirror.sideOf(role)).offsets(mirror.name(role))) {
       last = Math.max(last, each.path("offset").path("seq").asLong());
     }
     return last;
@@ -148,7 +152,8 @@ final class PairWorkers {
   void awaitAllReplicas(ConnectMirror mirror) throws InterruptedException {
     long end = System.nanoTime() + FIRST_RECORD_TIMEOUT.toNanos();
     for (int round = 0; System.nanoTime() - end < 0; round++) {
-      if ((haveWritten(mirror, ConnectorRole.ETCD_SOURCE) && haveWritten(mirror, ConnectorRole.PICSOU_SOURCE))
+      if ((haveWritten(mirror, ConnectorRole.ETCD_SOURCE)
+              && haveWritten(mirror, ConnectorRole.PICSOU_SOURCE))
           || !failures(find(mirror)).isEmpty()) {
         return;
       }
@@ -159,8 +164,9 @@ final class PairWorkers {
     }
   }
 
-  private boolean haveWritten(ConnectMirror mirror, ConnectorRole source) throws InterruptedException {
-    Side side = mirror.at(source);
+  private boolean haveWritten(ConnectMirror mirror, ConnectorRole source)
+      throws InterruptedException {
+    Side side = mirror.sideOf(source);
     if (side.replicas() == 1) {
       return true;
     }
@@ -170,7 +176,7 @@ final class PairWorkers {
 
   /** Restarts all tasks of a connector, not only those that have failed. */
   void restartTasks(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    workers.get(mirror.at(role)).restart(mirror.name(role), false);
+    workers.get(mirror.sideOf(role)).restart(mirror.name(role), false);
     say("restarted", mirror, role);
   }
 
@@ -179,25 +185,26 @@ final class PairWorkers {
    * keeps those of a named topic, and skips the records of earlier links.
    */
   void create(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    ConnectCluster at = workers.get(mirror.at(role));
+    ConnectCluster cluster = workers.get(mirror.sideOf(role));
     String name = mirror.name(role);
-    at.create(name, accepted(mirror, role));
+    cluster.create(name, accepted(mirror, role));
     if (role.isSource()) {
-      at.resetOffsets(name);
+      cluster.resetOffsets(name);
     }
     say("registered", mirror, role);
   }
 
-  /** Gives a connector the settings that it should have. */
+  /** Updates a connector to the settings of the pair file. */
   void change(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    ConnectCluster at = workers.get(mirror.at(role));
-    refuseOtherTopic(mirror, role, at.connectors().get(mirror.name(role)));
-    at.change(mirror.name(role), accepted(mirror, role));
+    ConnectCluster cluster = workers.get(mirror.sideOf(role));
+    refuseOtherTopic(mirror, role, cluster.connectors().get(mirror.name(role)));
+    cluster.change(mirror.name(role), accepted(mirror, role));
     say("changed the settings of", mirror, role);
   }
 
   /** The entries that a sink has not read from the old topic would be lost. */
-  private static void refuseOtherTopic(ConnectMirror mirror, ConnectorRole role, JsonNode connector) {
+  private static void refuseOtherTopic(
+      ConnectMirror mirror, ConnectorRole role, JsonNode connector) {
     if (connector == null) {
       return;
     }
@@ -212,30 +219,30 @@ final class PairWorkers {
 
   /** Resumes a stopped connector. */
   void resume(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    workers.get(mirror.at(role)).resume(mirror.name(role));
+    workers.get(mirror.sideOf(role)).resume(mirror.name(role));
     say("started", mirror, role);
   }
 
-  /** Restarts a connector and its tasks, as far as they have failed. */
+  /** Restarts a connector and its tasks, but only those that have failed. */
   void restart(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    workers.get(mirror.at(role)).restart(mirror.name(role), true);
+    workers.get(mirror.sideOf(role)).restart(mirror.name(role), true);
     say("restarted", mirror, role);
   }
 
   /** Stops a connector, and waits until its tasks have ended. It keeps its offsets. */
   void stop(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    ConnectCluster at = workers.get(mirror.at(role));
+    ConnectCluster cluster = workers.get(mirror.sideOf(role));
     String name = mirror.name(role);
-    if (at.isAtRest(name)) {
+    if (cluster.isFullyStopped(name)) {
       return;
     }
-    at.stop(name);
+    cluster.stop(name);
     long end = System.nanoTime() + STOP_NANOS;
-    while (!at.isAtRest(name)) {
+    while (!cluster.isFullyStopped(name)) {
       if (System.nanoTime() - end > 0) {
         throw RsmException.fatal(
             "%s has not stopped within a minute; check the logs of %s's workers, then run this command again"
-                .formatted(name, mirror.at(role).name()));
+                .formatted(name, mirror.sideOf(role).name()));
       }
       Thread.sleep(PAUSE_MILLIS);
     }
@@ -244,15 +251,15 @@ final class PairWorkers {
 
   /** Removes a connector that was stopped. */
   void remove(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    workers.get(mirror.at(role)).remove(mirror.name(role));
+    workers.get(mirror.sideOf(role)).remove(mirror.name(role));
     say("removed", mirror, role);
   }
 
   private void say(String what, ConnectMirror mirror, ConnectorRole role) {
-    out.accept("  %s %s at %s".formatted(what, mirror.name(role), mirror.at(role).name()));
+    out.accept("  %s %s at %s".formatted(what, mirror.name(role), mirror.sideOf(role).name()));
   }
 
-  /** Why connectors do not run, a line for each; those that are about to start do not count. */
+  /** Returns one line for each distinct failure of the connectors and their tasks. */
   static List<String> failures(Map<ConnectorRole, JsonNode> found) {
     List<String> failures = new ArrayList<>();
     found.forEach(

@@ -51,7 +51,8 @@ final class SettingsCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     ConnectMirror mirror = arguments.mirror(replace);
     for (ConnectorRole role : ConnectorRole.values()) {
-      Path file = directory.resolve(mirror.at(role).name()).resolve(mirror.name(role) + ".json");
+      Path file =
+          directory.resolve(mirror.sideOf(role).name()).resolve(mirror.name(role) + ".json");
       Files.createDirectories(file.getParent());
       writePrivately(file, JSON.writeValueAsString(mirror.settings(role)) + System.lineSeparator());
       out.println(file);

@@ -37,13 +37,13 @@ final class StopCommand implements Callable<Integer> {
       List<PairConnectors> own = new ArrayList<>();
       for (Side from : pair.sides()) {
         own.addAll(
-            find(session, ConnectMirror.anew(pair, from, pair.other(from), false), problems));
+            find(session, ConnectMirror.withNewId(pair, from, pair.other(from), false), problems));
       }
       for (PairConnectors each : own) {
         if (remove) {
-          each.remove(session.sites());
+          each.remove(session.workers());
         } else {
-          each.stop(session.sites());
+          each.stop(session.workers());
         }
       }
       if (!problems.isEmpty()) {

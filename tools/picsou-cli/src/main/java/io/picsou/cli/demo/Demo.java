@@ -9,34 +9,36 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Two clusters of file RSMs, every replica a process of its own: A's log is carried to every
- * replica of B while it grows, and one replica of each cluster is killed on the way, or one of A
- * forges entries. Driven by one thread.
+ * Runs two clusters whose state machines are log files, with one process per replica. A's log is
+ * replicated to every replica of B while it grows. Along the way, one replica of each cluster is
+ * killed, or A's replica forges entries instead. One thread drives the demo.
  */
 public final class Demo implements AutoCloseable {
   /** Shows the progress. */
   public interface Listener {
-    /** Called with the number of entries that every living replica of B has, roughly. */
+    /** Called with the approximate number of entries that every surviving replica of B has. */
     void onProgress(long entries);
   }
 
-  /** Bytes that A's log may be ahead of the slowest living replica of B. */
+  /** The lead: how many bytes A's log may be ahead of the slowest surviving replica of B. */
   private static final int LEAD_BYTES = 4 << 20;
 
-  /** The same during the warm-up: a burst would stall virtual machines that still interpret. */
+  /**
+   * The lead during the warm-up. A burst would stall JVMs that have not compiled their code yet.
+   */
   private static final int COLD_LEAD_BYTES = 64 << 10;
 
-  /** The same while copies are counted: entries in flight may cross twice if a replica stalls. */
+  /** The lead while copies are counted. Entries in flight may be sent twice if a replica stalls. */
   private static final int COUNTED_LEAD_BYTES = 256 << 10;
 
   /**
-   * The same after the last kill. The link notices a loss only after a reordering window, so the
-   * length of the lead sets the speed.
+   * The lead after the last kill. The link detects a loss only after the reordering window, so the
+   * lead determines the throughput.
    */
   private static final int RECOVERING_LEAD_BYTES = 16 << 20;
 
-  /** Runs of entries in one lead. */
-  private static final int RUNS_OF_LEAD = 4;
+  /** The number of frames in which one lead is committed. */
+  private static final int FRAMES_PER_LEAD = 4;
 
   private static final long PAUSE_NANOS = 2_000_000;
   private static final String SENT = "EntriesSent";
@@ -58,7 +60,7 @@ public final class Demo implements AutoCloseable {
   private final Timeline timeline;
 
   /**
-   * @param interrupted whether the user wants to stop; asked often
+   * @param interrupted polled frequently; returns true if the user wants to stop
    */
   public Demo(DemoOptions options, Listener listener, BooleanSupplier interrupted) {
     this.options = options;
@@ -74,7 +76,7 @@ public final class Demo implements AutoCloseable {
    * @throws DemoFailure if a process fails or the time is up
    */
   public DemoReport run() throws IOException, InterruptedException {
-    makeFiles();
+    createFiles();
     long forgedFrom = (long) (DemoOptions.FORGED_FROM * options.entries());
     cluster = new SendingCluster(new Workload(options.entries(), options.seed()), a, forgedFrom);
     startReplicas();
@@ -111,7 +113,7 @@ public final class Demo implements AutoCloseable {
     counted = between;
   }
 
-  /** The report of a demo that failed, as far as it got. */
+  /** Returns the partial report of a demo that has failed. */
   public DemoReport unfinished() throws IOException {
     double seconds = start == 0 ? 0 : seconds();
     return report(0, List.of(), seconds, List.of("The demo did not finish."));
@@ -146,7 +148,7 @@ public final class Demo implements AutoCloseable {
       }
     }
     return new DemoReport.Forgery(
-        senders.get(DemoOptions.LIAR).name(), cluster.forgedEntries(), noticedBy);
+        senders.get(DemoOptions.BYZANTINE_REPLICA).name(), cluster.forgedEntries(), noticedBy);
   }
 
   private DemoReport.Kill withPause(DemoReport.Kill kill) {
@@ -161,7 +163,7 @@ public final class Demo implements AutoCloseable {
         kill.replica(), kill.pid(), kill.atSeconds(), kill.committed(), pause);
   }
 
-  private void makeFiles() throws IOException {
+  private void createFiles() throws IOException {
     List<Integer> ports = LocalPorts.next(options.replicas());
     for (int i = 0; i < options.replicas(); i++) {
       a.add(ReplicaFiles.sender(options.directory(), i, ports, options.liar()));
@@ -183,15 +185,18 @@ public final class Demo implements AutoCloseable {
     }
   }
 
-  /** A receiver that shows counters has bound its address. */
+  /** A receiver publishes its link metrics only after it has bound its address. */
   private static boolean listens(ReplicaFiles receiver) throws IOException {
     StatisticsFile.Content statistics = StatisticsFile.read(receiver.statistics());
     return statistics != null && !statistics.links().isEmpty();
   }
 
-  /** Senders connect with their first entries, some of which may be sent before all are there. */
+  /**
+   * Senders connect when they get their first entries, and may send some before all connections are
+   * up. A small first frame keeps that out of the measurements.
+   */
   private void connectLinks() throws IOException {
-    cluster.commitNext(COLD_LEAD_BYTES / RUNS_OF_LEAD);
+    cluster.commitNext(COLD_LEAD_BYTES / FRAMES_PER_LEAD);
     cluster.force();
     awaitDelivery();
   }
@@ -200,14 +205,14 @@ public final class Demo implements AutoCloseable {
     return ReplicaProcess.start(name, options.command(), files);
   }
 
-  /** Commits a part of all entries, never far ahead of what is delivered. */
-  private void commitUpTo(double part) throws IOException, InterruptedException {
-    long target = (long) (part * options.entries());
+  /** Commits entries up to a fraction of the total, without exceeding the lead. */
+  private void commitUpTo(double fraction) throws IOException, InterruptedException {
+    long target = (long) (fraction * options.entries());
     while (cluster.committed() < target) {
       if (a.get(0).logBytes() - deliveredBytes() > lead()) {
         pause();
       } else {
-        cluster.commitNext(lead() / RUNS_OF_LEAD);
+        cluster.commitNext(lead() / FRAMES_PER_LEAD);
         observe();
       }
     }
@@ -231,21 +236,26 @@ public final class Demo implements AutoCloseable {
     }
   }
 
-  /** How long the shortest log is, of the replicas of B that live. */
+  /** Returns the size of the shortest log among the surviving replicas of B. */
   private long deliveredBytes() throws IOException {
-    long least = Long.MAX_VALUE;
+    long shortest = Long.MAX_VALUE;
     for (int i = 0; i < b.size(); i++) {
       if (!receivers.get(i).killed()) {
-        least = Math.min(least, b.get(i).logBytes());
+        shortest = Math.min(shortest, b.get(i).logBytes());
       }
     }
-    return least;
+    return shortest;
   }
 
-  /** Notes what each replica of B has, if it is time. */
+  /**
+   * Adds the progress of each replica of B to the timeline, if a sample is due or this is the last.
+   */
   private void sample(boolean last) throws IOException {
-    double now = start == 0 ? 0 : seconds();
-    if (start == 0 || !last && !timeline.due(now)) {
+    if (start == 0) {
+      return;
+    }
+    double now = seconds();
+    if (!last && !timeline.due(now)) {
       return;
     }
     List<Long> entries = new ArrayList<>();
@@ -293,7 +303,9 @@ public final class Demo implements AutoCloseable {
         new DemoReport.Kill(process.name(), process.pid(), seconds(), cluster.committed(), 0));
   }
 
-  /** The senders' own counts, once each living one has written them anew. */
+  /**
+   * Returns the total of the senders' counters, after each surviving sender has updated its file.
+   */
   private long freshEntriesSent() throws IOException {
     long now = System.currentTimeMillis();
     long sent = 0;
@@ -328,7 +340,7 @@ public final class Demo implements AutoCloseable {
     }
   }
 
-  /** Ends all processes; the files stay. */
+  /** Stops all processes, and keeps the files. */
   @Override
   public void close() {
     stopReplicas();

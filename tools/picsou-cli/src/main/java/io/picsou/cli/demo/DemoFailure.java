@@ -1,6 +1,6 @@
 package io.picsou.cli.demo;
 
-/** The demo did not show what it promises; the message says what went wrong. */
+/** The demo could not be completed. */
 public final class DemoFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -4,43 +4,43 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * What the demo shows.
+ * The parameters of the demo.
  *
  * @param command the main class of {@code picsou}, which every replica runs
- * @param directory where it works; exists and is empty
- * @param entries how many entries are committed on A
- * @param seed of the entries' sizes and contents
- * @param limit how long it may take
- * @param liar whether a replica of A forges entries instead of being killed
+ * @param directory the working directory, which must exist and be empty
+ * @param entries the number of entries to commit on A
+ * @param seed the seed for the entries' sizes and contents
+ * @param limit the timeout of the whole demo
+ * @param liar whether a replica of A is Byzantine and forges entries, instead of being killed
  */
 public record DemoOptions(
     Class<?> command, Path directory, long entries, long seed, Duration limit, boolean liar) {
-  /** Replicas of each cluster, the fewest that bear the loss, or the lies, of one. */
+  /** Returns the smallest cluster size that tolerates one crashed or one Byzantine replica. */
   int replicas() {
     return liar ? 4 : 3;
   }
 
-  /** Which replica of A lies. */
-  static final int LIAR = 3;
+  /** The Byzantine replica of A. */
+  static final int BYZANTINE_REPLICA = 3;
 
-  /** The liar begins behind this part of the entries. */
+  /** The Byzantine replica starts forging after this fraction of the entries. */
   static final double FORGED_FROM = 0.25;
 
-  /** The replica that is killed is not the first of its cluster: nothing hangs on a leader. */
+  /** The replicas to kill. Any would do, because the protocol has no leader. */
   static final int KILLED_SENDER = 2;
 
   static final int KILLED_RECEIVER = 1;
 
-  /** One on either side. */
+  /** One replica is killed on each side. */
   static final int KILLS = 2;
 
-  /** This part of the entries is committed gently, while the replicas' virtual machines warm up. */
+  /** This fraction of the entries is committed slowly, while the replicas' JVMs warm up. */
   static final double WARM = 0.05;
 
-  /** The copies of the entries between {@link #WARM} and this part are counted. */
+  /** Copies are counted for the entries between {@link #WARM} and this fraction. */
   static final double COUNTED = 0.25;
 
-  /** At these parts of the stream, delivered everywhere, replicas are killed. */
+  /** The replicas are killed when these fractions of the entries are committed. */
   static final double SENDER_KILLED_AT = 0.45;
 
   static final double RECEIVER_KILLED_AT = 0.6;

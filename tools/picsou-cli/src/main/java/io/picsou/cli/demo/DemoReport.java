@@ -5,22 +5,21 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What the demo has seen.
+ * The results of the demo. The component names are the keys of its JSON output.
  *
- * @param entries committed on A
- * @param bytes of A's log
- * @param countedEntries entries whose copies were counted: committed when the replicas had warmed
- *     up, and delivered everywhere before anyone was killed
- * @param copiesBeforeKill cross-cluster copies of each of those
- * @param copiesInAll cross-cluster copies of each entry over the whole demo, as far as the killed
- *     sender could still tell
- * @param kills who was killed, in order
- * @param logs the logs of both clusters
- * @param seconds from the first delivery at every replica to the last one
+ * @param entries the number of entries committed on A
+ * @param bytes the size of A's log
+ * @param countedEntries the number of entries whose copies were counted. They were committed after
+ *     the warm-up, and delivered everywhere before any replica was killed
+ * @param copiesBeforeKill the average number of cross-cluster copies of those entries
+ * @param copiesInAll the same for all entries. The killed sender contributes its last report
+ * @param kills the killed replicas, in order
+ * @param logs the final logs of both clusters
+ * @param seconds the time from the first delivery at every replica to the last
  * @param warm the state at the end of the warm-up, from which throughput is measured
- * @param forgery what a liar has tried; null if there was none
- * @param timeline what each replica of B had at which time
- * @param problems what is not as it should be; empty if all is well
+ * @param forgery what the Byzantine replica did, or null if there was none
+ * @param timeline the progress of each replica of B over time
+ * @param problems the checks that failed, if any
  */
 public record DemoReport(
     long entries,
@@ -37,13 +36,12 @@ public record DemoReport(
     List<String> problems) {
 
   /**
-   * One replica of A has other entries in its log than were committed.
+   * A replica of A had entries in its log that differ from the committed ones.
    *
-   * @param entries how many it has forged
+   * @param entries the number of forged entries
    * @param noticedBy the replicas of B that accused it
    */
   public record Forgery(String replica, long entries, List<String> noticedBy) {
-    /** For people. */
     @Override
     public String toString() {
       String accusers = noticedBy.isEmpty() ? "nobody" : String.join(", ", noticedBy);
@@ -75,30 +73,30 @@ public record DemoReport(
   }
 
   /**
-   * One replica's log in the end.
+   * The final state of one replica's log.
    *
-   * @param entries whole ones in it
-   * @param identical to A's log, or if it was killed, to the beginning of A's log
+   * @param entries the number of complete entries
+   * @param identical whether it equals A's log, or for a killed replica, a prefix of it
    */
   public record LogReport(
       String replica, boolean killed, long entries, long bytes, String sha256, boolean identical) {}
 
-  /** Whether the demo has shown what it promises. */
+  /** Returns true if all checks passed. */
   @JsonProperty
   public boolean ok() {
     return problems.isEmpty();
   }
 
   /**
-   * Entries per second after the warm-up, on average: delivered to every replica that lives, and
-   * with the pauses that the kills cause.
+   * Returns the average rate of delivery to all surviving replicas after the warm-up. It includes
+   * the pauses that the kills cause.
    */
   @JsonProperty
   public double entriesPerSecond() {
     return perSecond(entries - warm.entries());
   }
 
-  /** The same over the best second: without kills, and with warm replicas. */
+  /** Returns the highest rate in any one second. */
   @JsonProperty
   public double bestEntriesPerSecond() {
     return timeline.best();

@@ -5,7 +5,7 @@ import io.picsou.cli.demo.DemoReport.LogReport;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** The demo's report for people. */
+/** Prints the demo's report as text. */
 public final class DemoText {
   private static final int DIGEST_DIGITS = 16;
 

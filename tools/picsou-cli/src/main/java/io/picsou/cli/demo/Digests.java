@@ -14,12 +14,12 @@ final class Digests {
 
   private Digests() {}
 
-  /** Of a whole file, in hexadecimal digits. */
+  /** Returns the digest of a whole file, in hexadecimal. */
   static String of(Path file) throws IOException {
     return of(file, Long.MAX_VALUE);
   }
 
-  /** Of a file's first bytes. */
+  /** Returns the digest of the first bytes of a file, in hexadecimal. */
   static String of(Path file, long bytes) throws IOException {
     MessageDigest digest = sha256();
     byte[] buffer = new byte[BUFFER_BYTES];

@@ -8,32 +8,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Compares the logs of both clusters with A's first one, byte for byte by digest, and reads them
- * whole, so that each record's checksum is verified too.
+ * Compares the digests of all logs with that of A's first replica. It also reads each log
+ * completely, to verify the checksum of every record.
  */
 final class LogComparison {
   private final List<LogReport> reports = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
-  private final Path model;
-  private final String modelDigest;
+  private final Path reference;
+  private final String referenceDigest;
   private final long expected;
 
-  private LogComparison(Path model, long expected) throws IOException {
-    this.model = model;
-    this.modelDigest = Digests.of(model);
+  private LogComparison(Path reference, long expected) throws IOException {
+    this.reference = reference;
+    this.referenceDigest = Digests.of(reference);
     this.expected = expected;
   }
 
   /**
-   * @param a the liar's log is not looked at
-   * @param receivers tells who was killed
-   * @param expected how many entries every other log has to hold
+   * @param a the replicas of A; the Byzantine one is skipped
+   * @param receivers the processes of B, which show who was killed
+   * @param expected the number of entries that every surviving replica must have
    */
   static LogComparison of(
       List<ReplicaFiles> a, List<ReplicaFiles> b, List<ReplicaProcess> receivers, long expected)
       throws IOException {
     LogComparison comparison = new LogComparison(a.get(0).log(), expected);
-    for (int i = 0; i < Math.min(a.size(), DemoOptions.LIAR); i++) {
+    for (int i = 0; i < Math.min(a.size(), DemoOptions.BYZANTINE_REPLICA); i++) {
       comparison.add("A replica " + i, false, a.get(i));
     }
     for (int i = 0; i < b.size(); i++) {
@@ -44,7 +44,7 @@ final class LogComparison {
 
   private void add(String replica, boolean killed, ReplicaFiles files) throws IOException {
     String digest = Digests.of(files.log());
-    String wanted = killed ? Digests.of(model, files.logBytes()) : modelDigest;
+    String wanted = killed ? Digests.of(reference, files.logBytes()) : referenceDigest;
     boolean identical = digest.equals(wanted);
     long entries = LogFiles.verify(files.log()).entries();
     reports.add(new LogReport(replica, killed, entries, files.logBytes(), digest, identical));

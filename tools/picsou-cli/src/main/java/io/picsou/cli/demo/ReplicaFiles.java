@@ -19,10 +19,10 @@ final class ReplicaFiles {
   private static final String STATISTICS = "stats.json";
   private static final String LOG = "log";
 
-  /** Processes that warm up on a few cores pause for longer than replicas usually do. */
+  /** JVMs that warm up on a few CPUs pause for longer than replicas usually do. */
   private static final int REORDER_WINDOW_MILLIS = 400;
 
-  private static final String ONE_LIAR_OF_EACH = "picsou.sending.r=1\npicsou.receiving.r=1";
+  private static final String BYZANTINE_THRESHOLDS = "picsou.sending.r=1\npicsou.receiving.r=1";
 
   private final Path directory;
 
@@ -31,7 +31,7 @@ final class ReplicaFiles {
   }
 
   /** Makes the directory of replica i of the sending cluster. */
-  static ReplicaFiles sender(Path parent, int replica, List<Integer> ports, boolean lies)
+  static ReplicaFiles sender(Path parent, int replica, List<Integer> ports, boolean byzantine)
       throws IOException {
     String source =
         """
@@ -47,11 +47,11 @@ final class ReplicaFiles {
         connector.class=io.picsou.connect.sink.PicsouSinkConnector
         topics=entries
         """;
-    return make(parent, "a", replica, source, sink + link(replica, ports, lies));
+    return create(parent, "a", replica, source, sink + link(replica, ports, byzantine));
   }
 
   /** Makes the directory of replica i of the receiving cluster. */
-  static ReplicaFiles receiver(Path parent, int replica, List<Integer> ports, boolean lies)
+  static ReplicaFiles receiver(Path parent, int replica, List<Integer> ports, boolean byzantine)
       throws IOException {
     String source =
         """
@@ -66,10 +66,10 @@ final class ReplicaFiles {
         topics=entries
         file.path=log
         """;
-    return make(parent, "b", replica, source + link(replica, ports, lies), sink);
+    return create(parent, "b", replica, source + link(replica, ports, byzantine), sink);
   }
 
-  private static String link(int replica, List<Integer> ports, boolean lies) {
+  private static String link(int replica, List<Integer> ports, boolean byzantine) {
     String senders =
         IntStream.range(0, ports.size()).mapToObj(String::valueOf).collect(Collectors.joining(","));
     String receivers =
@@ -87,10 +87,14 @@ final class ReplicaFiles {
     %s
     """
         .formatted(
-            replica, senders, receivers, REORDER_WINDOW_MILLIS, lies ? ONE_LIAR_OF_EACH : "");
+            replica,
+            senders,
+            receivers,
+            REORDER_WINDOW_MILLIS,
+            byzantine ? BYZANTINE_THRESHOLDS : "");
   }
 
-  private static ReplicaFiles make(
+  private static ReplicaFiles create(
       Path parent, String cluster, int replica, String source, String sink) throws IOException {
     Path directory = Files.createDirectories(parent.resolve(cluster + replica));
     Files.writeString(directory.resolve(SOURCE), source.formatted(replica));
@@ -106,7 +110,7 @@ final class ReplicaFiles {
     return directory.resolve(LOG);
   }
 
-  /** How long the log is; 0 if it is not there yet. */
+  /** Returns the size of the log, or 0 if it does not exist yet. */
   long logBytes() throws IOException {
     return Files.exists(log()) ? Files.size(log()) : 0;
   }
@@ -122,7 +126,7 @@ final class ReplicaFiles {
     }
   }
 
-  /** What {@code picsou run} has to be told in this directory. */
+  /** Returns the arguments for {@code picsou run}, relative to the replica's directory. */
   static List<String> arguments() {
     return List.of(SOURCE, SINK, "--offsets", "offsets", "--stats", STATISTICS);
   }

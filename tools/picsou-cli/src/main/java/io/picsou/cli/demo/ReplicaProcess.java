@@ -8,15 +8,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One replica's {@code picsou run} as a process of its own, which ends by itself when this process
- * does, however that ends.
+ * The {@code picsou run} process of one replica. It exits when this process does, for any reason.
  */
 final class ReplicaProcess implements AutoCloseable {
   /** Small heaps and a quick start, because a demo has six of these processes. */
   private static final List<String> JVM =
       List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-  /** The file that has what it prints. */
+  /** The file that receives its standard output and standard error. */
   static final String OUTPUT = "output";
 
   private static final int OUTPUT_LINES = 15;
@@ -68,15 +67,13 @@ final class ReplicaProcess implements AutoCloseable {
     return killed;
   }
 
-  /** Ends it at once, as kill -9 does. */
+  /** Kills the process with SIGKILL. */
   void kill() throws InterruptedException {
     killed = true;
     process.destroyForcibly().waitFor();
   }
 
-  /**
-   * @throws DemoFailure if it has ended though nobody killed it
-   */
+  /** Throws a {@link DemoFailure} if the process has exited without being killed. */
   void check() throws IOException {
     if (!killed && !process.isAlive()) {
       throw new DemoFailure(
@@ -91,12 +88,12 @@ final class ReplicaProcess implements AutoCloseable {
     return String.join(System.lineSeparator(), lines.subList(from, lines.size()));
   }
 
-  /** Asks it to stop; see {@link #close}. */
+  /** Sends SIGTERM without waiting. Call {@link #close} next. */
   void requestStop() {
     process.destroy();
   }
 
-  /** Waits until it has stopped, and ends it if that takes too long. */
+  /** Stops the process, and kills it after a timeout. */
   @Override
   public void close() {
     process.destroy();

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Cluster A's consensus, as far as the demo needs one: what is committed goes into the log of every
- * replica, the same everywhere. Not thread-safe.
+ * Stands in for the consensus of cluster A, by appending each committed entry to the log of every
+ * replica. Not thread-safe.
  */
 final class SendingCluster implements AutoCloseable {
-  /** After so many bytes the logs are made durable. */
+  /** The logs are synced to disk after this many bytes. */
   private static final int FORCE_BYTES = 4 << 20;
 
   private static final int FORGED_EVERY = 10;
@@ -22,7 +22,7 @@ final class SendingCluster implements AutoCloseable {
   private final Workload workload;
   private final List<FileLogAppender> logs = new ArrayList<>();
 
-  /** The sequence that each length of A's log ends with, one for each run. */
+  /** Maps the size of A's log after each frame to its last sequence number. */
   private final TreeMap<Long, Long> lengths = new TreeMap<>();
 
   private final long forgedFrom;
@@ -32,7 +32,7 @@ final class SendingCluster implements AutoCloseable {
   private long forced;
 
   /**
-   * @param forgedFrom behind this entry, a fourth replica forges some
+   * @param forgedFrom if there is a fourth replica, it forges some of the entries after this one
    */
   SendingCluster(Workload workload, List<ReplicaFiles> replicas, long forgedFrom) {
     this.forgedFrom = forgedFrom;
@@ -42,23 +42,23 @@ final class SendingCluster implements AutoCloseable {
   }
 
   /**
-   * Commits the next run of entries; false if there is none.
+   * Commits the next frame, or returns false if there is none.
    *
-   * @param runBytes it ends with the entry that makes it so long, if not before
+   * @param frameBytes the frame ends at the latest with the entry that reaches this size
    */
-  boolean commitNext(int runBytes) {
-    Frame run = workload.next(runBytes);
-    if (run == null) {
+  boolean commitNext(int frameBytes) {
+    Frame frame = workload.next(frameBytes);
+    if (frame == null) {
       force();
       return false;
     }
     for (int replica = 0; replica < logs.size(); replica++) {
-      boolean lies = replica == DemoOptions.LIAR && run.first() > forgedFrom;
-      logs.get(replica).append(lies ? forged(run) : run);
+      boolean forges = replica == DemoOptions.BYZANTINE_REPLICA && frame.first() > forgedFrom;
+      logs.get(replica).append(forges ? forged(frame) : frame);
       logs.get(replica).flush();
     }
-    committed = run.last();
-    bytes += run.sizeBytes();
+    committed = frame.last();
+    bytes += frame.sizeBytes();
     lengths.put(bytes, committed);
     if (bytes - forced >= FORCE_BYTES) {
       force();
@@ -67,8 +67,8 @@ final class SendingCluster implements AutoCloseable {
   }
 
   /** Every tenth entry gets another payload of the same size. */
-  private Frame forged(Frame run) {
-    List<Entry> entries = new ArrayList<>(run.entries());
+  private Frame forged(Frame frame) {
+    List<Entry> entries = new ArrayList<>(frame.entries());
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       if (entry.sequence() % FORGED_EVERY == 1) {
@@ -92,15 +92,17 @@ final class SendingCluster implements AutoCloseable {
     forced = bytes;
   }
 
-  /** About how many entries a log of some length has: exact at the end of a run. */
+  /**
+   * Estimates the number of entries in a log of the given size. It is exact at frame boundaries.
+   */
   long entriesIn(long logBytes) {
     Map.Entry<Long, Long> below = lengths.floorEntry(logBytes);
     Map.Entry<Long, Long> above = lengths.higherEntry(logBytes);
     if (above == null) {
       return below.getValue();
     }
-    double part = (double) (logBytes - below.getKey()) / (above.getKey() - below.getKey());
-    return below.getValue() + (long) (part * (above.getValue() - below.getValue()));
+    double fraction = (double) (logBytes - below.getKey()) / (above.getKey() - below.getKey());
+    return below.getValue() + (long) (fraction * (above.getValue() - below.getValue()));
   }
 
   /** The sequence of the last entry committed. */

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How many entries each replica of B had at which time.
+ * The number of entries that each replica of B had over time.
  *
- * @param seconds after the first delivery, ascending
- * @param delivered by replica, one number for each time; -1 once the replica is killed
+ * @param seconds the sample times since the first delivery, in ascending order
+ * @param delivered for each replica, one count per sample; -1 once the replica is killed
  */
 public record Timeline(List<Double> seconds, List<List<Long>> delivered) {
   /** Two samples are at least this far apart. */
@@ -33,7 +33,7 @@ public record Timeline(List<Double> seconds, List<List<Long>> delivered) {
     }
   }
 
-  /** The most entries that every living replica got within a second, by the second. */
+  /** Returns the highest rate of the slowest surviving replica in any window of about a second. */
   double best() {
     double best = 0;
     int from = 0;
@@ -42,12 +42,14 @@ public record Timeline(List<Double> seconds, List<List<Long>> delivered) {
         from++;
       }
       double took = seconds.get(to) - seconds.get(from);
-      best = took < 1 ? best : Math.max(best, gained(from, to) / took);
+      if (took >= 1) {
+        best = Math.max(best, gained(from, to) / took);
+      }
     }
     return best;
   }
 
-  /** What each living replica got between two samples, at least. */
+  /** Returns the smallest number of entries that a surviving replica gained between two samples. */
   private double gained(int from, int to) {
     return delivered.stream()
         .filter(entries -> entries.get(to) >= 0)
@@ -57,9 +59,9 @@ public record Timeline(List<Double> seconds, List<List<Long>> delivered) {
   }
 
   /**
-   * The longest time without any delivery at a replica that began within a span, in seconds.
+   * Returns the longest time without a delivery at a replica within an interval, in seconds.
    *
-   * @param from the beginning of the span, in seconds
+   * @param from the start of the interval, in seconds
    * @param to its end
    */
   double longestPause(int replica, double from, double to) {

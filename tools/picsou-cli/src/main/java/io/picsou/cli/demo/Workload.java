@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The entries that the demo commits: sizes mixed as in a store of small values with some large
- * ones, from 0 B to 1 MB, about 0.8 kB on average. The same seed makes the same entries. Not
- * thread-safe.
+ * Generates the demo's entries. Like the values in a typical store, most are small and a few are
+ * large: from 0 B to 1 MB, and about 0.8 kB on average. The same seed produces the same entries.
+ * Not thread-safe.
  */
 final class Workload {
   static final int LARGEST_BYTES = 1 << 20;
 
-  /** Every so many entries, one has no payload bytes, and one the most. */
+  /** The intervals at which an entry is empty, and at which one has the largest size. */
   private static final int EMPTY_EVERY = 1000;
 
   private static final int LARGEST_EVERY = 10_000;
 
-  private static final int RUN_ENTRIES = 1024;
+  private static final int FRAME_ENTRIES = 1024;
 
-  /** The first run only brings the links up. */
-  private static final int FIRST_RUN_ENTRIES = 16;
+  /** The first frame is small, because it only opens the links. */
+  private static final int FIRST_FRAME_ENTRIES = 16;
 
   private final SplittableRandom random;
   private final long entries;
@@ -35,24 +35,26 @@ final class Workload {
   }
 
   /**
-   * The next run of entries; null after the last one.
+   * Returns the next frame, or null after the last one.
    *
-   * @param runBytes it ends with the entry that makes it so long, if not before
+   * @param frameBytes the frame ends at the latest with the entry that reaches this size
    */
-  Frame next(int runBytes) {
+  Frame next(int frameBytes) {
     if (next > entries) {
       return null;
     }
-    List<Entry> run = new ArrayList<>();
-    int most = next == 1 ? FIRST_RUN_ENTRIES : RUN_ENTRIES;
-    for (int bytes = 0; next <= entries && bytes < runBytes && run.size() < most; next++) {
+    List<Entry> frame = new ArrayList<>();
+    int maxEntries = next == 1 ? FIRST_FRAME_ENTRIES : FRAME_ENTRIES;
+    for (int bytes = 0;
+        next <= entries && bytes < frameBytes && frame.size() < maxEntries;
+        next++) {
       byte[] payload = new byte[size(next)];
       random.nextBytes(payload);
       byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(next).array();
-      run.add(new Entry(next, key, payload, List.of()));
+      frame.add(new Entry(next, key, payload, List.of()));
       bytes += payload.length;
     }
-    return Frame.of(run);
+    return Frame.of(frame);
   }
 
   private int size(long sequence) {

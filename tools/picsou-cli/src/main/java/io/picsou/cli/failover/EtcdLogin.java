@@ -21,17 +21,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** How to log in to one etcd cluster, with the flags of {@code etcdctl make-mirror}. */
+/**
+ * The options for logging in to one etcd cluster. They match those of {@code etcdctl make-mirror}.
+ * Each subclass declares its own options, because picocli's annotations need literal names.
+ */
 public abstract class EtcdLogin {
-  private final Map<String, String> given = new HashMap<>();
-  private final String dashes;
+  /** The values of the options. Each is null if it was not given. */
+  record Flags(String authorities, String certificate, String key, String user, String password) {}
+
+  private final String flagPrefix;
   private final String passwordVariable;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  private EtcdLogin(String dashes, String passwordVariable) {
-    this.dashes = dashes;
+  private EtcdLogin(String flagPrefix, String passwordVariable) {
+    this.flagPrefix = flagPrefix;
     this.passwordVariable = passwordVariable;
   }
 
@@ -45,34 +50,29 @@ public abstract class EtcdLogin {
         names = "--cacert",
         paramLabel = "FILE",
         description = "Certificate authorities to trust for the source, or for the only cluster.")
-    void authorities(String file) {
-      set(SSL_CA, file);
-    }
+    private String authorities;
 
     @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate for it.")
-    void certificate(String file) {
-      set(SSL_CERTIFICATE, file);
-    }
+    private String certificate;
 
     @Option(names = "--key", paramLabel = "FILE", description = "Key of that certificate.")
-    void key(String file) {
-      set(SSL_KEY, file);
-    }
+    private String key;
 
     @Option(
         names = "--user",
         paramLabel = "NAME[:PASSWORD]",
         description = "etcd user of the source, or of the only cluster.")
-    void user(String user) {
-      set(USER, user);
-    }
+    private String user;
 
     @Option(
         names = "--password",
         paramLabel = "PASSWORD",
         description = "Password of that user. Default: $$PICSOU_PASSWORD, or a prompt.")
-    void password(String password) {
-      set(PASSWORD, password);
+    private String password;
+
+    @Override
+    Flags flags() {
+      return new Flags(authorities, certificate, key, user, password);
     }
   }
 
@@ -86,22 +86,16 @@ public abstract class EtcdLogin {
         names = "--dest-cacert",
         paramLabel = "FILE",
         description = "Certificate authorities to trust for the target.")
-    void authorities(String file) {
-      set(SSL_CA, file);
-    }
+    private String authorities;
 
     @Option(
         names = "--dest-cert",
         paramLabel = "FILE",
         description = "Client certificate for the target.")
-    void certificate(String file) {
-      set(SSL_CERTIFICATE, file);
-    }
+    private String certificate;
 
     @Option(names = "--dest-key", paramLabel = "FILE", description = "Key of that certificate.")
-    void key(String file) {
-      set(SSL_KEY, file);
-    }
+    private String key;
 
     @Option(
         names = "--dest-user",
@@ -109,36 +103,47 @@ public abstract class EtcdLogin {
         description =
             "etcd user of the target. It must be allowed to read and write the replicated keys and"
                 + " those under picsou/mirror/.")
-    void user(String user) {
-      set(USER, user);
-    }
+    private String user;
 
     @Option(
         names = "--dest-password",
         paramLabel = "PASSWORD",
         description = "Password of that user. Default: $$PICSOU_DEST_PASSWORD, or a prompt.")
-    void password(String password) {
-      set(PASSWORD, password);
+    private String password;
+
+    @Override
+    Flags flags() {
+      return new Flags(authorities, certificate, key, user, password);
     }
   }
 
-  void set(String setting, String value) {
-    given.put(setting, value);
+  abstract Flags flags();
+
+  /** Returns the options that were given, as etcd connection settings. */
+  private Map<String, String> given() {
+    Flags flags = flags();
+    Map<String, String> settings = new HashMap<>();
+    settings.put(SSL_CA, flags.authorities());
+    settings.put(SSL_CERTIFICATE, flags.certificate());
+    settings.put(SSL_KEY, flags.key());
+    settings.put(USER, flags.user());
+    settings.put(PASSWORD, flags.password());
+    settings.values().removeIf(Objects::isNull);
+    return settings;
   }
 
   /** Whether any of the flags was given. */
   boolean isGiven() {
-    return given.values().stream().anyMatch(Objects::nonNull);
+    return !given().isEmpty();
   }
 
   /**
-   * The connection settings. Prompts for a missing password, so call it only once.
+   * Returns the connection settings. It prompts for a missing password, so call it only once.
    *
-   * @param label what the command's usage calls the addresses
+   * @param label the name of the addresses in the command's usage text
    */
   public MirrorEnd connect(String label, String addresses) {
-    Map<String, String> settings = new HashMap<>(given);
-    settings.values().removeIf(Objects::isNull);
+    Map<String, String> settings = given();
     boolean tls = Stream.of(SSL_CA, SSL_CERTIFICATE, SSL_KEY).anyMatch(settings::containsKey);
     settings.put(ENDPOINTS, tls ? withTls(addresses) : addresses);
     if (settings.containsKey(USER)) {
@@ -149,25 +154,25 @@ public abstract class EtcdLogin {
     return new MirrorEnd(settings, names(label));
   }
 
-  /** What the user calls the settings, for errors. */
+  /** Maps settings to the options that set them, for error messages. */
   private Map<String, String> names(String label) {
     return Map.of(
         ENDPOINTS,
         label,
         USER,
-        dashes + "user",
+        flagPrefix + "user",
         PASSWORD,
-        dashes + "password",
+        flagPrefix + "password",
         SSL_CA,
-        dashes + "cacert",
+        flagPrefix + "cacert",
         SSL_CERTIFICATE,
-        dashes + "cert",
+        flagPrefix + "cert",
         SSL_KEY,
-        dashes + "key",
+        flagPrefix + "key",
         APPLIED_PREFIX,
         "picsou/mirror/",
         "etcd.ssl.*",
-        "%scacert, %1$scert and %1$skey".formatted(dashes));
+        "%scacert, %1$scert and %1$skey".formatted(flagPrefix));
   }
 
   /** As in etcdctl, an address without a scheme uses TLS if certificate files are given. */
@@ -191,7 +196,7 @@ public abstract class EtcdLogin {
   }
 
   private String ask(String user) {
-    String flag = dashes + "password";
+    String flag = flagPrefix + "password";
     Console console = Terminal.console();
     char[] password = console == null ? null : console.readPassword("%s for user %s: ", flag, user);
     if (password == null) {

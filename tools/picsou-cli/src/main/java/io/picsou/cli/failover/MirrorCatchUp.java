@@ -28,7 +28,7 @@ final class MirrorCatchUp implements Replication {
 
   private volatile Mirror running;
   private long position;
-  private long movedNanos;
+  private long progressNanos;
 
   /**
    * @param primary null if it is lost; then {@code source} is null too
@@ -69,7 +69,7 @@ final class MirrorCatchUp implements Replication {
   }
 
   private synchronized void follow(Mirror mirror) {
-    movedNanos = System.nanoTime();
+    progressNanos = System.nanoTime();
     running = mirror;
   }
 
@@ -79,12 +79,12 @@ final class MirrorCatchUp implements Replication {
       return false;
     }
     MirrorProgress progress = running.progress();
-    long now = progress.revision() + progress.compared();
-    if (now != position) {
-      position = now;
-      movedNanos = System.nanoTime();
+    long current = progress.revision() + progress.compared();
+    if (current != position) {
+      position = current;
+      progressNanos = System.nanoTime();
     }
-    return System.nanoTime() - movedNanos > timeout.toNanos();
+    return System.nanoTime() - progressNanos > timeout.toNanos();
   }
 
   @Override
@@ -93,9 +93,9 @@ final class MirrorCatchUp implements Replication {
   }
 
   private boolean isActive() throws InterruptedException {
-    MirrorCheckpoint mark = Standbys.mark(standby);
+    MirrorCheckpoint checkpoint = Standbys.mark(standby);
     try (EtcdLease leases = new EtcdLease(target.config(), LEASE_TIMEOUT)) {
-      return mark != null && leases.lives(mark.lease());
+      return checkpoint != null && leases.lives(checkpoint.lease());
     }
   }
 }

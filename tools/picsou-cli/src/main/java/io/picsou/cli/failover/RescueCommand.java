@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 public final class RescueCommand implements Callable<Integer> {
   private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(30);
 
-  /** As it appears when the file is read byte by byte. */
+  /** The UTF-8 byte order mark, decoded as ISO 8859-1. */
   private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
   @Parameters(index = "0", paramLabel = "FILE", description = "The rescue file.")

@@ -35,10 +35,10 @@ import picocli.CommandLine.Spec;
       "Returns once the entries are durable."
     })
 final class AppendCommand implements Callable<Integer> {
-  private static final int RUN_BYTES = 256 << 10;
-  private static final int MAX_RUN = 1 << 12;
+  private static final int FRAME_BYTES = 256 << 10;
+  private static final int MAX_FRAME_ENTRIES = 1 << 12;
 
-  /** More than a commit proof takes. */
+  /** An upper bound for the size of a commit proof. */
   private static final int PROOF_BYTES = 64 << 10;
 
   @Parameters(index = "0", paramLabel = "FILE", description = "The log file.")
@@ -98,11 +98,14 @@ final class AppendCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** Appends what is in front of a line that is too long, so that the rest can be given again. */
+  /**
+   * Appends standard input. The lines before an oversized one are kept, so that the user can
+   * resume.
+   */
   private int appendInput() throws IOException {
-    long room = EntryCodec.MAX_ENTRY_BYTES - EntryCodec.OVERHEAD_BYTES;
-    room -= (key == null ? 0 : utf8(key).length) + (keys == null ? 0 : PROOF_BYTES);
-    InputLines lines = new InputLines(System.in, room, crlf);
+    long maxLineBytes = EntryCodec.MAX_ENTRY_BYTES - EntryCodec.OVERHEAD_BYTES;
+    maxLineBytes -= (key == null ? 0 : utf8(key).length) + (keys == null ? 0 : PROOF_BYTES);
+    InputLines lines = new InputLines(System.in, maxLineBytes, crlf);
     append(lines);
     PrintWriter err = spec.commandLine().getErr();
     if (lines.withCr() > 0) {
@@ -113,7 +116,7 @@ final class AppendCommand implements Callable<Integer> {
     if (lines.tooLong()) {
       err.println(
           "line %d has more than %d bytes, for which an entry has no room; the lines before it are appended"
-              .formatted(lines.count() + 1, room));
+              .formatted(lines.count() + 1, maxLineBytes));
       return ExitCode.SOFTWARE;
     }
     return ExitCode.OK;
@@ -129,19 +132,20 @@ final class AppendCommand implements Callable<Integer> {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private void append(Iterator<byte[]> left) throws IOException {
+  private void append(Iterator<byte[]> payloads) throws IOException {
     CommitProver prover = keys == null ? null : new KeyDirectory(keys).prover();
     byte[] keyBytes = key == null ? null : utf8(key);
     try (FileLogAppender log = FileLogAppender.open(file)) {
       long sequence = log.last();
-      while (left.hasNext()) {
-        List<Entry> run = new ArrayList<>();
-        for (int size = 0; left.hasNext() && size < RUN_BYTES && run.size() < MAX_RUN; ) {
-          byte[] payload = left.next();
-          run.add(new Entry(++sequence, keyBytes, payload, List.of()));
+      while (payloads.hasNext()) {
+        List<Entry> entries = new ArrayList<>();
+        for (int size = 0;
+            payloads.hasNext() && size < FRAME_BYTES && entries.size() < MAX_FRAME_ENTRIES; ) {
+          byte[] payload = payloads.next();
+          entries.add(new Entry(++sequence, keyBytes, payload, List.of()));
           size += payload.length + 1;
         }
-        log.append(Frame.of(prover == null ? run : prover.prove(run)));
+        log.append(Frame.of(prover == null ? entries : prover.prove(entries)));
       }
       log.force();
       spec.commandLine().getOut().println(file + ": " + log.last() + " entries");

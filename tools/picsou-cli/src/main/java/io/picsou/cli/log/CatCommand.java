@@ -56,9 +56,9 @@ final class CatCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Function<Entry, String> form = json ? EntryText::json : EntryText::line;
     try (FileLogReader reader = FileLogReader.open(file, from - 1, 0, IfMissing.FAIL)) {
-      Frame run = reader.read(READ_BYTES, Duration.ZERO);
-      while (run != null && print(run, form, out)) {
-        run = reader.read(READ_BYTES, Duration.ZERO);
+      Frame frame = reader.read(READ_BYTES, Duration.ZERO);
+      while (frame != null && print(frame, form, out)) {
+        frame = reader.read(READ_BYTES, Duration.ZERO);
       }
       reader.tornTail().ifPresent(t -> spec.commandLine().getErr().println(file + ": " + t));
     } finally {
@@ -67,14 +67,14 @@ final class CatCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** Returns whether to go on. */
-  private boolean print(Frame run, Function<Entry, String> form, PrintWriter out) {
-    for (Entry entry : run.entries()) {
+  /** Returns true if later entries should be printed too. */
+  private boolean print(Frame frame, Function<Entry, String> form, PrintWriter out) {
+    for (Entry entry : frame.entries()) {
       if (entry.sequence() > to) {
         return false;
       }
       out.println(form.apply(entry));
     }
-    return run.last() < to && !out.checkError();
+    return frame.last() < to && !out.checkError();
   }
 }

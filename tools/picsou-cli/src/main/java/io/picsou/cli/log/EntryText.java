@@ -14,7 +14,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Entries as people and programs can read them. */
+/** Formats entries as text or JSON. */
 final class EntryText {
   private static final String BASE64 = "base64:";
   private static final String NONE = "-";
@@ -48,9 +48,9 @@ final class EntryText {
   }
 
   /**
-   * An object with {@code sequence}, {@code key}, {@code payload} and {@code headers}; bytes that
-   * are no UTF-8 text become an object with the one field {@code base64}, and the values of headers
-   * that share a name become an array.
+   * Returns an object with {@code sequence}, {@code key}, {@code payload} and {@code headers}.
+   * Bytes that are not valid UTF-8 become an object with the single field {@code base64}. The
+   * values of headers with the same name become an array.
    */
   static String json(Entry entry) {
     ObjectNode node = JSON.createObjectNode().put("sequence", entry.sequence());
@@ -78,7 +78,7 @@ final class EntryText {
     return text == null ? JSON.createObjectNode().put("base64", bytes) : TextNode.valueOf(text);
   }
 
-  /** The text that bytes stand for in UTF-8, or null if they are none. */
+  /** Decodes UTF-8, or returns null if the bytes are not valid. */
   private static String text(byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

@@ -9,8 +9,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * The lines of a stream, byte for byte, without the LF that ends each; the last one may lack it. A
- * line above the limit ends them. Not thread-safe.
+ * Iterates over the lines of a stream as raw bytes, without their LF. The last line may lack the
+ * LF. Iteration stops at the first line that exceeds the limit. Not thread-safe.
  */
 final class InputLines implements Iterator<byte[]> {
   private static final int BLOCK_BYTES = 64 << 10;
@@ -46,7 +46,7 @@ final class InputLines implements Iterator<byte[]> {
     return withCr;
   }
 
-  /** Whether the line behind those found is too long, so that nothing more was read. */
+  /** Returns true if iteration stopped because the next line is too long. */
   boolean tooLong() {
     return tooLong;
   }
@@ -87,7 +87,7 @@ final class InputLines implements Iterator<byte[]> {
       }
       if (position < end) {
         position++;
-        return checked(ended(line.toByteArray()));
+        return checked(handleCr(line.toByteArray()));
       }
     }
     return line.size() == 0 ? null : checked(line.toByteArray());
@@ -101,7 +101,7 @@ final class InputLines implements Iterator<byte[]> {
     return end > 0;
   }
 
-  private byte[] ended(byte[] line) {
+  private byte[] handleCr(byte[] line) {
     int size = line.length;
     if (size == 0 || line[size - 1] != '\r') {
       return line;

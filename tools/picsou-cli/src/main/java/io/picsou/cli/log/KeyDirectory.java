@@ -22,9 +22,9 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * The signing keys of one file RSM's replicas under one epoch: {@code cluster.properties} (rsm,
- * epoch, signers) and {@code replica-N.key} (PKCS#8 in Base64). For trials: who has them all can
- * sign for everyone.
+ * The signing keys of a cluster's replicas for one epoch. The directory contains {@code
+ * cluster.properties} (rsm, epoch, signers) and {@code replica-N.key} (PKCS#8 in Base64). It is for
+ * experiments only, because whoever can read it can sign for every replica.
  */
 final class KeyDirectory {
   private static final String ALGORITHM = "Ed25519";
@@ -36,9 +36,9 @@ final class KeyDirectory {
   }
 
   /**
-   * Makes keys; returns the public ones in X.509 form and Base64.
+   * Generates the keys, and returns the public ones as X.509 in Base64.
    *
-   * @param signers how many of the replicas sign each block
+   * @param signers the number of replicas that sign each block
    */
   List<String> create(String rsm, long epoch, int replicas, int signers)
       throws IOException, GeneralSecurityException {
@@ -63,9 +63,9 @@ final class KeyDirectory {
   }
 
   /**
-   * A prover with the keys of the first replicas, as many as have to sign.
+   * Returns a prover with the keys of the first {@code signers} replicas.
    *
-   * @throws InvalidConfigurationException if a file is missing or wrong
+   * @throws InvalidConfigurationException if a file is missing or invalid
    */
   CommitProver prover() {
     Path cluster = directory.resolve("cluster.properties");

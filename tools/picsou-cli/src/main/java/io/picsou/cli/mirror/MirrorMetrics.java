@@ -25,69 +25,69 @@ final class MirrorMetrics {
 
   private final MetricSnapshots.Builder metrics = MetricSnapshots.builder();
 
-  private MirrorMetrics(MirrorProgress now) {
+  private MirrorMetrics(MirrorProgress current) {
     gauge(
         "process_start_time_seconds",
         "Start time of the process, in seconds since the Unix epoch.",
         ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS);
-    phase(now.phase());
+    phase(current.phase());
     gauge(
         "picsou_mirror_cluster_unanswered",
         "1 while the source or the target cluster is unreachable, else 0.",
-        now.outage() == null ? 0 : 1);
-    counter("picsou_mirror_keys_written", "Keys put or deleted in the target.", now.written());
+        current.outage() == null ? 0 : 1);
+    counter("picsou_mirror_keys_written", "Keys put or deleted in the target.", current.written());
     // A standby instance does not know the progress of the active one.
-    if (now.phase() == Phase.COPYING || now.phase() == Phase.FOLLOWING) {
-      progress(now);
+    if (current.phase() == Phase.COPYING || current.phase() == Phase.FOLLOWING) {
+      progress(current);
     }
   }
 
-  static String text(MirrorProgress now) {
+  static String text(MirrorProgress current) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try {
-      PrometheusTextFormatWriter.create().write(text, new MirrorMetrics(now).metrics.build());
+      PrometheusTextFormatWriter.create().write(text, new MirrorMetrics(current).metrics.build());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return text.toString(UTF_8);
   }
 
-  private void progress(MirrorProgress now) {
+  private void progress(MirrorProgress current) {
     gauge(
         "picsou_mirror_keys_compared",
         "Source keys that the current copy has compared.",
-        (double) now.compared());
+        (double) current.compared());
     gauge(
         "picsou_mirror_revision",
         "The last source revision applied to the target.",
-        (double) now.revision());
+        (double) current.revision());
     gauge(
         "picsou_mirror_lag_revisions",
         "Source revisions not yet applied to the target.",
-        (double) now.lagRevisions());
+        (double) current.lagRevisions());
     gauge(
         "picsou_mirror_lag_seconds",
         "Age of the oldest source revision not yet applied to the target.",
-        now.lagSeconds());
-    readiness(now);
+        current.lagSeconds());
+    readiness(current);
   }
 
-  private void readiness(MirrorProgress now) {
+  private void readiness(MirrorProgress current) {
     gauge(
         "picsou_mirror_revision_gap",
         "Revisions by which the source is ahead of the target's own revision.",
-        (double) now.revisionGap());
+        (double) current.revisionGap());
     gauge(
         "picsou_mirror_target_database_bytes",
         "Bytes in use in the target's database; 0 if unknown.",
-        (double) now.targetDatabaseBytes());
+        (double) current.targetDatabaseBytes());
     gauge(
         "picsou_mirror_source_database_bytes",
         "Size of the source's database, at least 16 MiB; 0 if unknown.",
-        (double) now.sourceDatabaseBytes());
+        (double) current.sourceDatabaseBytes());
   }
 
-  private void phase(Phase now) {
+  private void phase(Phase current) {
     GaugeSnapshot.Builder gauge =
         GaugeSnapshot.builder()
             .name("picsou_mirror_phase")
@@ -95,7 +95,7 @@ final class MirrorMetrics {
     for (Phase each : Phase.values()) {
       Labels phase = Labels.of("phase", each.name().toLowerCase(Locale.ROOT));
       gauge.dataPoint(
-          GaugeDataPointSnapshot.builder().labels(phase).value(each == now ? 1 : 0).build());
+          GaugeDataPointSnapshot.builder().labels(phase).value(each == current ? 1 : 0).build());
     }
     metrics.metricSnapshot(gauge.build());
   }

@@ -63,23 +63,24 @@ public final class MirrorServer implements AutoCloseable {
     return new InvalidConfigurationException(List.of(problem));
   }
 
-  /** Where it listens, as host:port. */
+  /** Returns the bound address, as host:port. */
   public String address() {
     return host + ":" + server.port();
   }
 
-  private static Response readiness(MirrorProgress now) {
-    String text = MirrorStatus.state(now) + MirrorStatus.outage(now) + "\n";
-    return new Response(isReady(now) ? OK : UNAVAILABLE, TEXT, text);
+  private static Response readiness(MirrorProgress current) {
+    String text = MirrorStatus.state(current) + MirrorStatus.outage(current) + "\n";
+    return new Response(isReady(current) ? OK : UNAVAILABLE, TEXT, text);
   }
 
-  private static Response metrics(MirrorProgress now) {
-    return new Response(OK, MirrorMetrics.CONTENT_TYPE, MirrorMetrics.text(now));
+  private static Response metrics(MirrorProgress current) {
+    return new Response(OK, MirrorMetrics.CONTENT_TYPE, MirrorMetrics.text(current));
   }
 
   /** A standby instance is ready if it reaches both clusters, so that it could take over. */
-  static boolean isReady(MirrorProgress now) {
-    return now.outage() == null && (now.phase() == Phase.FOLLOWING || now.phase() == Phase.WAITING);
+  static boolean isReady(MirrorProgress current) {
+    return current.outage() == null
+        && (current.phase() == Phase.FOLLOWING || current.phase() == Phase.WAITING);
   }
 
   @Override

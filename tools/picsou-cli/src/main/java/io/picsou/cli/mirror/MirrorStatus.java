@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Shows how far a mirror has got: on a terminal in one line that changes, elsewhere in a new line
- * when it does something else than before. Thread-safe.
+ * Prints a mirror's progress. On a terminal it updates one line in place. Otherwise it prints a new
+ * line whenever the mirror's state changes. Thread-safe.
  */
 public final class MirrorStatus implements AutoCloseable {
-  private static final Duration ON_TERMINAL = Duration.ofMillis(500);
-  private static final Duration ELSEWHERE = Duration.ofSeconds(10);
-  private static final Duration CHANGES = Duration.ofSeconds(1);
+  private static final Duration TERMINAL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration STATE_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final String CLEAR_LINE = "\r\033[K";
 
   private final PrintWriter out;
@@ -30,17 +30,17 @@ public final class MirrorStatus implements AutoCloseable {
   }
 
   /**
-   * Shows a text that changes.
+   * Starts printing a text periodically.
    *
-   * @param text may give null if there is nothing to say
+   * @param text may return null to print nothing
    */
   public void startText(Supplier<String> text) {
     begin(
-        ELSEWHERE,
+        LOG_INTERVAL,
         () -> {
-          String now = text.get();
-          if (now != null) {
-            print(now);
+          String current = text.get();
+          if (current != null) {
+            print(current);
           }
         });
   }
@@ -49,11 +49,11 @@ public final class MirrorStatus implements AutoCloseable {
   public void start(Supplier<MirrorProgress> progress) {
     last = progress.get();
     lastNanos = System.nanoTime();
-    begin(CHANGES, () -> show(progress.get()));
+    begin(STATE_CHECK_INTERVAL, () -> show(progress.get()));
   }
 
-  private void begin(Duration elsewhere, Runnable show) {
-    Duration interval = terminal ? ON_TERMINAL : elsewhere;
+  private void begin(Duration intervalWithoutTerminal, Runnable show) {
+    Duration interval = terminal ? TERMINAL_INTERVAL : intervalWithoutTerminal;
     Thread thread = new Thread(() -> run(interval, show), "status");
     thread.setDaemon(true);
     thread.start();
@@ -69,20 +69,23 @@ public final class MirrorStatus implements AutoCloseable {
     }
   }
 
-  private synchronized void show(MirrorProgress now) {
-    boolean news = terminal || isNews(last, now);
+  private synchronized void show(MirrorProgress current) {
+    boolean shouldPrint = terminal || isWorthLogging(last, current);
     long nanos = System.nanoTime();
-    double rate = (now.written() - last.written()) * 1e9 / (nanos - lastNanos);
-    last = now;
+    double rate = (current.written() - last.written()) * 1e9 / (nanos - lastNanos);
+    last = current;
     lastNanos = nanos;
-    if (news) {
-      print(text(now, rate));
+    if (shouldPrint) {
+      print(text(current, rate));
     }
   }
 
-  /** Whether to write a line about it. The mirror itself tells of an outage when it begins. */
-  public static boolean isNews(MirrorProgress last, MirrorProgress now) {
-    return now.phase() != last.phase() || (last.outage() != null && now.outage() == null);
+  /**
+   * Returns true if the phase has changed or an outage has ended. The mirror itself logs the start
+   * of an outage.
+   */
+  public static boolean isWorthLogging(MirrorProgress last, MirrorProgress current) {
+    return current.phase() != last.phase() || (last.outage() != null && current.outage() == null);
   }
 
   private synchronized void print(String line) {
@@ -90,42 +93,42 @@ public final class MirrorStatus implements AutoCloseable {
     out.flush();
   }
 
-  /** What the mirror does, with all figures. */
-  public static String text(MirrorProgress now, double rate) {
-    String figures =
+  /** Describes the mirror's state, with its metrics. */
+  public static String text(MirrorProgress current, double rate) {
+    String metrics =
         String.format(
             Locale.ROOT,
             ", %,d changes written (%,.0f/s), %,d revisions or %.1f s behind",
-            now.written(),
+            current.written(),
             rate,
-            now.lagRevisions(),
-            now.lagSeconds());
-    return switch (now.phase()) {
-      case STARTING, WAITING -> state(now) + outage(now);
-      case COPYING, FOLLOWING -> state(now) + figures + outage(now);
+            current.lagRevisions(),
+            current.lagSeconds());
+    return switch (current.phase()) {
+      case STARTING, WAITING -> state(current) + outage(current);
+      case COPYING, FOLLOWING -> state(current) + metrics + outage(current);
     };
   }
 
-  /** What the mirror does. */
-  static String state(MirrorProgress now) {
-    return switch (now.phase()) {
+  /** Describes the mirror's state in a few words. */
+  static String state(MirrorProgress current) {
+    return switch (current.phase()) {
       case STARTING -> "connecting";
       case WAITING -> "waiting to take over";
-      case COPYING -> copying(now);
-      case FOLLOWING -> "following: at revision " + now.revision();
+      case COPYING -> copying(current);
+      case FOLLOWING -> "following: at revision " + current.revision();
     };
   }
 
-  static String outage(MirrorProgress now) {
-    return now.outage() == null ? "" : "; " + now.outage();
+  static String outage(MirrorProgress current) {
+    return current.outage() == null ? "" : "; " + current.outage();
   }
 
-  private static String copying(MirrorProgress now) {
-    String compared = String.format(Locale.ROOT, "copying: %,d keys compared", now.compared());
-    return now.left() == null ? compared : compared + ", " + now.left();
+  private static String copying(MirrorProgress current) {
+    String compared = String.format(Locale.ROOT, "copying: %,d keys compared", current.compared());
+    return current.left() == null ? compared : compared + ", " + current.left();
   }
 
-  /** Prints a line that stays. */
+  /** Prints a line that the next progress update does not overwrite. */
   public synchronized void say(String line) {
     out.println(terminal ? CLEAR_LINE + line : line);
     out.flush();

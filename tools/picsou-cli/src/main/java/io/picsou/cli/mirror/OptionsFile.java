@@ -16,18 +16,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Puts the options of a properties file in the place of {@code --config FILE}, so that passwords do
- * not stand in the list of processes.
+ * Replaces {@code --config FILE} with the options in that properties file, so that passwords do not
+ * appear in the process list.
  */
 public final class OptionsFile implements IParameterPreprocessor {
-  /** Those that make no sense in a file. */
+  /** These options are not allowed in a file. */
   private static final Set<String> NOT_IN_FILES = Set.of("config", "help", "version", "verbose");
 
-  /** The clusters, the last one first: what is pushed last is read first. */
-  private static final List<String> PLACES = List.of("to", "from");
+  /** The positional parameters, in reverse order because they are pushed onto a stack. */
+  private static final List<String> POSITIONAL = List.of("to", "from");
 
   @Override
-  @SuppressWarnings("JdkObsolete") // The interface is older than better stacks.
+  @SuppressWarnings("JdkObsolete") // picocli's interface uses Stack.
   public boolean preprocess(
       Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
     if (arguments.isEmpty()) {
@@ -41,8 +41,8 @@ public final class OptionsFile implements IParameterPreprocessor {
             .map(name -> name.substring(2))
             .filter(name -> !NOT_IN_FILES.contains(name))
             .collect(Collectors.toCollection(TreeSet::new));
-    for (String place : PLACES) {
-      if (given.remove(place) instanceof String addresses) {
+    for (String parameter : POSITIONAL) {
+      if (given.remove(parameter) instanceof String addresses) {
         arguments.push(addresses.strip());
       }
     }

@@ -33,7 +33,7 @@ final class DeliveryChart {
     this.bottom = TOP + timeline.delivered().size() * (STRIP + GAP) - GAP;
   }
 
-  /** The picture; empty if nothing was sampled. */
+  /** Returns the SVG, or an empty string if there are no samples. */
   static String of(DemoReport report) {
     return report.timeline().seconds().isEmpty() ? "" : new DeliveryChart(report).draw();
   }

@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What the demo has seen, as one page that needs no other file. It is added part by part, so that
- * there is a page whatever happens. Not thread-safe.
+ * The demo's report as a self-contained HTML page. Sections are added as they become available, so
+ * that a failed demo has a page too. Not thread-safe.
  */
 public final class DemoPage {
   private final HtmlDocument html = new HtmlDocument();
 
-  /** A page that says nothing yet. */
+  /** Creates a page with only a title. */
   public DemoPage() throws IOException {
     html.begin("Picsou: demo");
     html.line("<header><h1>Picsou, the demo</h1></header>");
   }
 
-  /** Adds the demo itself, also if it did not come to its end. */
+  /** Adds the demo's results, which may be partial. */
   public void add(DemoReport report) {
     html.line("<section><h2>From A to B</h2>");
     html.line(
@@ -65,14 +65,14 @@ public final class DemoPage {
     html.line("</section>");
   }
 
-  /** Adds why there is no more. */
+  /** Adds the reason why the demo stopped early. */
   public void addFailure(String why) {
     html.line(
         "<section><h2>Failed</h2><p><strong>FAILED:</strong> %s</p></section>",
         HtmlDocument.escape(why));
   }
 
-  /** The whole page; nothing can be added any more. */
+  /** Finishes and returns the page. Nothing may be added afterwards. */
   public String end() {
     return html.end();
   }

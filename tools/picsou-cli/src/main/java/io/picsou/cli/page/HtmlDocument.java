@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** A page that needs no other file, in the style of all of them. Not thread-safe. */
+/** Builds a self-contained HTML page with the shared style sheet. Not thread-safe. */
 public final class HtmlDocument {
   private static final String STYLE = "page.css";
 
   private final StringBuilder html = new StringBuilder();
 
-  /** Everything up to the body. */
+  /** Writes the head, and opens the body. */
   public void begin(String title) throws IOException {
     line("<!DOCTYPE html>");
     line("<html lang=\"en\"><head><meta charset=\"utf-8\">");
@@ -22,13 +22,13 @@ public final class HtmlDocument {
     line("<style>%s</style></head><body>", style());
   }
 
-  /** The whole page. */
+  /** Closes the body, and returns the page. */
   public String end() {
     line("</body></html>");
     return html.toString();
   }
 
-  /** Adds a line; numbers are formatted in the same way everywhere. */
+  /** Adds a line. The formatting does not depend on the locale, and arguments are not escaped. */
   public void line(String format, Object... arguments) {
     html.append(String.format(Locale.ROOT, format, arguments)).append('\n');
   }
@@ -38,7 +38,7 @@ public final class HtmlDocument {
     html.append(text);
   }
 
-  /** A table whose first row is its head. */
+  /** Adds a table whose first row is the header. */
   public void table(List<List<String>> rows) {
     line(
         "<div class=\"scroll\"><table><thead><tr>%s</tr></thead><tbody>", cells("th", rows.get(0)));
@@ -62,7 +62,7 @@ public final class HtmlDocument {
         .collect(Collectors.joining());
   }
 
-  /** Text as it has to stand in a page. */
+  /** Escapes text for HTML. */
   public static String escape(String text) {
     return text.replace("&", "&amp;")
         .replace("<", "&lt;")

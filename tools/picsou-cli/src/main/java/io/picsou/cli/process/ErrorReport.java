@@ -15,7 +15,7 @@ import picocli.CommandLine.ParseResult;
 
 /** Turns what a subcommand throws into a message on standard error and an exit code. */
 public final class ErrorReport implements IExecutionExceptionHandler {
-  /** What Java leaves to the name of the exception: its message is the path alone. */
+  /** The messages of these exceptions contain only the path, so the reason is added. */
   private static final Map<Class<?>, String> FILE_ERRORS =
       Map.of(
           NoSuchFileException.class, "no such file or directory",
@@ -38,7 +38,7 @@ public final class ErrorReport implements IExecutionExceptionHandler {
     return ExitCode.SOFTWARE;
   }
 
-  /** An exception and its causes in one line. */
+  /** Joins the messages of an exception and its causes into one line, without repetitions. */
   public static String describe(Throwable failure) {
     StringBuilder text = new StringBuilder();
     String last = "";

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** When a command that would run for ever stops by itself. Not thread-safe. */
+/** The options that make a long-running command stop by itself. Not thread-safe. */
 public final class StopConditions {
   @Option(names = "--for", paramLabel = "SECONDS", description = "Stop after this time.")
   private Double seconds;
@@ -42,14 +42,14 @@ public final class StopConditions {
   private boolean untilFailure;
 
   private final long start = System.nanoTime();
-  private long movedAt = start;
+  private long progressNanos = start;
   private long drainedSince = start;
   private boolean stuck;
   private String unfinished = "not everything that was read is confirmed";
-  private Object last;
+  private Object lastProgress;
   private volatile boolean endOfInput;
 
-  /** Begins to watch what has to be watched in the background. */
+  /** Starts watching standard input, if {@code --until-eof} is set. */
   public void begin() {
     if (untilEndOfInput) {
       Thread thread = new Thread(this::awaitEndOfInput, "standard input");
@@ -69,7 +69,10 @@ public final class StopConditions {
     endOfInput = true;
   }
 
-  /** Whether it is time to stop. To be asked regularly: idleness is seen between two calls. */
+  /**
+   * Returns true if the command should stop. Call it regularly, because it detects idleness by
+   * comparing with the previous call.
+   */
   public boolean met(Pipeline pipeline) {
     boolean failed = untilFailure && !pipeline.failures().isEmpty();
     boolean met = met(pipeline.progress(), pipeline.drained()) || failed;
@@ -80,26 +83,26 @@ public final class StopConditions {
   }
 
   /**
-   * As {@link #met(Pipeline)}, for work of any other kind.
+   * Like {@link #met(Pipeline)}, for any other kind of work.
    *
-   * @param progress equals the last one if nothing has come
-   * @param drained whether everything read is confirmed
+   * @param progress any value that equals the previous one if there was no progress
+   * @param drained whether everything that was read is acknowledged
    */
   public boolean met(Object progress, boolean drained) {
     long now = System.nanoTime();
-    if (!progress.equals(last)) {
-      last = progress;
-      movedAt = now;
+    if (!progress.equals(lastProgress)) {
+      lastProgress = progress;
+      progressNanos = now;
     }
     if (!drained) {
       drainedSince = now;
-      stuck = idleSeconds != null && passed(giveUpSeconds, now - movedAt);
+      stuck = idleSeconds != null && passed(giveUpSeconds, now - progressNanos);
     }
-    long idle = now - Math.max(movedAt, drainedSince);
+    long idle = now - Math.max(progressNanos, drainedSince);
     return stuck || endOfInput || passed(seconds, now - start) || passed(idleSeconds, idle);
   }
 
-  /** The message if it ended because nothing moved, with what is unfinished; null if not. */
+  /** Returns the error message if {@code --give-up} has ended the command, and null otherwise. */
   public String stuck() {
     if (!stuck) {
       return null;

@@ -7,20 +7,21 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** What a subcommand makes for itself only, and takes away again. */
+/** Creates and deletes the temporary directories of subcommands. */
 public final class TemporaryFiles {
   private TemporaryFiles() {}
 
   /**
-   * Makes a directory for one run.
+   * Creates a new temporary directory.
    *
-   * @param parent where to make it; it need not exist. Null for the system's temporary files
+   * @param parent where to create it, or null for the system's default. A missing parent is created
    */
   public static Path create(Path parent, String prefix) throws IOException {
     if (parent == null) {
       return Files.createTempDirectory(prefix);
     }
-    if (!Files.isDirectory(parent)) { // Java 17 refuses links to directories otherwise
+    if (!Files.isDirectory(
+        parent)) { // on Java 17, createDirectories rejects a symbolic link to a directory
       Files.createDirectories(parent);
     }
     return Files.createTempDirectory(parent, prefix);

@@ -40,7 +40,7 @@ public final class ConnectClient {
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(20);
   private static final int MAX_REDIRECTS = 5;
 
-  /** Not 303, which asks for a GET: a change would be taken for done. */
+  /** 303 is excluded: it asks for a GET, whose success would be mistaken for that of the change. */
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 307, 308);
 
   private final List<WorkerAddress> workers;
@@ -127,7 +127,9 @@ public final class ConnectClient {
           preferred = index;
           return response;
         }
-        failure = response.isConnectError() ? response : failure;
+        if (response.isConnectError()) {
+          failure = response;
+        }
         reasons.add(reason(worker, response.error()));
       } catch (IOException e) {
         timedOut |=

@@ -42,7 +42,7 @@ public final class RestLogin {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  /** What the options say. */
+  /** Returns the credentials from the options. */
   public RestSecurity security() {
     return new RestSecurity(
         user == null || user.contains(":") ? user : user + ":" + password(),

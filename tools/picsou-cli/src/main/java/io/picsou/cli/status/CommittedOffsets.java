@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** What a worker has committed for one connector: an offset for each replica, or partition. */
+/** The committed offsets of one connector, one per replica or partition. */
 record CommittedOffsets(JsonNode offsets) {
   static final CommittedOffsets UNKNOWN = new CommittedOffsets(MissingNode.getInstance());
 
@@ -23,14 +23,14 @@ record CommittedOffsets(JsonNode offsets) {
         .map(JsonNode::asLong);
   }
 
-  /** The entry of a source's replica that is farthest ahead; null if none is committed. */
+  /** Returns the last entry of a source's fastest replica, or null if none has committed. */
   Long newestEntry() {
     return numbers("seq").max(Comparator.naturalOrder()).orElse(null);
   }
 
   /**
-   * The entry of a source's replica that is farthest behind: 0 if one has committed none. Offsets
-   * of replicas that were removed stay behind all others, and do not count.
+   * Returns the last entry of a source's slowest replica, or 0 if one has not committed yet.
+   * Offsets of removed replicas remain stored. They are the lowest ones, and are ignored.
    */
   long oldestEntry(int replicas) {
     List<Long> entries = numbers("seq").sorted(Collections.reverseOrder()).toList();

@@ -8,7 +8,7 @@ import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
 
-/** Tells Picsou's connectors from others by their class, under every name that Connect takes. */
+/** Recognizes Picsou's connectors by their class, under any alias that Connect accepts. */
 final class ConnectorKinds {
   private static final String PACKAGE = "io.picsou.";
   private static final String SUFFIX = "Connector";
@@ -23,23 +23,22 @@ final class ConnectorKinds {
     return ServiceLoader.load(type, ConnectorKinds.class.getClassLoader()).stream()
         .map(provider -> provider.type().getName())
         .filter(name -> name.startsWith(PACKAGE))
-        .map(ConnectorKinds::last);
+        .map(ConnectorKinds::shortName);
   }
 
   /**
-   * The short name, such as EtcdSource.
+   * Returns the short name, such as EtcdSource, or null for a connector that is not Picsou's.
    *
-   * @param type the setting connector.class
-   * @return null if it is none of Picsou's
+   * @param type the value of {@code connector.class}
    */
   static String of(String type) {
     String name = type.strip();
-    return name.startsWith(PACKAGE) || (!name.contains(".") && ALL.contains(last(name)))
-        ? last(name)
+    return name.startsWith(PACKAGE) || (!name.contains(".") && ALL.contains(shortName(name)))
+        ? shortName(name)
         : null;
   }
 
-  private static String last(String name) {
+  private static String shortName(String name) {
     String last = name.substring(name.lastIndexOf('.') + 1);
     return last.endsWith(SUFFIX) ? last.substring(0, last.length() - SUFFIX.length()) : last;
   }

@@ -57,16 +57,17 @@ final class ConnectorReader {
     }
   }
 
-  /** They are unknown during a rebalance. */
+  /** Fetches a connector's offsets. They are unavailable during a rebalance. */
   private CommittedOffsets offsets(JsonNode connector)
       throws UnreachableException, InterruptedException {
     String path = ConnectClient.connectorPath(connector.path("status").path("name").asText());
     return new CommittedOffsets(client.send(Request.get(path + "/offsets")).json().path("offsets"));
   }
 
-  /** Null if it is not ours. */
+  /** Returns null for a connector that is not Picsou's. */
   private static String kind(JsonNode connector) {
-    return ConnectorKinds.of(connector.path("info").path("config").path("connector.class").asText());
+    return ConnectorKinds.of(
+        connector.path("info").path("config").path("connector.class").asText());
   }
 
   private static ConnectorStatus connector(

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One connector, as the REST interface of its workers tells.
+ * The status of one connector, from the workers' REST API.
  *
- * @param kind such as EtcdSource
- * @param worker where the connector itself is, as host:port; its tasks may be elsewhere
+ * @param kind its short class name, such as EtcdSource
+ * @param worker the host:port that runs the connector itself; its tasks may run elsewhere
  * @param flow which entries it moves
- * @param committed how far its workers say it is; {@link CommittedOffsets#UNKNOWN} if they were not
- *     asked
+ * @param committed its committed offsets, or {@link CommittedOffsets#UNKNOWN} if they were not
+ *     fetched
  */
 record ConnectorStatus(
     String name,
@@ -32,13 +32,13 @@ record ConnectorStatus(
   }
 
   /**
-   * Where entries come from and go to.
+   * Identifies a connector's input and output, so that it can be matched with its upstream.
    *
-   * @param log the log that a source reads or receives; null for sinks
-   * @param link the link that it is an end of; null if of none
-   * @param replica its replica in that link; null if it runs several
-   * @param kafka the id of the Kafka cluster; empty if the workers do not tell
-   * @param topic in that cluster
+   * @param log the ID of the log that a source reads or receives
+   * @param link the ID of its link, or null
+   * @param replica its replica number in that link, or null if it runs several
+   * @param kafka the ID of the Kafka cluster, or empty if the workers do not report it
+   * @param topic its topic in that cluster
    */
   record Flow(String log, String link, Integer replica, String kafka, String topic) {}
 
@@ -59,12 +59,12 @@ record ConnectorStatus(
     return state.equals(RUNNING) && !tasks.isEmpty() && tasks.stream().allMatch(Task::runs);
   }
 
-  /** The workers to look at: those of tasks that do not run, or else those of all. */
-  String places() {
+  /** Returns the workers of the tasks that are not running, or of all tasks if all are running. */
+  String relevantWorkers() {
     List<Task> broken = tasks.stream().filter(task -> !task.runs()).toList();
-    String places =
+    String workers =
         (broken.isEmpty() ? tasks : broken)
             .stream().map(Task::worker).distinct().sorted().collect(Collectors.joining(", "));
-    return places.isEmpty() ? worker : places;
+    return workers.isEmpty() ? worker : workers;
   }
 }

@@ -13,41 +13,41 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Asks several servers at once, and waits for none of them longer than the deadline. */
+/** Queries several servers in parallel, with one deadline for all of them. */
 final class ParallelQuery {
   private final Duration timeout;
-  private final List<String> silent = new ArrayList<>();
+  private final List<String> unreachable = new ArrayList<>();
 
   ParallelQuery(Duration timeout) {
     this.timeout = timeout;
   }
 
   /**
-   * The answers of all that gave one, in one list.
+   * Returns the combined responses of all servers that responded in time.
    *
-   * @param questions by the name of the server
+   * @param queries the query for each server, by the server's name
    */
-  <T> List<T> ask(Map<String, Callable<List<T>>> questions) throws InterruptedException {
+  <T> List<T> run(Map<String, Callable<List<T>>> queries) throws InterruptedException {
     ExecutorService threads = Executors.newCachedThreadPool(ParallelQuery::thread);
     long end = System.nanoTime() + timeout.toNanos();
     Map<String, Future<List<T>>> pending = new LinkedHashMap<>();
-    questions.forEach((server, question) -> pending.put(server, threads.submit(question)));
-    List<T> answers = new ArrayList<>();
+    queries.forEach((server, query) -> pending.put(server, threads.submit(query)));
+    List<T> responses = new ArrayList<>();
     for (Map.Entry<String, Future<List<T>>> each : pending.entrySet()) {
       try {
         long left = Math.max(0, end - System.nanoTime());
-        answers.addAll(each.getValue().get(left, TimeUnit.NANOSECONDS));
+        responses.addAll(each.getValue().get(left, TimeUnit.NANOSECONDS));
       } catch (TimeoutException e) {
-        silent.add(each.getKey() + " has not answered within " + timeout.toSeconds() + " s.");
+        unreachable.add(each.getKey() + " has not answered within " + timeout.toSeconds() + " s.");
       } catch (ExecutionException e) {
-        silent.add(each.getKey() + " does not answer: " + reason(e));
+        unreachable.add(each.getKey() + " does not answer: " + reason(e));
       }
     }
     threads.shutdownNow();
-    return answers;
+    return responses;
   }
 
-  /** The innermost cause that says something: what is around it is about Java. */
+  /** Returns the innermost message. The outer exceptions are only Java's wrappers. */
   private static String reason(Throwable failure) {
     String reason = failure.toString();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -56,15 +56,15 @@ final class ParallelQuery {
     return reason;
   }
 
-  /** One that hangs must not keep the process. */
+  /** Uses daemon threads, so that a hanging query cannot keep the process alive. */
   private static Thread thread(Runnable task) {
-    Thread thread = new Thread(task, "inquiry");
+    Thread thread = new Thread(task, "status-query");
     thread.setDaemon(true);
     return thread;
   }
 
-  /** A sentence about each server that gave no answer. */
-  List<String> silent() {
-    return silent;
+  /** Returns one sentence for each server that did not respond. */
+  List<String> unreachable() {
+    return unreachable;
   }
 }

@@ -3,22 +3,22 @@ package io.picsou.cli.status;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Finds the words for people in a task's stack trace. */
+/** Extracts a one-line explanation from the stack trace of a failed task. */
 public final class StackTraces {
   private static final String CAUSE = "Caused by: ";
 
-  /** Without words behind it, the class is the message. */
+  /** Matches an exception's class name, unless it has no message to show instead. */
   private static final Pattern CLASS = Pattern.compile("^[\\w.$]+(Exception|Error): (?=.*\\S)");
 
-  /** What Connect itself puts around each failure. */
+  /** The messages of the exceptions in which Connect wraps every failure. */
   private static final Pattern WRAPPER =
       Pattern.compile("Exiting Worker|Tolerance exceeded|Unrecoverable exception");
 
   private static final String WRONG_CONVERTER = "Kafka Connect data failed";
 
   /**
-   * A source task that is blocked in Kafka's producer for good can only fail by an interrupt, which
-   * carries no message. The place where it was blocked shows the cause.
+   * A source task that is permanently blocked in Kafka's producer can only be failed by an
+   * interrupt, which has no message. The method in which it was blocked shows the cause.
    */
   private static final String INTERRUPTED = "org.apache.kafka.common.errors.InterruptException";
 

@@ -11,31 +11,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What workers told, and how far each connector is by that.
+ * The responses of all workers, and the progress and lag that follow from them. JMX metrics are
+ * used where they exist, and committed offsets otherwise.
  *
- * @param connectors as their REST interfaces know them
- * @param figures as their JMX shows them; empty if nobody asked for that
- * @param silent those that did not answer, and why
+ * @param connectors the connectors from the REST API
+ * @param metrics the beans from JMX; empty without {@code --jmx}
+ * @param unreachable one sentence for each server that did not respond
  */
-record Status(List<ConnectorStatus> connectors, List<Bean> figures, List<String> silent) {
+record Status(List<ConnectorStatus> connectors, List<Bean> metrics, List<String> unreachable) {
   Status {
-    Collection<ConnectorStatus> once =
+    Collection<ConnectorStatus> distinct =
         connectors.stream()
             .collect(
                 Collectors.toMap(
                     each -> each.name() + " " + each.worker(), Function.identity(), (a, b) -> a))
             .values();
     connectors =
-        once.stream()
+        distinct.stream()
             .sorted(
                 Comparator.comparing(ConnectorStatus::worker).thenComparing(ConnectorStatus::name))
             .toList();
-    figures = figures.stream().sorted(Comparator.comparing(bean -> "" + bean.tags())).toList();
+    metrics = metrics.stream().sorted(Comparator.comparing(bean -> "" + bean.tags())).toList();
   }
 
-  /** What the replicas of a connector show, each for itself. */
-  private Stream<Bean> figures(ConnectorStatus connector) {
-    return figures.stream().filter(bean -> isOf(bean, connector));
+  /** Returns the beans of a connector's replicas. */
+  private Stream<Bean> metrics(ConnectorStatus connector) {
+    return metrics.stream().filter(bean -> isOf(bean, connector));
   }
 
   private static boolean isOf(Bean bean, ConnectorStatus connector) {
@@ -50,43 +51,45 @@ record Status(List<ConnectorStatus> connectors, List<Bean> figures, List<String>
         && (replica == null || bean.tags().get("replica").equals(replica.toString()));
   }
 
-  /** What the slowest replica of a connector shows; null if none does. */
+  /** Returns the bean of a connector's slowest replica, or null if there is none. */
   Bean slowest(ConnectorStatus connector) {
-    return figures(connector)
+    return metrics(connector)
         .min(Comparator.comparingLong(bean -> bean.number("LastEntry")))
         .orElse(null);
   }
 
-  /** The last entry that all replicas of a connector have dealt with; null if nobody knows. */
+  /** Returns the last entry that all replicas of a connector have processed, or null if unknown. */
   Long entry(ConnectorStatus connector) {
     Bean slowest = slowest(connector);
     if (slowest != null) {
       return slowest.number("LastEntry");
     }
     CommittedOffsets committed = connector.committed();
-    // A receiver that has received nothing is behind; a source may have nothing to read.
+    // A receiver without an offset is behind, but a source may simply have nothing to read.
     boolean known =
         (committed.known() && connector.isReceiver()) || committed.newestEntry() != null;
     return known ? (Long) committed.oldestEntry(connector.tasks().size()) : null;
   }
 
-  /** How many entries a connector is behind; null if nobody knows. */
-  Long behind(ConnectorStatus connector) {
+  /** Returns a connector's lag in entries, or null if it is unknown. */
+  Long lag(ConnectorStatus connector) {
     Long committed = slowest(connector) == null ? entry(connector) : null;
     return Stream.concat(
-            figures(connector).map(this::behind), Stream.ofNullable(behind(connector, committed)))
+            metrics(connector).map(this::lag), Stream.ofNullable(lag(connector, committed)))
         .filter(Objects::nonNull)
         .max(Comparator.naturalOrder())
         .orElse(null);
   }
 
   /**
-   * How many entries are behind what a bean shows; null if it shows no such thing. It knows only
-   * what it was told: a receiver may not hear from any sender. A sink whose target is away does not
-   * read on, and counts what else is in its topic. Those before it know better.
+   * Returns the lag of one replica in entries, or null if the bean has no lag metric.
+   *
+   * <p>A replica's own value can be wrong. A receiver may be cut off from all senders. A sink with
+   * an unreachable target stops reading, and can only count the records left in its topic. The
+   * position of upstream connectors is therefore used where it is known.
    */
-  Long behind(Bean bean) {
-    if (!bean.figures().containsKey("LagEntries")) {
+  Long lag(Bean bean) {
+    if (!bean.metrics().containsKey("LagEntries")) {
       return null;
     }
     long own = bean.number("LagEntries");
@@ -96,44 +99,46 @@ record Status(List<ConnectorStatus> connectors, List<Bean> figures, List<String>
     }
     return connectors.stream()
         .filter(connector -> isOf(bean, connector))
-        .map(connector -> behind(connector, bean.number("LastEntry")))
+        .map(connector -> lag(connector, bean.number("LastEntry")))
         .filter(Objects::nonNull)
         .max(Comparator.naturalOrder())
         .map(ahead -> sink ? ahead : Math.max(own, ahead))
         .orElse(own);
   }
 
-  /** How many entries those before a connector are ahead of an entry; null if nobody knows. */
-  private Long behind(ConnectorStatus connector, Long entry) {
-    return entry == null
-        ? null
-        : connectors.stream()
-            .filter(other -> isBefore(other, connector))
-            .map(this::newest)
-            .filter(Objects::nonNull)
-            .max(Comparator.naturalOrder())
-            .map(newest -> Math.max(0, newest - entry))
-            .orElse(null);
+  /** Returns how far a connector's upstream is ahead of an entry, or null if that is unknown. */
+  private Long lag(ConnectorStatus connector, Long entry) {
+    if (entry == null) {
+      return null;
+    }
+    return connectors.stream()
+        .filter(other -> isUpstream(other, connector))
+        .map(this::newest)
+        .filter(Objects::nonNull)
+        .max(Comparator.naturalOrder())
+        .map(newest -> Math.max(0, newest - entry))
+        .orElse(null);
   }
 
-  /** Whether a connector has the entries first that another gets then. */
-  private static boolean isBefore(ConnectorStatus first, ConnectorStatus then) {
+  /** Returns true if the entries of the first connector flow to the second. */
+  private static boolean isUpstream(ConnectorStatus first, ConnectorStatus second) {
     if (first.isSink()) {
       return false;
     }
     ConnectorStatus.Flow from = first.flow();
-    ConnectorStatus.Flow to = then.flow();
-    return then.isReceiver()
-        ? !first.isReceiver() && from.log() != null && from.log().equals(to.log())
-        : then.isSink()
-            && from.topic() != null
-            && from.topic().equals(to.topic())
-            && from.kafka().equals(to.kafka());
+    ConnectorStatus.Flow to = second.flow();
+    if (second.isReceiver()) {
+      return !first.isReceiver() && from.log() != null && from.log().equals(to.log());
+    }
+    return second.isSink()
+        && from.topic() != null
+        && from.topic().equals(to.topic())
+        && from.kafka().equals(to.kafka());
   }
 
-  /** The last entry that the fastest replica of a connector has; null if nobody knows. */
+  /** Returns the last entry of a connector's fastest replica, or null if it is unknown. */
   Long newest(ConnectorStatus connector) {
-    return figures(connector)
+    return metrics(connector)
         .map(bean -> bean.number("LastEntry"))
         .max(Comparator.naturalOrder())
         .orElseGet(connector.committed()::newestEntry);
@@ -143,7 +148,7 @@ record Status(List<ConnectorStatus> connectors, List<Bean> figures, List<String>
   boolean shows(ConnectorStatus connector, ConnectorStatus.Task task) {
     Map<String, String> tags =
         Map.of("connector", connector.name(), "task", Integer.toString(task.id()));
-    return figures.stream()
+    return metrics.stream()
         .anyMatch(
             bean ->
                 bean.type().equals(WorkerJmx.TASK)

@@ -1,5 +1,6 @@
 package io.picsou.cli.status;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.RestLogin;
@@ -38,19 +39,19 @@ import picocli.CommandLine.Spec;
       "3:nothing has failed, but --jmx does not cover all workers"
     })
 public final class StatusCommand implements Callable<Integer> {
-  private static final int CANNOT_TELL = 3;
+  private static final int EXIT_UNKNOWN = 3;
 
   /**
-   * The form of {@code --json}.
+   * The format of the {@code --json} output.
    *
-   * @param keepsUp null if nobody knows
+   * @param keepsUp null if it is unknown
    */
   private record Json(
       Boolean keepsUp,
       List<String> problems,
       List<String> unknown,
       List<Connector> connectors,
-      List<Bean> figures) {}
+      @JsonProperty("figures") List<Bean> metrics) {}
 
   private record Connector(
       String name,
@@ -78,7 +79,7 @@ public final class StatusCommand implements Callable<Integer> {
           status.entry(connector),
           status.newest(connector),
           connector.committed().offset(),
-          status.behind(connector));
+          status.lag(connector));
     }
   }
 
@@ -140,12 +141,12 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ParallelQuery inquiry = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));
-    Map<String, Callable<List<ConnectorStatus>>> byRest = restQuestions();
-    Map<String, Callable<List<Bean>>> byJmx = jmxQuestions();
-    List<ConnectorStatus> connectors = inquiry.ask(byRest);
-    List<Bean> figures = inquiry.ask(byJmx);
-    Status status = new Status(connectors, figures, inquiry.silent());
+    ParallelQuery query = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));
+    Map<String, Callable<List<ConnectorStatus>>> byRest = restQueries();
+    Map<String, Callable<List<Bean>>> byJmx = jmxQueries();
+    List<ConnectorStatus> connectors = query.run(byRest);
+    List<Bean> metrics = query.run(byJmx);
+    Status status = new Status(connectors, metrics, query.unreachable());
     Verdict verdict = Verdict.of(status, new Verdict.Limits(maxEntries, maxSeconds));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
@@ -156,33 +157,33 @@ public final class StatusCommand implements Callable<Integer> {
     if (verdict.everythingKeepsUp()) {
       return ExitCode.OK;
     }
-    return verdict.problems().isEmpty() ? CANNOT_TELL : ExitCode.SOFTWARE;
+    return verdict.problems().isEmpty() ? EXIT_UNKNOWN : ExitCode.SOFTWARE;
   }
 
-  private Map<String, Callable<List<ConnectorStatus>>> restQuestions() {
+  private Map<String, Callable<List<ConnectorStatus>>> restQueries() {
     Duration timeout = Duration.ofSeconds(timeoutSeconds);
     RestSecurity security = login.security();
-    Map<String, Callable<List<ConnectorStatus>>> questions = new LinkedHashMap<>();
+    Map<String, Callable<List<ConnectorStatus>>> queries = new LinkedHashMap<>();
     for (String worker : workers) {
       ConnectClient client = new ConnectClient(List.of(address(worker)), security, timeout);
-      questions.put(
+      queries.put(
           "Worker " + WorkerAddress.redact(worker),
           () -> new ConnectorReader(client).connectors(committed));
     }
-    return questions;
+    return queries;
   }
 
-  private Map<String, Callable<List<Bean>>> jmxQuestions() {
-    Map<String, Callable<List<Bean>>> questions = new LinkedHashMap<>();
+  private Map<String, Callable<List<Bean>>> jmxQueries() {
+    Map<String, Callable<List<Bean>>> queries = new LinkedHashMap<>();
     String[] credentials = jmxCredentials();
     for (String address : jmx) {
       if (!WorkerJmx.isAddress(address)) {
         throw new ParameterException(
             spec.commandLine(), "--jmx: '" + address + "' is not an address such as a0:9999");
       }
-      questions.put("JMX of " + address, () -> WorkerJmx.read(address, credentials));
+      queries.put("JMX of " + address, () -> WorkerJmx.read(address, credentials));
     }
-    return questions;
+    return queries;
   }
 
   private WorkerAddress address(String worker) {
@@ -210,14 +211,14 @@ public final class StatusCommand implements Callable<Integer> {
   private static Json json(Status status, Verdict verdict) {
     List<Connector> connectors =
         status.connectors().stream().map(each -> Connector.of(status, each)).toList();
-    List<Bean> figures =
-        status.figures().stream().filter(bean -> !bean.type().equals(WorkerJmx.TASK)).toList();
+    List<Bean> metrics =
+        status.metrics().stream().filter(bean -> !bean.type().equals(WorkerJmx.TASK)).toList();
     boolean known = verdict.everythingKeepsUp() || !verdict.problems().isEmpty();
     return new Json(
         known ? (Boolean) verdict.everythingKeepsUp() : null,
         verdict.problems(),
         verdict.unknown(),
         connectors,
-        figures);
+        metrics);
   }
 }

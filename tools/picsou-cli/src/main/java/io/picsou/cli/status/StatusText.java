@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Writes a status on one screen. */
+/** Prints a status as a headline, a list of problems, and tables of connectors and links. */
 final class StatusText {
   private final PrintWriter out;
 
@@ -23,7 +23,7 @@ final class StatusText {
       out.println();
       connectors(status).print(out);
     }
-    if (status.figures().stream().anyMatch(StatusText::isEnd)) {
+    if (status.metrics().stream().anyMatch(StatusText::isLinkEndpoint)) {
       out.println();
       links(status).print(out);
     }
@@ -45,10 +45,10 @@ final class StatusText {
       String state = each.runs() ? ConnectorStatus.RUNNING : worst(each);
       table.add(
           printable(each.name()),
-          printable(each.places()),
+          printable(each.relevantWorkers()),
           Verdict.word(state),
           entry(each, status.entry(each)),
-          behind(status, each));
+          lag(status, each));
     }
     return table;
   }
@@ -69,40 +69,40 @@ final class StatusText {
     return offset == null ? "-" : "offset " + number(offset);
   }
 
-  private static String behind(Status status, ConnectorStatus connector) {
-    return behind(status.behind(connector), status.slowest(connector));
+  private static String lag(Status status, ConnectorStatus connector) {
+    return lag(status.lag(connector), status.slowest(connector));
   }
 
-  private static String behind(Long entries, Bean figures) {
-    return entries == null ? "-" : number(entries) + (figures == null ? "" : age(figures));
+  private static String lag(Long entries, Bean metrics) {
+    return entries == null ? "-" : number(entries) + (metrics == null ? "" : age(metrics));
   }
 
   private static Table links(Status status) {
     Table table = new Table("LINK", "REPLICA", "ENTRY", "BEHIND", "IN FLIGHT", "RESENT", "PEERS");
-    for (Bean end : status.figures()) {
-      if (isEnd(end)) {
+    for (Bean end : status.metrics()) {
+      if (isLinkEndpoint(end)) {
         long connected = end.number("PeersConnected");
         table.add(
             printable(end.tags().get("link")),
             end.type() + " " + end.tags().get("replica"),
             number(end.number("LastEntry")),
-            behind(status.behind(end), end),
+            lag(status.lag(end), end),
             number(end.number("EntriesInFlight")),
             end.type().equals("sender") ? number(end.number("EntriesResent")) : "-",
-            connected + " of " + (connected + end.number("PeersAway")) + away(end, status));
+            connected + " of " + (connected + end.number("PeersAway")) + missingPeers(end, status));
       }
     }
     return table;
   }
 
-  private static boolean isEnd(Bean bean) {
+  private static boolean isLinkEndpoint(Bean bean) {
     return bean.type().equals("sender") || bean.type().equals("receiver");
   }
 
-  /** Which peers are missing. */
-  private static String away(Bean end, Status status) {
+  /** Names the peers that are not connected. */
+  private static String missingPeers(Bean end, Status status) {
     List<String> missing =
-        status.figures().stream()
+        status.metrics().stream()
             .filter(bean -> bean.type().equals(end.type() + "-peer"))
             .filter(bean -> bean.tags().entrySet().containsAll(end.tags().entrySet()))
             .filter(bean -> bean.number("Connected") == 0)
@@ -120,7 +120,7 @@ final class StatusText {
     return String.format(Locale.ROOT, "%,d", value);
   }
 
-  /** Others' text must not steer the terminal. */
+  /** Replaces control characters, so that text from a server cannot manipulate the terminal. */
   private static String printable(String text) {
     return text.replaceAll("\\p{Cntrl}", "?");
   }

@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lines of text in columns that are as wide as they have to be. */
+/** A text table whose columns are as wide as their widest cell. */
 final class Table {
   private static final String GAP = "  ";
 

@@ -14,40 +14,40 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Whether everything keeps up.
+ * Decides whether all connectors keep up.
  *
- * @param problems why not, a sentence each
- * @param unknown what nobody has told, a sentence each
+ * @param problems one sentence for each failure, stall or excessive lag
+ * @param unknown one sentence for each thing that could not be determined
  */
 record Verdict(List<String> problems, List<String> unknown) {
   /**
-   * From when on something lags.
+   * The thresholds above which a lag is a problem.
    *
-   * @param entries more entries than that are too many
-   * @param seconds whoever waits for longer waits too long: an entry, or a task for an answer
+   * @param entries the maximum lag in entries
+   * @param seconds the maximum lag in seconds, and the maximum time since a task's last success
    */
   record Limits(long entries, double seconds) {}
 
   static Verdict of(Status status, Limits limits) {
-    List<String> problems = new ArrayList<>(status.silent());
-    if (status.connectors().isEmpty() && status.silent().isEmpty()) {
+    List<String> problems = new ArrayList<>(status.unreachable());
+    if (status.connectors().isEmpty() && status.unreachable().isEmpty()) {
       problems.add("No Picsou connector is registered there.");
     }
     for (ConnectorStatus each : status.connectors()) {
       addFailures(each, problems);
-      Long behind = status.slowest(each) == null ? status.behind(each) : null;
-      if (behind != null && behind > limits.entries()) {
-        problems.add(lags(each.name(), behind, 0));
+      Long lag = status.slowest(each) == null ? status.lag(each) : null;
+      if (lag != null && lag > limits.entries()) {
+        problems.add(lags(each.name(), lag, 0));
       }
     }
-    status.figures().stream()
+    status.metrics().stream()
         .filter(bean -> !bean.type().equals(WorkerJmx.TASK))
         .collect(Collectors.groupingBy(Verdict::name, LinkedHashMap::new, Collectors.toList()))
         .forEach((name, replicas) -> addLags(status, name, replicas, limits, problems));
-    status.figures().stream()
+    status.metrics().stream()
         .filter(bean -> bean.type().equals(WorkerJmx.STALL))
         .forEach(bean -> problems.add(stalled(bean)));
-    status.figures().forEach(bean -> addLoneliness(status, bean, problems));
+    status.metrics().forEach(bean -> addMissingPeers(status, bean, problems));
     return new Verdict(problems, unknown(status));
   }
 
@@ -63,21 +63,21 @@ record Verdict(List<String> problems, List<String> unknown) {
       problems.add("%s has no task.".formatted(name));
     }
     for (Task task : connector.tasks()) {
-      String place = "task %d at %s".formatted(task.id(), task.worker());
+      String location = "task %d at %s".formatted(task.id(), task.worker());
       if (task.error() != null) {
-        problems.add("%s has failed: %s (%s)".formatted(name, task.error(), place));
+        problems.add("%s has failed: %s (%s)".formatted(name, task.error(), location));
       } else if (!task.state().equals(connector.state())) {
-        problems.add("A task of %s is %s (%s).".formatted(name, word(task.state()), place));
+        problems.add("A task of %s is %s (%s).".formatted(name, word(task.state()), location));
       }
     }
   }
 
-  /** Of several replicas the worst counts. */
+  /** Reports the largest lag among the replicas. */
   private static void addLags(
       Status status, String name, List<Bean> replicas, Limits limits, List<String> problems) {
     long entries =
         replicas.stream()
-            .map(status::behind)
+            .map(status::lag)
             .filter(Objects::nonNull)
             .max(Comparator.naturalOrder())
             .orElse(0L);
@@ -85,24 +85,27 @@ record Verdict(List<String> problems, List<String> unknown) {
     if (entries > limits.entries() || seconds > limits.seconds()) {
       problems.add(lags(name, entries, seconds));
     }
-    double silence = longest(replicas, "SecondsSinceSuccess");
-    if (silence > limits.seconds()) {
-      problems.add(String.format(Locale.ROOT, "%s got no answer for %.0f s.", name, silence));
+    double sinceSuccess = longest(replicas, "SecondsSinceSuccess");
+    if (sinceSuccess > limits.seconds()) {
+      problems.add(String.format(Locale.ROOT, "%s got no answer for %.0f s.", name, sinceSuccess));
     }
   }
 
-  private static double longest(List<Bean> replicas, String figure) {
-    return replicas.stream().mapToDouble(bean -> bean.seconds(figure)).max().orElse(0);
+  private static double longest(List<Bean> replicas, String metric) {
+    return replicas.stream().mapToDouble(bean -> bean.seconds(metric)).max().orElse(0);
   }
 
-  /** An idle link has no lag, but it will have if most of the other side is away. */
-  private static void addLoneliness(Status status, Bean bean, List<String> problems) {
+  /**
+   * Reports an endpoint that reaches at most half of the other cluster. An idle link shows no lag,
+   * but would stall.
+   */
+  private static void addMissingPeers(Status status, Bean bean, List<String> problems) {
     if (!bean.type().equals("sender") && !bean.type().equals("receiver")) {
       return;
     }
     String others = bean.type().equals("sender") ? "receiver" : "sender";
     List<Bean> peers =
-        status.figures().stream()
+        status.metrics().stream()
             .filter(peer -> peer.type().equals(bean.type() + "-peer"))
             .filter(peer -> peer.tags().entrySet().containsAll(bean.tags().entrySet()))
             .filter(peer -> peer.tags().get("peer").startsWith(others))
@@ -142,7 +145,7 @@ record Verdict(List<String> problems, List<String> unknown) {
         name(stall),
         stall.tags().get("partition"),
         stall.seconds("Seconds"),
-        stall.figures().get("Reason"));
+        stall.metrics().get("Reason"));
   }
 
   private static String lags(String what, long entries, double seconds) {
@@ -150,7 +153,7 @@ record Verdict(List<String> problems, List<String> unknown) {
     return String.format(Locale.ROOT, "%s is %,d entries%s behind.", what, entries, age);
   }
 
-  /** What people call the thing that figures are of. */
+  /** Returns the display name of the connector or link endpoint that a bean describes. */
   static String name(Bean bean) {
     String connector = bean.tags().get("connector");
     return connector != null

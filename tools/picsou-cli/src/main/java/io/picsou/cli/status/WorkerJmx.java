@@ -1,5 +1,6 @@
 package io.picsou.cli.status;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,29 +18,30 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/** Reads the figures that Picsou's connectors show in one worker's JMX. */
+/** Reads the metrics of Picsou's connectors from one worker's JMX. */
 final class WorkerJmx {
   private static final Pattern ADDRESS =
       Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:]+]):[0-9]{1,5}");
   private static final String URL = "service:jmx:rmi:///jndi/rmi://%s/jmxrmi";
 
   /**
-   * The figures of one thing.
+   * One MBean. It is also part of the {@code --json} output.
    *
-   * @param type what it is, such as sender
-   * @param tags what tells it from others
+   * @param type the type in its name, such as sender
+   * @param tags the other properties in its name
    */
-  record Bean(String type, Map<String, String> tags, Map<String, Object> figures) {
-    long number(String figure) {
-      return figures.get(figure) instanceof Number number ? number.longValue() : 0;
+  record Bean(
+      String type, Map<String, String> tags, @JsonProperty("figures") Map<String, Object> metrics) {
+    long number(String metric) {
+      return metrics.get(metric) instanceof Number number ? number.longValue() : 0;
     }
 
-    double seconds(String figure) {
-      return figures.get(figure) instanceof Number number ? number.doubleValue() : 0;
+    double seconds(String metric) {
+      return metrics.get(metric) instanceof Number number ? number.doubleValue() : 0;
     }
   }
 
-  /** The type of beans that only say that a task of a connector runs there. */
+  /** The type of beans without metrics that only show that a task runs on this worker. */
   static final String TASK = "task";
 
   /** The type of beans that exist while a task has work and makes no progress. */
@@ -55,10 +57,10 @@ final class WorkerJmx {
   }
 
   /**
-   * Reads all of them; may take as long as the network lets it.
+   * Reads all beans. It has no timeout of its own.
    *
-   * @param address as host:port
-   * @param credentials user and password; null for none
+   * @param address the worker's JMX address, as host:port
+   * @param credentials the user and password, or null
    */
   @SuppressWarnings("BanJNDI") // The server is the user's own worker; JMX has no other way to it.
   static List<Bean> read(String address, String[] credentials) throws IOException, JMException {
@@ -90,12 +92,12 @@ final class WorkerJmx {
         Arrays.stream(server.getMBeanInfo(name).getAttributes())
             .map(MBeanFeatureInfo::getName)
             .toArray(String[]::new);
-    Map<String, Object> figures = new TreeMap<>();
+    Map<String, Object> metrics = new TreeMap<>();
     for (Attribute each : server.getAttributes(name, attributes).asList()) {
-      figures.put(each.getName(), each.getValue());
+      metrics.put(each.getName(), each.getValue());
     }
     Map<String, String> tags = tags(name);
-    return new Bean(tags.remove("type"), tags, figures);
+    return new Bean(tags.remove("type"), tags, metrics);
   }
 
   private static Map<String, String> tags(ObjectName name) {

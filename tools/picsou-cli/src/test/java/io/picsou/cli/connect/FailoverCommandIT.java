@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What operators do on the hard days, with real etcd clusters and a {@link FakeConnectMirror} for Kafka
- * Connect: clients move to the other side and back, and one side is lost.
+ * Failover with real etcd clusters, and a {@link FakeConnectMirror} instead of Kafka Connect.
+ * Clients switch to the other side and back, and then one side is lost.
  */
 @Tag("slow")
 class FailoverCommandIT {
@@ -28,11 +28,11 @@ class FailoverCommandIT {
   void clientsMoveAndNothingIsLostOrOld() throws Exception {
     try (EtcdCluster first = EtcdCluster.start(directory.resolve("a"), 1);
         EtcdCluster second = EtcdCluster.start(directory.resolve("b"), 1);
-        FakeConnectMirror courier = new FakeConnectMirror();
+        FakeConnectMirror mirror = new FakeConnectMirror();
         MovingClients clients = new MovingClients()) {
       a = first;
       b = second;
-      describe(courier);
+      describe(mirror);
       operator =
           new Operator(directory.resolve("pair.properties"), clients, Map.of("a", a, "b", b));
       clients.writeTo(a);
@@ -47,7 +47,7 @@ class FailoverCommandIT {
       assertThat(operator.connect(0, "failover", "a")).as("again").contains("b has all");
       clients.assertNothingIsLostOrOld(a, b);
 
-      loseA(courier);
+      loseA(mirror);
       clients.assertNothingIsLostOrOld(a, b);
     }
   }
@@ -63,9 +63,9 @@ class FailoverCommandIT {
   /**
    * The cluster that clients write to dies with its workers, after a write that has not left it.
    */
-  private void loseA(FakeConnectMirror courier) throws Exception {
+  private void loseA(FakeConnectMirror mirror) throws Exception {
     assertThat(operator.connect(0, "stop")).contains("stopped a-to-b-etcd-sink");
-    courier.workers("a").kill();
+    mirror.workers("a").kill();
     try (EtcdClient late = new EtcdClient(a.endpoint(0))) {
       late.put("late", "1");
     }
@@ -74,18 +74,18 @@ class FailoverCommandIT {
     assertThat(operator.connect(0, "failover", "b", "--lost")).contains("b has no copy yet");
 
     a.restartAll(0);
-    courier.workers("a").start();
+    mirror.workers("a").start();
     assertThat(operator.connect(1, "failover", "b")).contains("key late", "--replace");
     assertThat(operator.connect(0, "failover", "b", "--lost")).contains("a has all");
   }
 
-  private void describe(FakeConnectMirror courier) throws IOException {
+  private void describe(FakeConnectMirror mirror) throws IOException {
     Files.write(
         directory.resolve("pair.properties"),
         List.of(
             "a.etcd.endpoints=" + a.endpoints(),
-            "a.workers=" + courier.workers("a").address(),
+            "a.workers=" + mirror.workers("a").address(),
             "b.etcd.endpoints=" + b.endpoints(),
-            "b.workers=" + courier.workers("b").address()));
+            "b.workers=" + mirror.workers("b").address()));
   }
 }

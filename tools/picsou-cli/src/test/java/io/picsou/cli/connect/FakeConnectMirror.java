@@ -14,15 +14,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Workers of two sides, and what the four connectors of a mirror do together once all of them run:
- * a real reader and a real applier of etcd, with their settings, and no Kafka between.
+ * Simulates the workers of two sides. Once all four connectors of a mirror are running, it connects
+ * a real etcd reader to a real applier with their settings, without Kafka in between.
  */
 final class FakeConnectMirror implements AutoCloseable {
   private final Map<String, FakeWorkers> sides = new HashMap<>();
-  private final Map<String, EtcdPlace> places = new HashMap<>();
+  private final Map<String, EtcdPlace> positions = new HashMap<>();
 
-  /** The routes that are open now, by the settings of both ends; empty if there are none. */
-  private List<Map<String, String>> carried = List.of();
+  /**
+   * The settings of the source, the sink and the sender that are replicating; empty if none are.
+   */
+  private List<Map<String, String>> active = List.of();
 
   private Thread thread;
   private volatile boolean stopped;
@@ -39,12 +41,12 @@ final class FakeConnectMirror implements AutoCloseable {
   private synchronized void update() {
     List<Map<String, String>> wanted = wanted("a", "b");
     wanted = wanted.isEmpty() ? wanted("b", "a") : wanted;
-    if (!wanted.equals(carried)) {
+    if (!wanted.equals(active)) {
       stop();
-      carried = wanted;
+      active = wanted;
       if (!wanted.isEmpty()) {
         stopped = false;
-        thread = new Thread(this::run, "courier");
+        thread = new Thread(this::run, "fake-mirror");
         thread.start();
       }
     }
@@ -61,19 +63,19 @@ final class FakeConnectMirror implements AutoCloseable {
   }
 
   private void run() {
-    Map<String, String> source = carried.get(0);
-    String link = carried.get(2).get(ConnectMirror.LINK);
-    EtcdPlace place = places.getOrDefault(link, EtcdPlace.START);
+    Map<String, String> source = active.get(0);
+    String link = active.get(2).get(ConnectMirror.LINK);
+    EtcdPlace place = positions.getOrDefault(link, EtcdPlace.START);
     try (EtcdLogReader reader =
             EtcdLogReader.open(EtcdConfig.of(source).member(0), source.get("rsm.id"), place);
         EtcdApplier applier =
-            EtcdApplier.open(EtcdConfig.of(carried.get(1)), source.get("rsm.id"))) {
+            EtcdApplier.open(EtcdConfig.of(active.get(1)), source.get("rsm.id"))) {
       while (!stopped) {
         Frame next = reader.read(1 << 20, Duration.ofMillis(50));
         if (next != null) {
           repeat(() -> applier.apply(next));
           repeat(applier::flush);
-          places.put(link, reader.place(next.last()));
+          positions.put(link, reader.place(next.last()));
         }
       }
     } catch (InterruptedException e) {

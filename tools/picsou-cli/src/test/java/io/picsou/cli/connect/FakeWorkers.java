@@ -36,14 +36,14 @@ final class FakeWorkers implements AutoCloseable {
     start();
   }
 
-  /** Begins to answer, at the same port as before. */
+  /** Starts responding, on the same port as before. */
   void start() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     server.createContext("/", this::answer);
     server.start();
   }
 
-  /** Answers no more, but keeps its connectors. */
+  /** Stops responding, but keeps its connectors. */
   void kill() {
     server.stop(0);
   }

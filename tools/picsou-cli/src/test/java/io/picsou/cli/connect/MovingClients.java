@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Clients that write to one cluster, then to the other, and know what has to be there. Each has
- * keys of its own. Seeded. One thread moves them.
+ * Clients that write to one cluster at a time, and track the expected contents. Each client has its
+ * own keys and a fixed seed. Only one thread may call this class.
  */
 public final class MovingClients implements AutoCloseable {
   private static final int CLIENTS = 4;
@@ -91,7 +91,7 @@ public final class MovingClients implements AutoCloseable {
     }
   }
 
-  /** Keys that are missing, old, or should not be there. */
+  /** Returns the keys that are missing, stale or unexpected. */
   private Set<String> wrong(EtcdClient etcd) {
     Map<String, String> content = etcd.content();
     content.keySet().removeIf(key -> key.startsWith("picsou/"));

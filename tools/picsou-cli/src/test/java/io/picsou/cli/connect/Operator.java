@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Runs {@code picsou connect}, and has the clients do what it says. */
+/** Runs {@code picsou connect}, and stops or moves the clients when its output says so. */
 public final class Operator {
   private static final Pattern STOP = Pattern.compile("Stop all clients of (\\w) now");
   private static final Pattern GO = Pattern.compile("Clients may write to (\\w) now");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The connectors that come from a file with two sides, and what is said about a wrong one. */
+/** The connector settings that a pair file generates, and the errors for an invalid file. */
 class SettingsCommandTest {
   private static final Path EXAMPLES = Path.of("..", "..", "examples");
   private static final List<String> SIDES =
@@ -57,7 +57,8 @@ class SettingsCommandTest {
 
   @ParameterizedTest
   @CsvSource({"a,etcd-source", "a,picsou-sink", "b,picsou-source", "b,etcd-sink"})
-  void areThoseOfTheExamplesButForNamesAndAge(String side, String connector) throws IOException {
+  void matchTheExamplesExceptForNamesAndRetention(String side, String connector)
+      throws IOException {
     String pair = EXAMPLES.resolve("pair.properties").toString();
     run(0, "connect", "settings", pair, "a", "b", "--directory", "" + directory);
 
@@ -80,7 +81,7 @@ class SettingsCommandTest {
   }
 
   @Test
-  void goInEitherDirection() throws IOException {
+  void areGeneratedForEitherDirection() throws IOException {
     assertThat(settings("b", "a", "a/b-to-a-picsou-source.json"))
         .containsEntry("picsou.sending.replicas", "0")
         .containsEntry("picsou.receiving.replicas", "0,1,2")
@@ -121,7 +122,7 @@ class SettingsCommandTest {
         "a.workers= | a.workers is empty",
         "a.etcd.endpoints= | a.etcd.endpoints is missing",
       })
-  void sayWhatIsWrong(String line, String problem) throws IOException {
+  void invalidSettingsAreNamed(String line, String problem) throws IOException {
     Path pair = Files.write(directory.resolve("pair.properties"), SIDES);
     Files.writeString(pair, Files.readString(pair) + line);
     assertThat(run(2, "connect", "settings", "" + pair, "a", "b", "--directory", "" + directory))
@@ -130,7 +131,7 @@ class SettingsCommandTest {
   }
 
   @Test
-  void keepPasswordsToTheOwner() throws IOException {
+  void areReadableOnlyByTheirOwner() throws IOException {
     String file = "b/a-to-b-picsou-source.json";
     assertThat(settings("a", "b", file, "b.workers=http://me:sesame@wb:1").toString())
         .contains("wb:7100-7109")
@@ -140,7 +141,7 @@ class SettingsCommandTest {
   }
 
   @Test
-  void loseWhatTheFileLeavesEmpty() throws IOException {
+  void anEmptyValueRemovesADefault() throws IOException {
     String[] more = {"exactly.once.support=", "a.producer.override.linger.ms="};
     assertThat(settings("a", "b", "a/a-to-b-etcd-source.json", more))
         .doesNotContainKeys("exactly.once.support", "producer.override.linger.ms");

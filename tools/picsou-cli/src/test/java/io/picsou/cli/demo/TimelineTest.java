@@ -30,7 +30,7 @@ class TimelineTest {
   }
 
   @Test
-  void samplesKeepADistance() {
+  void samplesHaveAMinimumInterval() {
     Timeline timeline = Timeline.of(1);
     assertThat(timeline.due(0)).isTrue();
     timeline.add(0, List.of(0L));

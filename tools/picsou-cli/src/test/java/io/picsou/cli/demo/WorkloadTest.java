@@ -21,7 +21,7 @@ class WorkloadTest {
   }
 
   @Test
-  void entriesRunOnWithoutGapAndReachFromNothingToTheLargestSize() {
+  void entriesAreConsecutiveAndRangeFromEmptyToTheLargestSize() {
     List<Entry> entries = entries(10_000, 7);
     assertThat(entries).hasSize(10_000);
     for (int i = 0; i < entries.size(); i++) {
@@ -35,7 +35,7 @@ class WorkloadTest {
   }
 
   @Test
-  void smallWorkloadsHaveBothEndsToo() {
+  void smallWorkloadsContainBothExtremeSizes() {
     assertThat(entries(100, 1))
         .extracting(entry -> entry.payload().length)
         .contains(0, Workload.LARGEST_BYTES);

@@ -101,7 +101,7 @@ class LogCommandTest {
   }
 
   @Test
-  void linesFromWindowsLoseTheirCrWhenTold() throws Exception {
+  void crlfRemovesCarriageReturns() throws Exception {
     assertThat(appendInput("one\r\ntwo\nthree\r\n".getBytes(ISO_8859_1), "--crlf")).isZero();
     assertThat(payloads()).containsExactly("one", "two", "three");
     assertThat(err.toString()).isEmpty();
@@ -186,7 +186,7 @@ class LogCommandTest {
   }
 
   @Test
-  void statCountsMadeUpEntries() throws IOException {
+  void statCountsGeneratedEntries() throws IOException {
     assertThat(picsou("append", "--count=1000", "--bytes=10")).isZero();
     assertThat(picsou("stat", "--json")).isZero();
     JsonNode statistics = new ObjectMapper().readTree(out.toString());
@@ -257,7 +257,7 @@ class LogCommandTest {
   }
 
   @Test
-  void wrongUsageIsTurnedAway() {
+  void invalidUsageIsRejected() {
     assertThat(picsou("append", "text", "--count=1")).isEqualTo(2);
     assertThat(picsou("cat", "--from=0")).isEqualTo(2);
     assertThat(picsou("cat", "--from=3", "--to=2")).isEqualTo(2);

@@ -15,31 +15,31 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The mirrors' dashboard asks for figures that a mirror has. */
+/** The mirror's dashboard and alerts use only metrics that a mirror publishes. */
 class MirrorDashboardTest {
   private static final Path FILE = Path.of("..", "..", "examples", "grafana", "mirror.json");
 
   @Test
-  void asksForWhatThereIs() throws IOException {
+  void theDashboardUsesOnlyExistingMetrics() throws IOException {
     JsonNode board = new ObjectMapper().readTree(FILE.toFile());
     MirrorProgress progress = new MirrorProgress(Phase.FOLLOWING, 1, 1, 1, 1, 1, null);
 
-    assertThat(figures(board.findValuesAsText("expr") + "" + board.findValuesAsText("query")))
+    assertThat(metricNames(board.findValuesAsText("expr") + "" + board.findValuesAsText("query")))
         .hasSizeGreaterThan(5)
-        .isSubsetOf(figures(MirrorMetrics.text(progress)));
+        .isSubsetOf(metricNames(MirrorMetrics.text(progress)));
   }
 
   @Test
-  void soDoTheAlerts() throws IOException {
+  void theAlertsUseOnlyExistingMetrics() throws IOException {
     String alerts = Files.readString(Path.of("..", "..", "examples", "prometheus", "alerts.yml"));
     MirrorProgress progress = new MirrorProgress(Phase.FOLLOWING, 1, 1, 1, 1, 1, null);
 
-    assertThat(figures(alerts.substring(alerts.indexOf("- name: picsou-mirror"))))
+    assertThat(metricNames(alerts.substring(alerts.indexOf("- name: picsou-mirror"))))
         .hasSizeGreaterThan(2)
-        .isSubsetOf(figures(MirrorMetrics.text(progress)));
+        .isSubsetOf(metricNames(MirrorMetrics.text(progress)));
   }
 
-  private static Set<String> figures(String text) {
+  private static Set<String> metricNames(String text) {
     return Pattern.compile("picsou_\\w+")
         .matcher(text)
         .results()

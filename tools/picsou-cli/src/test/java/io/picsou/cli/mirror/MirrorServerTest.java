@@ -73,7 +73,7 @@ class MirrorServerTest {
   }
 
   @Test
-  void answersWhileMoreClientsAreSlowThanItKeepsConnections() throws Exception {
+  void respondsWhileSlowClientsExceedTheConnectionLimit() throws Exception {
     String[] address = server.address().split(":", -1);
     List<Socket> slow = new ArrayList<>();
     try {
@@ -90,7 +90,7 @@ class MirrorServerTest {
   }
 
   @Test
-  void hasNoLagOfAnInstanceThatWaits() throws Exception {
+  void aStandbyInstancePublishesNoLag() throws Exception {
     progress = in(Phase.WAITING, null);
     assertThat(get("/metrics").body())
         .contains("picsou_mirror_phase{phase=\"waiting\"} 1.0")

@@ -25,7 +25,7 @@ class ErrorReportTest {
   }
 
   @Test
-  void saysNothingTwice() {
+  void doesNotRepeatAMessage() {
     Throwable failure =
         new UncheckedIOException("cannot read a.log", new IOException("cannot read a.log"));
 

@@ -148,7 +148,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void withoutFiguresItCannotTell() {
+  void withoutMetricsTheResultIsUnknown() {
     connector("reader", "EtcdSource", List.of(task(0, "RUNNING")));
 
     assertThat(status(3, address()))
@@ -187,7 +187,7 @@ class StatusCommandTest {
   @Test
   void aWorkerThatDoesNotAnswerIsAProblemAndHidesNoOther() throws IOException {
     connector("reader", "EtcdSource", List.of(task(0, "RUNNING")), source("a", 7));
-    try (Socket deaf = new Socket()) { // its port is taken, and takes no connection
+    try (Socket deaf = new Socket()) { // holds a port, but accepts no connection
       deaf.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String gone = "localhost:" + deaf.getLocalPort();
 

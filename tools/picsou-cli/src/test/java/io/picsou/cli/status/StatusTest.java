@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What follows from the figures that connectors show over JMX. */
+/** The verdicts that follow from the connectors' JMX metrics. */
 class StatusTest {
   private static final ConnectorStatus READER =
       connector("reader", "EtcdSource", new Flow("a", null, null, "k1", "sent"));
@@ -41,9 +41,9 @@ class StatusTest {
   }
 
   private static Bean sink(int partition, long entry, Map<String, Object> more) {
-    Map<String, Object> figures = new HashMap<>(more);
-    figures.put("LastEntry", entry);
-    return new Bean("sink", Map.of("connector", "sink", "partition", "" + partition), figures);
+    Map<String, Object> metrics = new HashMap<>(more);
+    metrics.put("LastEntry", entry);
+    return new Bean("sink", Map.of("connector", "sink", "partition", "" + partition), metrics);
   }
 
   private static Bean source(String connector, long entry) {
@@ -60,8 +60,8 @@ class StatusTest {
         Map.of("LastEntry", entry, "LagEntries", 0L));
   }
 
-  private static List<String> problems(Map<String, Object> figures) {
-    Status status = new Status(List.of(SINK), List.of(sink(0, 9, figures)), List.of());
+  private static List<String> problems(Map<String, Object> metrics) {
+    Status status = new Status(List.of(SINK), List.of(sink(0, 9, metrics)), List.of());
     return Verdict.of(status, new Verdict.Limits(100, 60)).problems();
   }
 
@@ -75,7 +75,7 @@ class StatusTest {
   }
 
   @Test
-  void whoGetsNoAnswerDoesNotKeepUp() {
+  void aTaskWithoutRecentSuccessDoesNotKeepUp() {
     assertThat(problems(Map.of("SecondsSinceSuccess", 59.0))).isEmpty();
     assertThat(problems(Map.of("SecondsSinceSuccess", 75.2)))
         .containsExactly("sink got no answer for 75 s.");
@@ -91,26 +91,26 @@ class StatusTest {
     assertThat(status.slowest(SINK)).isEqualTo(slow);
   }
 
-  /** A sink whose target is away does not read on, so it knows of one entry only. */
+  /** A sink with an unreachable target stops reading, so it knows of only one pending entry. */
   @Test
-  void whatIsBeforeASinkKnowsHowFarItIsBehind() {
+  void theLagOfASinkComesFromItsUpstream() {
     Bean sink = sink(0, 40, Map.of("LagEntries", 1L, "LagSeconds", 70.0));
     Status status =
         new Status(List.of(READER, RECEIVER, SINK), List.of(receiver(100), sink), List.of());
 
-    assertThat(status.behind(SINK)).isEqualTo(60);
+    assertThat(status.lag(SINK)).isEqualTo(60);
     assertThat(Verdict.of(status, new Verdict.Limits(100, 60)).problems())
         .containsExactly("sink is 60 entries or 70.0 s behind.");
   }
 
   @Test
-  void aReceiverThatHearsNothingIsBehindTheSource() {
+  void aDisconnectedReceiverLagsBehindTheSource() {
     Status status =
         new Status(
             List.of(READER, RECEIVER), List.of(source("reader", 90), receiver(30)), List.of());
 
-    assertThat(status.behind(RECEIVER)).isEqualTo(60);
-    assertThat(status.behind(READER)).isNull();
+    assertThat(status.lag(RECEIVER)).isEqualTo(60);
+    assertThat(status.lag(READER)).isNull();
   }
 
   @Test

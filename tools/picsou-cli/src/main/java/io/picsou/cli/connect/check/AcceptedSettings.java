@@ -1,8 +1,8 @@
 package io.picsou.cli.connect.check;
 
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ public record AcceptedSettings(
   private static final String EXACTLY_ONCE = "exactly.once.support";
   private static final String OVERRIDE = ".override.";
 
-  /** What the worker's own configuration must have where an override is dropped. */
+  /** For each override that may be dropped, the setting that the worker itself then needs. */
   private static final Map<String, String> REQUIRED_OF_WORKER =
       Map.of(
           "consumer.override.isolation.level",
@@ -39,7 +39,8 @@ public record AcceptedSettings(
           "producer.override.batch.size",
           "producer.batch.size no larger than the topic's max.message.bytes");
 
-  public static AcceptedSettings with(ConnectCluster workers, ConnectMirror mirror, ConnectorRole role)
+  public static AcceptedSettings negotiate(
+      ConnectCluster workers, ConnectMirror mirror, ConnectorRole role)
       throws InterruptedException {
     Map<String, String> settings = new TreeMap<>(mirror.settings(role));
     Optional<Map<String, String>> first = workers.validate(mirror.name(role), settings);
@@ -59,7 +60,7 @@ public record AcceptedSettings(
   }
 
   public List<Finding> findings(ConnectMirror mirror, ConnectorRole role) {
-    String side = mirror.at(role).name();
+    String side = mirror.sideOf(role).name();
     List<Finding> findings = new ArrayList<>();
     errors.forEach(
         (key, error) ->

@@ -1,9 +1,9 @@
 package io.picsou.cli.connect.check;
 
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
 import java.util.ArrayList;
@@ -24,12 +24,12 @@ public final class Preflight {
     this.workers = workers;
   }
 
-  /** Everything that was found so far, each once. */
+  /** Returns the findings so far, without duplicates. */
   public List<Finding> findings() {
     return List.copyOf(findings);
   }
 
-  /** Whether an error may be temporary. */
+  /** Returns true if a side was unreachable, so that a retry may succeed. */
   public boolean sawUnreachableSide() {
     return unreachable;
   }
@@ -55,10 +55,10 @@ public final class Preflight {
   }
 
   private void checkConnect(ConnectMirror mirror, Side side) throws InterruptedException {
-    ConnectCluster at = workers.get(side);
-    at.connectors(); // fails if no worker responds, or the login is wrong
+    ConnectCluster cluster = workers.get(side);
+    cluster.connectors(); // fails if no worker responds, or the login is wrong
     if (!checked.containsKey(side)) {
-      checked.put(side, new WorkerCheck(side, at));
+      checked.put(side, new WorkerCheck(side, cluster));
     }
     List<Finding> ofWorkers = checked.get(side).findings();
     findings.addAll(ofWorkers);
@@ -67,11 +67,11 @@ public final class Preflight {
     }
     List<Finding> ofTopics = new ArrayList<>();
     for (ConnectorRole role : ConnectorRole.values()) {
-      if (mirror.at(role).equals(side)) {
-        AcceptedSettings negotiation = AcceptedSettings.with(at, mirror, role);
-        findings.addAll(negotiation.findings(mirror, role));
+      if (mirror.sideOf(role).equals(side)) {
+        AcceptedSettings accepted = AcceptedSettings.negotiate(cluster, mirror, role);
+        findings.addAll(accepted.findings(mirror, role));
         if (role.isSource()) {
-          ofTopics.addAll(new TopicCheck(mirror, role, negotiation.settings()).run());
+          ofTopics.addAll(new TopicCheck(mirror, role, accepted.settings()).run());
         }
       }
     }

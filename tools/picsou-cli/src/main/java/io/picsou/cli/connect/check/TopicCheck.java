@@ -25,11 +25,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 final class TopicCheck {
   private static final int TIMEOUT_MILLIS = 15_000;
 
-  /** A value of etcd's default maximum size, 1.5 MiB, and the record around it. */
+  /** etcd's default maximum request size of 1.5 MiB, plus the record's overhead. */
   private static final long LARGEST_RECORD = 1_600_000;
 
-  /** The interval between two snapshots. */
-  private static final Duration LEAST_RETENTION = Duration.ofDays(1);
+  /** The topic must retain records for at least the interval between two snapshots. */
+  private static final Duration MIN_RETENTION = Duration.ofDays(1);
 
   private final Side side;
   private final String topic;
@@ -40,7 +40,7 @@ final class TopicCheck {
    * @param connector the settings that the source connector gets
    */
   TopicCheck(ConnectMirror mirror, ConnectorRole source, Map<String, String> connector) {
-    this.side = mirror.at(source);
+    this.side = mirror.sideOf(source);
     this.topic = mirror.topic(source);
     this.setting = source.topicSetting();
     this.connector = connector;
@@ -92,11 +92,11 @@ final class TopicCheck {
     for (ConfigEntry entry : config.entries()) {
       values.put(entry.name(), entry.value());
     }
-    return judge(values);
+    return checkConfig(values);
   }
 
   /** Checks the topic's configuration. */
-  List<Finding> judge(Map<String, String> config) {
+  List<Finding> checkConfig(Map<String, String> config) {
     List<Finding> findings = new ArrayList<>();
     if (config.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains("compact")) {
       findings.add(
@@ -116,7 +116,7 @@ final class TopicCheck {
                   .formatted(limit)));
     }
     long retention = number(config, TopicConfig.RETENTION_MS_CONFIG, -1);
-    if (retention >= 0 && retention < LEAST_RETENTION.toMillis()) {
+    if (retention >= 0 && retention < MIN_RETENTION.toMillis()) {
       findings.add(
           Finding.warning(
               about(

@@ -1,9 +1,9 @@
 package io.picsou.cli.connect.check;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RestResponse;

@@ -106,7 +106,7 @@ public final class ConnectCluster {
   }
 
   /** Whether a connector is stopped or absent, and none of its tasks is still running. */
-  public boolean isAtRest(String name) throws InterruptedException {
+  public boolean isFullyStopped(String name) throws InterruptedException {
     JsonNode connector = connectors().get(name);
     return connector == null
         || (isStopped(connector) && connector.path("status").path("tasks").isEmpty());
@@ -133,7 +133,7 @@ public final class ConnectCluster {
       requireSuccess(request, response);
       return;
     }
-    // That is a success only if this very request arrived twice.
+    // An existing connector counts as success only if this same request was delivered twice.
     JsonNode existing = connectors().get(name);
     if (existing == null || !hasSettings(existing, settings)) {
       throw RsmException.fatal(
@@ -180,7 +180,7 @@ public final class ConnectCluster {
 
   private void apply(Request request) throws InterruptedException {
     RestResponse response = send(request, REBALANCE_TIMEOUT);
-    // A request whose response was lost arrives twice.
+    // A request is repeated if its response was lost, so a DELETE may find nothing to delete.
     if (response.status() != RestResponse.NOT_FOUND || !request.method().equals("DELETE")) {
       requireSuccess(request, response);
     }

@@ -14,23 +14,25 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The four connectors that copy one side's keys to the other. Each start from the beginning has an
- * id, so that nothing old is read: it is in the names of the link and of both topics. Immutable.
+ * The four connectors that replicate one side's keys to the other. Each new copy gets a new ID. It
+ * is the link's ID and part of the generated topic names, so that records of an earlier copy are
+ * never read. Immutable.
  *
- * @param id of this start, such as a-to-b-20260131-235959-3fa2c1
- * @param baseRevision of the copied cluster, behind which to begin; 0 for its whole history
- * @param replace whether the keys of the other cluster may change that the mirror did not write
+ * @param id the ID of this copy, such as a-to-b-20260131-235959-3fa2c1
+ * @param baseRevision the source revision after which the log starts; 0 for the whole history
+ * @param replace whether the sink may overwrite foreign keys in the target
  */
 public record ConnectMirror(
     Pair pair, Side from, Side to, String id, long baseRevision, boolean replace) {
   public static final String LINK = "picsou.link.id";
 
   /**
-   * With a snapshot each day, a week is enough for any new target. A worker's producer waits for
-   * each batch, so batches are just below 1,000,000 bytes, a common limit. The system sizes socket
-   * buffers better than Kafka's fixed defaults do.
+   * The defaults for source connectors. With a daily snapshot, a week of retention is enough for
+   * any new target. A worker's producer waits for each batch, so batches are large, but just below
+   * the common limit of 1,000,000 bytes. The operating system sizes socket buffers better than
+   * Kafka's fixed defaults do.
    */
-  private static final Map<String, String> SOURCE =
+  private static final Map<String, String> SOURCE_DEFAULTS =
       Map.of(
           "exactly.once.support", "required",
           "producer.override.max.request.size", "16777216",
@@ -44,7 +46,7 @@ public record ConnectMirror(
 
   private static final String SNAPSHOT_INTERVAL_MILLIS = "86400000";
 
-  private static final Map<String, String> SINK =
+  private static final Map<String, String> SINK_DEFAULTS =
       Map.of(
           "consumer.override.isolation.level", "read_committed",
           "consumer.override.max.partition.fetch.bytes", "16777216",
@@ -65,8 +67,8 @@ public record ConnectMirror(
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-  /** A mirror that begins now. */
-  public static ConnectMirror anew(Pair pair, Side from, Side to, boolean replace) {
+  /** Returns a mirror with a new, unique ID. */
+  public static ConnectMirror withNewId(Pair pair, Side from, Side to, boolean replace) {
     String id =
         title(from, to)
             + "-"
@@ -79,57 +81,59 @@ public record ConnectMirror(
     return from.name() + "-to-" + to.name();
   }
 
-  /** The same from a revision on. */
-  public ConnectMirror behind(long revision) {
+  /** Returns a copy whose log starts after the given revision. */
+  public ConnectMirror startingAfter(long revision) {
     return new ConnectMirror(pair, from, to, id, revision, replace);
   }
 
-  /** The name of a connector, which stays the same for ever. */
+  /** Returns a connector's name. It does not contain the ID, so it is the same for every copy. */
   public String name(ConnectorRole role) {
     return title(from, to) + "-" + role;
   }
 
-  /** Where a connector is. */
-  public Side at(ConnectorRole role) {
-    return role.reads() ? from : to;
+  /** Returns the side whose workers run a connector. */
+  public Side sideOf(ConnectorRole role) {
+    return role.isOnSendingSide() ? from : to;
   }
 
-  /** The settings of a connector. */
+  /** Returns a connector's settings: the defaults, overridden by the pair file. */
   public Map<String, String> settings(ConnectorRole role) {
-    Side at = at(role);
+    Side side = sideOf(role);
     Map<String, String> settings = new TreeMap<>(CONVERTERS);
-    settings.putAll(role.isSource() ? SOURCE : SINK);
+    settings.putAll(role.isSource() ? SOURCE_DEFAULTS : SINK_DEFAULTS);
     settings.put("connector.class", role.type());
-    settings.put("tasks.max", Integer.toString(at.replicas()));
+    settings.put("tasks.max", Integer.toString(side.replicas()));
     settings.put(role.isSource() ? "topic" : "topics", topic(role));
-    if (at.settings().containsKey(role.topicSetting())) {
+    if (side.settings().containsKey(role.topicSetting())) {
       settings.put(RecordSettings.LINK_ID, id);
     }
     if (role.isSource()) {
-      settings.put("topic.creation.default.partitions", Integer.toString(at.replicas()));
+      settings.put("topic.creation.default.partitions", Integer.toString(side.replicas()));
     }
     settings.putAll(role.usesEtcd() ? etcd(role) : link(role));
-    putTaken(role, pair.common(), settings);
-    putTaken(role, at.settings(), settings);
+    putAccepted(role, pair.common(), settings);
+    putAccepted(role, side.settings(), settings);
     // An empty value in the pair file removes one of Connect's own settings.
     settings.entrySet().removeIf(each -> each.getValue().isEmpty() && !role.defines(each.getKey()));
     return settings;
   }
 
-  /** The topic of a connector. One that the pair file names outlives the link. */
+  /** Returns a connector's topic. A topic that the pair file names is reused by later links. */
   public String topic(ConnectorRole role) {
-    String generated = id + (role.reads() ? "-sent" : "-received");
-    return at(role).settings().getOrDefault(role.topicSetting(), generated);
+    String generated = id + (role.isOnSendingSide() ? "-sent" : "-received");
+    return sideOf(role).settings().getOrDefault(role.topicSetting(), generated);
   }
 
   /** Whether the pair file has a setting for a connector. */
   public boolean isSetInFile(ConnectorRole role, String key) {
-    return at(role).settings().containsKey(key) || pair.common().containsKey(key);
+    return sideOf(role).settings().containsKey(key) || pair.common().containsKey(key);
   }
 
-  private static void putTaken(ConnectorRole role, Map<String, String> given, Map<String, String> to) {
+  private static void putAccepted(
+      ConnectorRole role, Map<String, String> given, Map<String, String> to) {
     given.entrySet().stream()
-        .filter(each -> role.takes(each.getKey()) && !each.getKey().equals(Side.PLACES))
+        .filter(
+            each -> role.accepts(each.getKey()) && !each.getKey().equals(Side.RECEIVER_ADDRESSES))
         .forEach(each -> to.put(each.getKey(), each.getValue()));
   }
 
@@ -167,20 +171,20 @@ public record ConnectMirror(
                 to.name(),
                 "picsou.receiving.replicas",
                 replicas(to),
-                Side.PLACES,
-                to.places()));
+                Side.RECEIVER_ADDRESSES,
+                to.receiverAddresses()));
     if (role.isSource()) {
       settings.put("picsou.listen", "0.0.0.0:7100-7109");
     }
     return settings;
   }
 
-  /** The beginnings of the keys that are copied; all are if there is none. */
+  /** Returns the key prefixes to replicate. An empty list means all keys. */
   public List<String> prefixes() {
     return list(EtcdConfig.INCLUDE);
   }
 
-  /** The beginnings of keys that are not copied. */
+  /** Returns the key prefixes that are not replicated. */
   public List<String> excluded() {
     return list(EtcdConfig.EXCLUDE);
   }
@@ -189,7 +193,7 @@ public record ConnectMirror(
     return Side.items(scope(setting));
   }
 
-  /** The prefixes of one side also apply to the way back, which would otherwise delete keys. */
+  /** A side's prefixes also apply to the reverse direction, which would otherwise delete keys. */
   private String scope(String setting) {
     String ofOtherSide = to.settings().getOrDefault(setting, "");
     return from.settings().getOrDefault(setting, pair.common().getOrDefault(setting, ofOtherSide));

@@ -11,19 +11,19 @@ import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
 
-/** What each of the four connectors of a mirror does, in the order in which they are started. */
+/** The four connectors of a mirror, in the order in which they are started. */
 public enum ConnectorRole {
   PICSOU_SOURCE("picsou-source", "io.picsou.connect.source.PicsouSourceConnector", false),
   ETCD_SINK("etcd-sink", "io.picsou.connect.sink.EtcdSinkConnector", false),
   ETCD_SOURCE("etcd-source", "io.picsou.connect.source.EtcdSourceConnector", true),
   PICSOU_SINK("picsou-sink", "io.picsou.connect.sink.PicsouSinkConnector", true);
 
-  /** In this order nothing is written any more after the first of them has stopped. */
-  public static final List<ConnectorRole> TO_STOP =
+  /** The etcd sink stops first, so that the target does not change while the others stop. */
+  public static final List<ConnectorRole> STOP_ORDER =
       List.of(ETCD_SINK, PICSOU_SOURCE, PICSOU_SINK, ETCD_SOURCE);
 
-  /** Settings that belong to the mirror as a whole. */
-  private static final Set<String> OURS =
+  /** The settings that the command generates. The pair file must not contain them. */
+  private static final Set<String> GENERATED =
       Set.of(
           "name",
           "connector.class",
@@ -45,33 +45,33 @@ public enum ConnectorRole {
           EtcdConfig.FORWARD_APPLIED,
           EtcdConfig.ON_COMPACTION);
 
-  /** Settings that make sense on one side only. */
-  private static final Set<String> OF_ONE_SIDE =
-      Set.of(EtcdConfig.ENDPOINTS, Side.PLACES, Side.SENT_TOPIC, Side.RECEIVED_TOPIC);
+  /** The settings that need a side's name as a prefix. */
+  private static final Set<String> PER_SIDE =
+      Set.of(EtcdConfig.ENDPOINTS, Side.RECEIVER_ADDRESSES, Side.SENT_TOPIC, Side.RECEIVED_TOPIC);
 
-  private static final List<String> OF_SOURCES =
+  private static final List<String> SOURCE_PREFIXES =
       List.of("producer.override.", "topic.creation.", "exactly.once.support");
-  private static final List<String> OF_SINKS =
+  private static final List<String> SINK_PREFIXES =
       List.of("consumer.override.", "errors.deadletterqueue.");
-  private static final List<String> OF_ALL =
+  private static final List<String> COMMON_PREFIXES =
       List.of("key.converter", "value.converter", "header.converter", "admin.override.", "errors.");
 
   private final String title;
   private final boolean source;
-  private final boolean reads;
+  private final boolean onSendingSide;
   private final String type;
 
-  @SuppressWarnings("ImmutableEnumChecker") // It is a copy that nobody can change.
+  @SuppressWarnings("ImmutableEnumChecker") // The set is immutable.
   private final Set<String> defined;
 
   /**
-   * @param type the class of the connector
-   * @param reads whether it is on the side that is copied
+   * @param type the connector's class name
+   * @param onSendingSide whether it runs on the side that is replicated
    */
-  ConnectorRole(String title, String type, boolean reads) {
+  ConnectorRole(String title, String type, boolean onSendingSide) {
     this.title = title;
     this.type = type;
-    this.reads = reads;
+    this.onSendingSide = onSendingSide;
     this.source = type.contains(".source.");
     this.defined =
         Stream.concat(installed(SourceConnector.class), installed(SinkConnector.class))
@@ -89,9 +89,8 @@ public enum ConnectorRole {
     return source;
   }
 
-  /** Whether it is on the side that is copied. */
-  boolean reads() {
-    return reads;
+  boolean isOnSendingSide() {
+    return onSendingSide;
   }
 
   /** Whether it uses the etcd cluster of its side. */
@@ -99,14 +98,14 @@ public enum ConnectorRole {
     return defined.contains(EtcdConfig.ENDPOINTS);
   }
 
-  /** The setting connector.class. */
+  /** Returns the value of {@code connector.class}. */
   public String type() {
     return type;
   }
 
   /** The setting of a side that names this connector's topic. */
   public String topicSetting() {
-    return reads ? Side.SENT_TOPIC : Side.RECEIVED_TOPIC;
+    return onSendingSide ? Side.SENT_TOPIC : Side.RECEIVED_TOPIC;
   }
 
   /** Whether a setting is the connector's own, not one of Connect's. */
@@ -114,23 +113,23 @@ public enum ConnectorRole {
     return defined.contains(key);
   }
 
-  /** Whether a setting is for this connector. */
-  boolean takes(String key) {
+  /** Returns true if a setting in the pair file applies to this connector. */
+  boolean accepts(String key) {
     return defined.contains(key)
-        || (source ? OF_SOURCES : OF_SINKS).stream().anyMatch(key::startsWith)
-        || (OF_ALL.stream().anyMatch(key::startsWith)
-            && OF_SINKS.stream().noneMatch(key::startsWith));
+        || (source ? SOURCE_PREFIXES : SINK_PREFIXES).stream().anyMatch(key::startsWith)
+        || (COMMON_PREFIXES.stream().anyMatch(key::startsWith)
+            && SINK_PREFIXES.stream().noneMatch(key::startsWith));
   }
 
-  /** Why a user cannot set something; null if it is right. */
-  static String problem(String key, boolean ofOneSide) {
-    if (OURS.contains(key)) {
+  /** Returns why a key is not allowed in the pair file, or null if it is. */
+  static String problem(String key, boolean hasSidePrefix) {
+    if (GENERATED.contains(key)) {
       return "the command sets that itself; remove it";
     }
-    if (!ofOneSide && OF_ONE_SIDE.contains(key)) {
+    if (!hasSidePrefix && PER_SIDE.contains(key)) {
       return "put the name of a side before it";
     }
-    return Side.isForCommand(key) || Arrays.stream(values()).anyMatch(role -> role.takes(key))
+    return Side.isForCommand(key) || Arrays.stream(values()).anyMatch(role -> role.accepts(key))
         ? null
         : "none of the mirror's connectors has such a setting";
   }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Two etcd clusters with Connect workers beside each, as one properties file describes them:
+ * Two etcd clusters, each with its Connect workers, as a properties file describes them:
  *
  * <pre>
  *   a.etcd.endpoints=a0:2379,a1:2379,a2:2379
@@ -22,11 +22,11 @@ import java.util.stream.Collectors;
  *   b.workers=worker-b0,worker-b1
  * </pre>
  *
- * Other settings go to all connectors that know them, on one side only if its name stands before.
- * Immutable.
+ * <p>Any other setting goes to all connectors that accept it. With a side's name as a prefix, it
+ * applies to that side only. Immutable.
  *
- * @param file where it came from, for messages
- * @param common settings of both sides
+ * @param file the file's name, for messages
+ * @param common the settings without a side's prefix
  */
 public record Pair(String file, List<Side> sides, Map<String, String> common) {
   public Pair {
@@ -35,9 +35,9 @@ public record Pair(String file, List<Side> sides, Map<String, String> common) {
   }
 
   /**
-   * Reads the file.
+   * Reads and validates the file.
    *
-   * @throws InvalidConfigurationException naming all that is wrong
+   * @throws InvalidConfigurationException listing all errors
    */
   public static Pair read(Path file) {
     Map<String, String> all = new TreeMap<>(ConnectorFile.read(file).settings());
@@ -56,7 +56,8 @@ public record Pair(String file, List<Side> sides, Map<String, String> common) {
                       Side.WORKERS,
                       Side.WORKERS)));
     }
-    List<Side> sides = names.stream().map(name -> new Side(name, take(all, name + "."))).toList();
+    List<Side> sides =
+        names.stream().map(name -> new Side(name, extract(all, name + "."))).toList();
     new Pair(file.toString(), sides, all).check();
     return new Pair(file.toString(), sides.stream().map(side -> inherit(side, all)).toList(), all);
   }
@@ -68,8 +69,8 @@ public record Pair(String file, List<Side> sides, Map<String, String> common) {
     return new Side(side.name(), settings);
   }
 
-  /** Removes the settings of one side, and gives them without its name. */
-  private static Map<String, String> take(Map<String, String> all, String prefix) {
+  /** Removes the settings with a side's prefix, and returns them without that prefix. */
+  private static Map<String, String> extract(Map<String, String> all, String prefix) {
     Map<String, String> own =
         all.entrySet().stream()
             .filter(each -> each.getKey().startsWith(prefix))
@@ -146,7 +147,7 @@ public record Pair(String file, List<Side> sides, Map<String, String> common) {
   }
 
   /**
-   * The side of a name.
+   * Returns the side with the given name.
    *
    * @throws InvalidConfigurationException if there is none
    */
@@ -162,13 +163,12 @@ public record Pair(String file, List<Side> sides, Map<String, String> common) {
                             .formatted(file, name, sides.get(0).name(), sides.get(1).name()))));
   }
 
-  /** Without its settings, which contain passwords. */
+  /** Omits the settings, which contain passwords. */
   @Override
   public String toString() {
     return file;
   }
 
-  /** The side that is not this one. */
   public Side other(Side side) {
     return sides.get(0).equals(side) ? sides.get(1) : sides.get(0);
   }

@@ -68,7 +68,7 @@ final class Secrets {
         List.of("%s: %s. %s".formatted(setting, problem, remedy)));
   }
 
-  /** A message without the secrets among some settings. */
+  /** Replaces the values of secret settings wherever they occur in a message. */
   static String redact(String message, Map<String, String> settings) {
     String text = message;
     for (Map.Entry<String, String> each : settings.entrySet()) {

@@ -17,19 +17,19 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * An etcd cluster and the Connect cluster beside it. Immutable.
+ * One side of a pair: an etcd cluster and its Connect cluster. Immutable.
  *
  * @param name its name in the pair file
- * @param settings its settings in the pair file without that name, and the connection settings that
- *     the file gives to both sides
+ * @param settings its settings without the name prefix, plus the connection settings that the file
+ *     gives to both sides
  */
 public record Side(String name, Map<String, String> settings) {
   static final String WORKERS = "workers";
-  public static final String PLACES = "picsou.receiving.places";
+  public static final String RECEIVER_ADDRESSES = "picsou.receiving.places";
   static final String SENT_TOPIC = "topic.sent";
   static final String RECEIVED_TOPIC = "topic.received";
 
-  /** Before a setting that the command uses instead of the connectors' one. */
+  /** The prefix of settings that the command uses for its own connections. */
   private static final String COMMAND = "command.";
 
   private static final String KAFKA = COMMAND + "kafka.";
@@ -79,18 +79,20 @@ public record Side(String name, Map<String, String> settings) {
   }
 
   /**
-   * Where senders find its receivers: by default on the hosts of its workers.
+   * Returns the addresses at which senders find this side's receivers. They default to the hosts of
+   * its workers.
    *
-   * @throws InvalidConfigurationException if those are behind a gateway
+   * @throws InvalidConfigurationException if there is no default, because the workers are behind a
+   *     gateway
    */
-  public String places() {
-    if (settings.containsKey(PLACES)) {
-      return settings.get(PLACES);
+  public String receiverAddresses() {
+    if (settings.containsKey(RECEIVER_ADDRESSES)) {
+      return settings.get(RECEIVER_ADDRESSES);
     }
     if (addresses().stream().anyMatch(WorkerAddress::isGateway)) {
       throw invalid(
           "%s.workers names a gateway. Set %s.%s to the workers' own hosts, such as worker-0%s"
-              .formatted(name, name, PLACES, PORTS));
+              .formatted(name, name, RECEIVER_ADDRESSES, PORTS));
     }
     return addresses().stream()
         .map(each -> each.base().getHost() + PORTS)
@@ -98,7 +100,7 @@ public record Side(String name, Map<String, String> settings) {
         .collect(Collectors.joining(","));
   }
 
-  /** The items of a setting that is a list. */
+  /** Splits a comma-separated setting. */
   public static List<String> items(String list) {
     return Arrays.stream(list.split(",")).map(String::strip).filter(s -> !s.isEmpty()).toList();
   }
@@ -161,7 +163,7 @@ public record Side(String name, Map<String, String> settings) {
     return new InvalidConfigurationException(List.of(problem));
   }
 
-  /** Without its settings, which contain passwords. */
+  /** Omits the settings, which contain passwords. */
   @Override
   public String toString() {
     return name;

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.connect.pair.ConnectCluster;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.connect.config.PluginVersion;
 import java.io.IOException;
@@ -82,7 +82,8 @@ class WorkerCheckTest {
 
   private ConnectMirror link(Map<String, String> common) {
     Side other = new Side("b", Map.of("workers", "b0", "etcd.endpoints", "b0:1"));
-    return ConnectMirror.anew(new Pair("pair", List.of(side, other), common), side, other, false);
+    return ConnectMirror.withNewId(
+        new Pair("pair", List.of(side, other), common), side, other, false);
   }
 
   private String findings() throws InterruptedException {
@@ -117,7 +118,7 @@ class WorkerCheckTest {
     ConnectMirror link =
         link(Map.of("producer.override.linger.ms", "1", "etcd.password", "sesame"));
 
-    AcceptedSettings result = AcceptedSettings.with(workers, link, ConnectorRole.ETCD_SOURCE);
+    AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.ETCD_SOURCE);
 
     assertThat(result.dropped())
         .containsExactly("exactly.once.support", "producer.override.batch.size");
@@ -138,10 +139,13 @@ class WorkerCheckTest {
         "retention.ms | 3600000 | WARNING",
         "retention.ms | -1 | OK"
       })
-  void judgesATopic(String key, String value, Finding.Level level) {
+  void checksATopicsConfiguration(String key, String value, Finding.Level level) {
     ConnectMirror link = link(Map.of());
-    TopicCheck check = new TopicCheck(link, ConnectorRole.ETCD_SOURCE, link.settings(ConnectorRole.ETCD_SOURCE));
+    TopicCheck check =
+        new TopicCheck(link, ConnectorRole.ETCD_SOURCE, link.settings(ConnectorRole.ETCD_SOURCE));
 
-    assertThat(check.judge(Map.of(key, value))).extracting(Finding::level).containsExactly(level);
+    assertThat(check.checkConfig(Map.of(key, value)))
+        .extracting(Finding::level)
+        .containsExactly(level);
   }
 }
