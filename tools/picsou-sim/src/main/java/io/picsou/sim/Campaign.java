@@ -3,7 +3,7 @@ package io.picsou.sim;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.scenario.Profile;
 import io.picsou.sim.scenario.Scenario;
-import io.picsou.sim.scenario.ScenarioDraw;
+import io.picsou.sim.scenario.ScenarioGenerator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -30,7 +30,7 @@ public record Campaign(List<Strategy> strategies, List<Profile> profiles) {
 
   /** The scenario that a seed stands for. */
   public Scenario scenario(long seed) {
-    return ScenarioDraw.draw(seed, strategies, profiles);
+    return ScenarioGenerator.draw(seed, strategies, profiles);
   }
 
   /**

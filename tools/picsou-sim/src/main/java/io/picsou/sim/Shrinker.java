@@ -41,7 +41,7 @@ public final class Shrinker {
 
   private boolean round() {
     boolean smaller = fewerFaults();
-    for (Function<Scenario, Scenario> step : Simpler.STEPS) {
+    for (Function<Scenario, Scenario> step : ShrinkSteps.STEPS) {
       while (tryOut(step.apply(smallest.scenario()))) {
         smaller = true;
       }

@@ -15,9 +15,9 @@ import io.picsou.sim.event.EventQueue;
 import io.picsou.sim.net.Network;
 import io.picsou.sim.node.CommittedLog;
 import io.picsou.sim.node.Node;
+import io.picsou.sim.node.NodeContext;
 import io.picsou.sim.node.Observers;
 import io.picsou.sim.node.SenderNode;
-import io.picsou.sim.node.World;
 import io.picsou.sim.scenario.Scenario;
 import io.picsou.sim.scenario.Workload;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class Simulation {
 
   private final Scenario scenario;
   private final EventQueue events = new EventQueue();
-  private final Recorder recorder = new Recorder(events);
+  private final TraceRecorder recorder = new TraceRecorder(events);
   private final CommittedLog log;
   private final History history;
   private final Checkers checkers;
@@ -53,7 +53,8 @@ public final class Simulation {
 
   private Simulation(Scenario scenario) {
     this.scenario = scenario;
-    Proofs signing = scenario.setup().proofs() ? new Proofs(scenario.cluster(Side.SENDING)) : null;
+    ProofKeys signing =
+        scenario.setup().proofs() ? new ProofKeys(scenario.cluster(Side.SENDING)) : null;
     this.proofs = signing == null ? null : signing.verifier();
     Workload workload = scenario.workload();
     this.log =
@@ -74,7 +75,7 @@ public final class Simulation {
             scenario.size(Side.RECEIVING),
             this::arrived);
     observers.add(recorder);
-    populate(new World(events, log, network::send, observers, scenario.setup().habits()));
+    populate(new NodeContext(events, log, network::send, observers, scenario.setup().habits()));
     this.checkers = new Checkers(history, observers);
   }
 
@@ -128,8 +129,8 @@ public final class Simulation {
     history.senders().forEach(SenderNode::committed);
   }
 
-  private void populate(World world) {
-    Fleet fleet = new Fleet(scenario);
+  private void populate(NodeContext world) {
+    NodeFactory fleet = new NodeFactory(scenario);
     for (Side side : Side.values()) {
       for (int id = 0; id < scenario.size(side); id++) {
         Peer peer = new Peer(side, id);

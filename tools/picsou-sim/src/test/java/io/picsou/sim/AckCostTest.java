@@ -9,7 +9,7 @@ import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.net.NetworkOptions;
-import io.picsou.sim.node.World;
+import io.picsou.sim.node.NodeContext;
 import io.picsou.sim.scenario.Profile;
 import io.picsou.sim.scenario.Scenario;
 import io.picsou.sim.scenario.Setup;
@@ -55,7 +55,7 @@ class AckCostTest {
             new Link("link", cluster("A", n), cluster("B", n)),
             options(),
             network(),
-            new World.Habits(MILLIS, MILLIS, 100 * MILLIS, 2_000, 64, 0),
+            new NodeContext.Options(MILLIS, MILLIS, 100 * MILLIS, 2_000, 64, 0),
             false);
     Workload workload = new Workload(bursts, 100, 100);
     return new Scenario(1, Profile.CALM, setup, workload, List.of(), 1_000 * MILLIS);

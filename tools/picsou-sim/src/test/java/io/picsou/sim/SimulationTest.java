@@ -9,7 +9,7 @@ import io.picsou.sim.liar.SenderLie;
 import io.picsou.sim.scenario.Fault;
 import io.picsou.sim.scenario.Profile;
 import io.picsou.sim.scenario.Scenario;
-import io.picsou.sim.scenario.ScenarioDraw;
+import io.picsou.sim.scenario.ScenarioGenerator;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -52,7 +52,7 @@ class SimulationTest {
       String[] words = line.split(" +", 3);
       assertThat(words[0])
           .as("seeds of an older draw stand for nothing any more: find another, or drop it")
-          .isEqualTo(Integer.toString(ScenarioDraw.VERSION));
+          .isEqualTo(Integer.toString(ScenarioGenerator.VERSION));
       String[] place = words[1].split(":");
       Campaign drawn =
           place.length == 1

@@ -208,8 +208,8 @@ public final class EntryCodec {
    * @return -1 if the entry has no header, its last has another name, or it is malformed
    */
   public static int lastHeaderAt(ByteBuffer in, int offset, int size, String name) {
-    int last = HeaderWalk.last(in, offset, size);
-    return last >= 0 && HeaderWalk.isNamed(in, last, offset + size, name) ? last : -1;
+    int last = HeaderScanner.last(in, offset, size);
+    return last >= 0 && HeaderScanner.isNamed(in, last, offset + size, name) ? last : -1;
   }
 
   /**

@@ -130,7 +130,7 @@ public final class Frame {
 
   /** The same of the entry at an offset of {@link #bytes}, where there must be one. */
   boolean isStartAt(int offset) {
-    return HeaderWalk.has(bytes, offset, sizeAt(offset), Entry.START);
+    return HeaderScanner.has(bytes, offset, sizeAt(offset), Entry.START);
   }
 
   /** The encoded size. */

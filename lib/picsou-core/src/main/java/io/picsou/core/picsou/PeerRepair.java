@@ -3,13 +3,13 @@ package io.picsou.core.picsou;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.gc.EntryStore;
-import io.picsou.core.pace.Patience;
-import io.picsou.core.pace.Timeline;
+import io.picsou.core.pace.AdaptiveTimeout;
+import io.picsou.core.pace.ProgressTimeline;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.quack.Backfill;
 import io.picsou.core.quack.Quorum;
-import io.picsou.core.quack.Receiver;
+import io.picsou.core.quack.ReceiverProgress;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
@@ -46,15 +46,15 @@ final class PeerRepair {
   private final EntryStore store;
   private final Cluster receivers;
   private final Cluster senders;
-  private final Receiver[] peers;
+  private final ReceiverProgress[] peers;
   private final Quorum peerQuorum;
   private final long[] watermarks;
   private final Quorum senderQuorum;
 
   /** When the highest sequence that exists was seen to be what. */
-  private final Timeline exists = new Timeline(PATIENCE_NANOS / 8);
+  private final ProgressTimeline exists = new ProgressTimeline(PATIENCE_NANOS / 8);
 
-  private final Patience patience = new Patience(PATIENCE_NANOS, MAX_PATIENCE_NANOS);
+  private final AdaptiveTimeout patience = new AdaptiveTimeout(PATIENCE_NANOS, MAX_PATIENCE_NANOS);
 
   /** What senders with a stake of r + 1 say is QUACKed: one of them is honest. */
   private long quacked;
@@ -76,8 +76,8 @@ final class PeerRepair {
     this.senders = link.sending();
     this.self = self;
     this.store = store;
-    this.peers = new Receiver[receivers.size()];
-    Arrays.setAll(peers, peer -> new Receiver(options, store.retainedBehind()));
+    this.peers = new ReceiverProgress[receivers.size()];
+    Arrays.setAll(peers, peer -> new ReceiverProgress(options, store.retainedBehind()));
     this.peerQuorum = new Quorum(receivers);
     this.watermarks = new long[senders.size()];
     this.senderQuorum = new Quorum(senders);
@@ -166,7 +166,7 @@ final class PeerRepair {
 
   /** Asks for what has been missing for too long. */
   void run(long nowNanos, Output output) {
-    for (Receiver peer : peers) {
+    for (ReceiverProgress peer : peers) {
       peer.expect(store.held(), nowNanos);
     }
     exists.reached(highest(), nowNanos);
@@ -191,7 +191,7 @@ final class PeerRepair {
       return Long.MAX_VALUE;
     }
     long since = exists.sinceNanos(store.arrived() + 1);
-    long due = (since == Timeline.NEVER ? nowNanos : since) + patience.nanos();
+    long due = (since == ProgressTimeline.NEVER ? nowNanos : since) + patience.nanos();
     return store.arrived() < askedUpTo && due - nowNanos <= 0 ? retryAtNanos : due;
   }
 

@@ -3,8 +3,8 @@ package io.picsou.core.picsou;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.pace.Claim;
-import io.picsou.core.pace.Heard;
+import io.picsou.core.pace.SenderActivityTracker;
+import io.picsou.core.pace.UnconfirmedClaimTimer;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.LinkOptions;
@@ -34,8 +34,8 @@ public final class PicsouReceiver extends VouchingReceiver {
   private PeerRepair repair;
   private AckPacer senderAcks;
   private AckPacer peerAcks;
-  private Heard heard;
-  private Claim[] watermarks;
+  private SenderActivityTracker heard;
+  private UnconfirmedClaimTimer[] watermarks;
   private SkipRule skips;
 
   /** By sender: where snapshots start behind what this receiver lacks. */
@@ -67,7 +67,7 @@ public final class PicsouReceiver extends VouchingReceiver {
     long interval = options.ackInterval().toNanos();
     senderAcks = pacer(senders, interval, options);
     peerAcks = pacer(link.receiving().size() - 1, PEER_INTERVALS * interval, options);
-    heard = new Heard();
+    heard = new SenderActivityTracker();
     lastFirstSent = new long[senders];
     starts = new long[senders][0];
     told = null;
@@ -76,8 +76,8 @@ public final class PicsouReceiver extends VouchingReceiver {
     long helpNanos = (senders + 1) * Backfill.PATIENCE_NANOS;
     long underWay = 2 * options.maxReorderWindow().toNanos();
     long patience = Math.max(underWay, helpNanos);
-    watermarks = new Claim[senders];
-    Arrays.setAll(watermarks, sender -> new Claim(patience));
+    watermarks = new UnconfirmedClaimTimer[senders];
+    Arrays.setAll(watermarks, sender -> new UnconfirmedClaimTimer(patience));
     skips = new SkipRule(link, patience + helpNanos, underWay);
   }
 

@@ -3,7 +3,7 @@ package io.picsou.core.picsou;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.gc.Gaps;
+import io.picsou.core.gc.LogGaps;
 import io.picsou.core.gc.SentLog;
 import io.picsou.core.gc.SentLog.Run;
 import io.picsou.core.protocol.Evidence;
@@ -12,15 +12,15 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.quack.Backfill;
-import io.picsou.core.quack.DeadPaths;
-import io.picsou.core.quack.Laggards;
+import io.picsou.core.quack.DeadPathDetector;
 import io.picsou.core.quack.LossDetector;
 import io.picsou.core.quack.ProbeTimer;
 import io.picsou.core.quack.QuackTracker;
-import io.picsou.core.quack.Receiver;
+import io.picsou.core.quack.ReceiverProgress;
 import io.picsou.core.quack.ReorderWindows;
+import io.picsou.core.quack.SlowReceiverThrottle;
 import io.picsou.core.schedule.Schedule;
-import io.picsou.core.schedule.Turns;
+import io.picsou.core.schedule.Stripes;
 import java.util.Arrays;
 import java.util.List;
 
@@ -35,7 +35,7 @@ public final class PicsouSender extends VouchingSender {
   private final ProbeTimer probes;
 
   /** What this sender's log lacks, whatever the configuration. */
-  private final Gaps gaps = new Gaps();
+  private final LogGaps gaps = new LogGaps();
 
   private long nowNanos;
 
@@ -46,8 +46,8 @@ public final class PicsouSender extends VouchingSender {
   private long progressAtNanos;
 
   // The next fields belong to one configuration of the link: first what the paper has.
-  private Receiver[] receivers;
-  private Turns turns;
+  private ReceiverProgress[] receivers;
+  private Stripes turns;
   private Schedule schedule;
   private SentLog log;
   private QuackTracker quacks;
@@ -55,8 +55,8 @@ public final class PicsouSender extends VouchingSender {
   private Backfill backfill;
   // And what makes it faster.
   private ReorderWindows windows;
-  private DeadPaths deadPaths;
-  private Laggards laggards;
+  private DeadPathDetector deadPaths;
+  private SlowReceiverThrottle laggards;
 
   /**
    * @param self this replica's id in the sending cluster
@@ -73,24 +73,24 @@ public final class PicsouSender extends VouchingSender {
   /** Starts under a configuration with an empty log that continues after a sequence. */
   private void begin(long quacked, long after) {
     int senders = link.sending().size();
-    turns = Turns.of(senders, options.stripe(), options.stripeBytes(), phi);
+    turns = Stripes.of(senders, options.stripe(), options.stripeBytes(), phi);
     schedule = new Schedule(link);
     log = new SentLog(senders, options, after);
     backfill = new Backfill(log, gaps, options);
-    receivers = new Receiver[link.receiving().size()];
+    receivers = new ReceiverProgress[link.receiving().size()];
     Arrays.setAll(receivers, this::receiver);
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
     boolean fromLists = !link.toleratesLies(); // or receivers list what they may drop again
     quacks = new QuackTracker(link.receiving(), fromMemory, fromLists, quacked, receivers, log);
     windows = new ReorderWindows(link, self, options, receivers);
     losses = new LossDetector(phi, quacks, windows, schedule, this::lost);
-    deadPaths = new DeadPaths(schedule, quacks);
-    laggards = new Laggards(quacks, options.retentionBytes());
+    deadPaths = new DeadPathDetector(schedule, quacks);
+    laggards = new SlowReceiverThrottle(quacks, options.retentionBytes());
     beginVouching();
   }
 
-  private Receiver receiver(int id) {
-    return new Receiver(
+  private ReceiverProgress receiver(int id) {
+    return new ReceiverProgress(
         link.sending().size(),
         options,
         backfill.new Stream(entries -> sendAgain(id, entries)),
@@ -269,7 +269,7 @@ public final class PicsouSender extends VouchingSender {
 
   private void release() {
     long needed = Long.MAX_VALUE;
-    for (Receiver receiver : receivers) {
+    for (ReceiverProgress receiver : receivers) {
       long durable = receiver.ack().durable();
       // A receiver that needs history gets everything from there until it is close.
       needed = log.needsHistory(durable) ? needed : Math.min(needed, durable);

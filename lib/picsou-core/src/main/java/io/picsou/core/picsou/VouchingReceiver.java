@@ -3,15 +3,15 @@ package io.picsou.core.picsou;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.half.ReceivingHalf;
-import io.picsou.core.pace.Patience;
+import io.picsou.core.half.AbstractReceiver;
+import io.picsou.core.pace.AdaptiveTimeout;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
-import io.picsou.core.vouch.Vouched;
-import io.picsou.core.vouch.Voucher;
+import io.picsou.core.vouch.VouchBuilder;
+import io.picsou.core.vouch.VouchTally;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.Set;
  * (docs/protocol.md, section 4): it delivers what enough others vouch for, asks for what they have
  * not vouched for, and vouches for what it has delivered.
  */
-abstract class VouchingReceiver extends ReceivingHalf {
+abstract class VouchingReceiver extends AbstractReceiver {
   private static final long NEVER = Long.MAX_VALUE;
   private static final long NOWHERE = -1;
   private static final int MAX_DOUBLINGS = 10;
@@ -36,7 +36,7 @@ abstract class VouchingReceiver extends ReceivingHalf {
   private final Set<Peer> silent = new HashSet<>();
 
   /** Null while nobody has to vouch. */
-  private Vouched vouched;
+  private VouchTally vouched;
 
   /** Senders that have sent forged entries. */
   private BitSet forgers;
@@ -50,7 +50,7 @@ abstract class VouchingReceiver extends ReceivingHalf {
   private int tries;
 
   /** Vouchers may only be late, and answers cost the others as much as these. */
-  private Patience patience;
+  private AdaptiveTimeout patience;
 
   private long askAtNanos;
 
@@ -75,13 +75,14 @@ abstract class VouchingReceiver extends ReceivingHalf {
     if (store.highest() > held && vouched != null) {
       store.drop(held + 1, store.highest());
     }
-    vouched = needsVouchers() ? new Vouched(link, store, held, this::onForged) : null;
+    vouched = needsVouchers() ? new VouchTally(link, store, held, this::onForged) : null;
     store.vouched(vouched == null ? Long.MAX_VALUE : held);
     forgers = new BitSet();
     stuckAt = NOWHERE;
     answeredUpTo = NOWHERE;
     patience =
-        new Patience(options.minReorderWindow().toNanos(), options.maxReorderWindow().toNanos());
+        new AdaptiveTimeout(
+            options.minReorderWindow().toNanos(), options.maxReorderWindow().toNanos());
   }
 
   /** Senders that cannot vouch are believed if there is an honest one among them. */
@@ -121,8 +122,8 @@ abstract class VouchingReceiver extends ReceivingHalf {
   final List<Frame> missingOf(Frame frame, Peer peer) {
     List<Frame> missing = missingOf(frame);
     boolean isNew = missing.size() == 1 && missing.get(0).count() == frame.count();
-    long conflict = isNew ? Equivocation.NONE : Equivocation.find(frame, store);
-    if (conflict == Equivocation.NONE) {
+    long conflict = isNew ? EquivocationDetector.NONE : EquivocationDetector.find(frame, store);
+    if (conflict == EquivocationDetector.NONE) {
       return missing;
     }
     boolean direct = peer.side() == Side.SENDING; // peers forward unseen
@@ -194,7 +195,7 @@ abstract class VouchingReceiver extends ReceivingHalf {
 
   /** Vouches for what others have vouched for here. */
   private void answer(Peer peer, Message.Doubt doubt) {
-    Voucher voucher = Voucher.answering(doubt, vouch -> transmit(peer, vouch));
+    VouchBuilder voucher = VouchBuilder.answering(doubt, vouch -> transmit(peer, vouch));
     store
         .parts(doubt.first(), Math.min(doubt.last(), store.delivered()), PicsouReceiver.FETCH_BYTES)
         .forEach(part -> voucher.add(part, 0));
@@ -218,7 +219,7 @@ abstract class VouchingReceiver extends ReceivingHalf {
       if (tries > 0 && !answered) {
         patience.needless(nowNanos);
       }
-      range = upTo == answeredUpTo ? Math.min(2 * range, MAX_ASKED) : Voucher.LONGEST;
+      range = upTo == answeredUpTo ? Math.min(2 * range, MAX_ASKED) : VouchBuilder.LONGEST;
       stuckAt = upTo;
       tries = 0;
       askAtNanos = answered ? nowNanos : nowNanos + pauseNanos();
@@ -244,7 +245,7 @@ abstract class VouchingReceiver extends ReceivingHalf {
   private void ask(long first) {
     askedFrom = first;
     answeredUpTo = NOWHERE;
-    long last = first + (tries < 2 ? range : Voucher.LONGEST) - 1;
+    long last = first + (tries < 2 ? range : VouchBuilder.LONGEST) - 1;
     Message doubt = new Message.Doubt(first, last);
     askedFirst += tries > 0 ? 1 : 0;
     ask(Side.SENDING, doubt, tries == 0);

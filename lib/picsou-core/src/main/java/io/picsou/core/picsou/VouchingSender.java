@@ -2,12 +2,12 @@ package io.picsou.core.picsou;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.half.SendingHalf;
+import io.picsou.core.half.AbstractSender;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
-import io.picsou.core.vouch.Voucher;
+import io.picsou.core.vouch.VouchBuilder;
 import java.util.BitSet;
 import java.util.List;
 
@@ -15,11 +15,11 @@ import java.util.List;
  * The part of a sender that vouches for entries where replicas may lie (docs/protocol.md, section
  * 4).
  */
-abstract class VouchingSender extends SendingHalf {
+abstract class VouchingSender extends AbstractSender {
   /** Receivers that do not want anybody to vouch: of another release, or with commit proofs. */
   private final BitSet deaf = new BitSet();
 
-  private Voucher voucher;
+  private VouchBuilder voucher;
 
   /** How long it gathers news, as receivers do with theirs: each message costs something. */
   private final long pauseNanos;
@@ -33,7 +33,7 @@ abstract class VouchingSender extends SendingHalf {
 
   /** Starts under a configuration. */
   final void beginVouching() {
-    voucher = Voucher.of(link.sending(), self, this::tell);
+    voucher = VouchBuilder.of(link.sending(), self, this::tell);
   }
 
   @Override
@@ -80,7 +80,7 @@ abstract class VouchingSender extends SendingHalf {
     long last = entries.get(entries.size() - 1).last();
     Message.Doubt doubt = new Message.Doubt(entries.get(0).first(), last);
     Peer peer = Peer.receiver(receiver);
-    Voucher answer = Voucher.answering(doubt, vouch -> transmit(peer, vouch));
+    VouchBuilder answer = VouchBuilder.answering(doubt, vouch -> transmit(peer, vouch));
     entries.forEach(part -> answer.add(part, 0));
     answer.tell();
   }

@@ -1,7 +1,7 @@
 package io.picsou.core.quack;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.core.gc.Gaps;
+import io.picsou.core.gc.LogGaps;
 import io.picsou.core.gc.SentLog;
 import io.picsou.core.protocol.LinkOptions;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public final class Backfill {
   private static final long FAR = 1L << 40;
 
   private final SentLog log;
-  private final Gaps gaps;
+  private final LogGaps gaps;
   private final long chunkBytes;
 
   /**
@@ -47,7 +47,7 @@ public final class Backfill {
   /**
    * @param gaps what the log lacks
    */
-  public Backfill(SentLog log, Gaps gaps, LinkOptions options) {
+  public Backfill(SentLog log, LogGaps gaps, LinkOptions options) {
     this.log = log;
     this.gaps = gaps;
     this.chunkBytes = Math.min(MAX_CHUNK_BYTES, options.receiveWindowBytes() / 2);
@@ -62,7 +62,8 @@ public final class Backfill {
    * @param arrived everything up to here is at a quorum
    * @return whether to tell the receiver that what it lacks is gone
    */
-  public boolean help(Receiver receiver, int self, int senders, long arrived, long nowNanos) {
+  public boolean help(
+      ReceiverProgress receiver, int self, int senders, long arrived, long nowNanos) {
     long held = receiver.ack().held();
     if (gaps.have(held + 1)) {
       return receiver.stuckFor(REPEAT_NANOS) >= 0;
@@ -84,7 +85,7 @@ public final class Backfill {
    * @param all whether one is not enough: where replicas may lie, several senders have to name the
    *     same
    */
-  public void searchStarts(Receiver receiver, boolean all) {
+  public void searchStarts(ReceiverProgress receiver, boolean all) {
     long lacked = receiver.ack().held() + 1;
     boolean known = !all && gaps.startsBehind(lacked).length > 0;
     if (!known && receiver.stuckFor(PATIENCE_NANOS) > 0) {
@@ -93,7 +94,7 @@ public final class Backfill {
   }
 
   /** A receiver asks for digests of entries, be they old or new. */
-  public void tell(Receiver receiver, long first, long last, long nowNanos) {
+  public void tell(ReceiverProgress receiver, long first, long last, long nowNanos) {
     boolean has = first >= 1 && first <= log.offered() && !gaps.have(first);
     if (has && !receiver.digests.repeats(nowNanos)) {
       receiver.digests.send(first, Math.min(last, log.offered()), nowNanos);
@@ -119,7 +120,7 @@ public final class Backfill {
   /**
    * The log no longer has an entry that was wanted: nobody waits for it any more.
    *
-   * @param starts as {@link Gaps#gone} has them
+   * @param starts as {@link LogGaps#gone} has them
    */
   public void gone(long sequence, long[] starts) {
     gaps.gone(sequence, starts);

@@ -2,7 +2,7 @@ package io.picsou.core.quack;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.gc.SentLog.Run;
-import io.picsou.core.pace.Timeline;
+import io.picsou.core.pace.ProgressTimeline;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.schedule.Schedule;
 import java.util.BitSet;
@@ -65,7 +65,7 @@ public final class LossDetector {
 
   /** A receiver has reported what it has. */
   public void onAck(int id, long nowNanos) {
-    Receiver receiver = quacks.receivers[id];
+    ReceiverProgress receiver = quacks.receivers[id];
     Ack ack = receiver.ack();
     receiver.highest.reached(Math.min(ack.highest(), quacks.log.offered()), nowNanos);
     for (Attempt attempt : attempts.headMap(ack.highest(), true).values()) {
@@ -85,7 +85,7 @@ public final class LossDetector {
 
   /** Considers every run that the receiver lacks and could have. */
   private void search(int id, long nowNanos) {
-    Receiver receiver = quacks.receivers[id];
+    ReceiverProgress receiver = quacks.receivers[id];
     Ack ack = receiver.ack();
     long known = Math.max(ack.held(), quacks.arrived());
     long overtaken = receiver.highest.valueAt(windows.shortestNanos(), nowNanos) - 1;
@@ -103,7 +103,7 @@ public final class LossDetector {
     }
   }
 
-  private boolean isOverdue(Receiver receiver, Run run, long nowNanos) {
+  private boolean isOverdue(ReceiverProgress receiver, Run run, long nowNanos) {
     Attempt attempt = attempts.get(run.frame().first());
     int number = attempt == null ? 0 : attempt.number;
     long sentAt = attempt == null ? run.offeredAtNanos() : attempt.sentAtNanos;
@@ -112,7 +112,7 @@ public final class LossDetector {
             ? receiver.highest.sinceNanos(run.frame().last() + 1)
             : receiver.resent.sinceNanos(sentAt);
     long window = windows.nanos(schedule.sender(run.turn(), number));
-    boolean passed = overtaken != Timeline.NEVER && nowNanos - overtaken >= window;
+    boolean passed = overtaken != ProgressTimeline.NEVER && nowNanos - overtaken >= window;
     boolean late = nowNanos - sentAt >= Math.max(window, windows.timeoutNanos());
     return (passed || late) && receiver.reportedBeforeNanos - sentAt >= 0;
   }

@@ -15,7 +15,7 @@ import io.picsou.core.protocol.Ack;
  */
 public final class QuackTracker {
   final Cluster cluster;
-  final Receiver[] receivers;
+  final ReceiverProgress[] receivers;
   final SentLog log;
   private final boolean fromMemory;
   private final boolean fromLists;
@@ -38,7 +38,7 @@ public final class QuackTracker {
       boolean fromMemory,
       boolean fromLists,
       long after,
-      Receiver[] receivers,
+      ReceiverProgress[] receivers,
       SentLog log) {
     this.cluster = cluster;
     this.fromMemory = fromMemory;
@@ -66,7 +66,7 @@ public final class QuackTracker {
       long honest = quorum.reached(each -> receivers[each].ack().highest(), cluster.honestStake());
       vouched = Math.max(vouched, honest);
     }
-    for (Receiver receiver : receivers) {
+    for (ReceiverProgress receiver : receivers) {
       receiver.expect(arrived, nowNanos);
     }
     return believed;

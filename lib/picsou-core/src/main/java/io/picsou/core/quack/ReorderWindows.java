@@ -1,9 +1,9 @@
 package io.picsou.core.quack;
 
 import io.picsou.core.cluster.Link;
-import io.picsou.core.pace.Patience;
+import io.picsou.core.pace.AdaptiveTimeout;
+import io.picsou.core.pace.ProgressTimeline;
 import io.picsou.core.pace.RetransmissionTimeout;
-import io.picsou.core.pace.Timeline;
 import io.picsou.core.protocol.LinkOptions;
 import java.util.Arrays;
 
@@ -41,15 +41,15 @@ public final class ReorderWindows {
 
   private final Sender[] senders;
   private final Sender self;
-  private final Receiver[] receivers;
+  private final ReceiverProgress[] receivers;
   private final Quorum quorum;
   private final long honestStake;
-  private final Patience floor;
+  private final AdaptiveTimeout floor;
   private final long maxNanos;
   private final long initialNanos;
   private long timeoutNanos;
 
-  public ReorderWindows(Link link, int self, LinkOptions options, Receiver[] receivers) {
+  public ReorderWindows(Link link, int self, LinkOptions options, ReceiverProgress[] receivers) {
     this.receivers = receivers;
     this.quorum = new Quorum(link.receiving());
     this.honestStake = link.receiving().honestStake();
@@ -57,7 +57,7 @@ public final class ReorderWindows {
     // Senders that wait for room hear of it one after another, within two rounds.
     long roundNanos = link.sending().size() * options.ackInterval().toNanos();
     long minNanos = Math.max(options.minReorderWindow().toNanos(), 2 * roundNanos);
-    this.floor = new Patience(Math.min(minNanos, maxNanos), maxNanos);
+    this.floor = new AdaptiveTimeout(Math.min(minNanos, maxNanos), maxNanos);
     this.initialNanos = initialNanos(options);
     this.timeoutNanos = initialNanos;
     this.senders = new Sender[link.sending().size()];
@@ -128,7 +128,7 @@ public final class ReorderWindows {
       } else if (id == sender.timedTo && receivers[id].ack().shows(sender.timed)) {
         long overtaken = receivers[id].highest.sinceNanos(sender.timed + 1);
         sender.timed = 0;
-        sender.window.sample(overtaken == Timeline.NEVER ? 0 : nowNanos - overtaken);
+        sender.window.sample(overtaken == ProgressTimeline.NEVER ? 0 : nowNanos - overtaken);
         if (sender == self) {
           receivers[id].timeout.sample(took);
           timeoutNanos = honestTimeoutNanos();
@@ -145,7 +145,7 @@ public final class ReorderWindows {
     receivers[id].newNeedless += Math.max(0, count - receivers[id].needless);
     receivers[id].needless = count;
     if (quorum.reached(each -> receivers[each].newNeedless, honestStake) > 0) {
-      for (Receiver receiver : receivers) {
+      for (ReceiverProgress receiver : receivers) {
         receiver.newNeedless = 0;
       }
       floor.needless(nowNanos);

@@ -31,7 +31,7 @@ public final class Schedule {
   /**
    * The replica of the sending cluster whose duty an attempt is.
    *
-   * @param turn of {@link Turns}
+   * @param turn of {@link Stripes}
    * @param attempt 0 for the first transmission, then 1, 2, 3 …
    */
   public int sender(long turn, int attempt) {

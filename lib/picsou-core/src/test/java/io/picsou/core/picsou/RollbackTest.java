@@ -9,7 +9,7 @@ import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.quack.Backfill;
-import io.picsou.core.quack.Receiver;
+import io.picsou.core.quack.ReceiverProgress;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,8 @@ class RollbackTest {
   private static final int LOG = 20;
 
   /** By when a receiver that has rolled back is helped. */
-  private static final long SOON = Receiver.ROLLBACK_NANOS + Backfill.PATIENCE_NANOS + 4 * STEP;
+  private static final long SOON =
+      ReceiverProgress.ROLLBACK_NANOS + Backfill.PATIENCE_NANOS + 4 * STEP;
 
   private final PicsouSender sender =
       new PicsouSender(Fixtures.link(1, 3), 0, Fixtures.options(4, 64), 0);
@@ -49,7 +50,7 @@ class RollbackTest {
     everybodyHasEverything();
     has(2, 0);
 
-    assertThat(sender.nextDeadlineNanos() - now).isLessThan(Receiver.ROLLBACK_NANOS);
+    assertThat(sender.nextDeadlineNanos() - now).isLessThan(ReceiverProgress.ROLLBACK_NANOS);
   }
 
   private void everybodyHasEverything() {

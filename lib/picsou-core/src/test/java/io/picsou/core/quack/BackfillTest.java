@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
-import io.picsou.core.gc.Gaps;
+import io.picsou.core.gc.LogGaps;
 import io.picsou.core.gc.SentLog;
 import io.picsou.core.picsou.Fixtures;
 import io.picsou.core.protocol.Ack;
@@ -25,8 +25,8 @@ class BackfillTest {
 
   private final List<String> sent = new ArrayList<>();
   private SentLog log = new SentLog(1, OPTIONS, 0);
-  private Backfill backfill = new Backfill(log, new Gaps(), OPTIONS);
-  private Receiver receiver = receiver(0);
+  private Backfill backfill = new Backfill(log, new LogGaps(), OPTIONS);
+  private ReceiverProgress receiver = receiver(0);
   private long now;
 
   /** The others were quicker, which is no reason to send anything again. */
@@ -85,7 +85,7 @@ class BackfillTest {
   @Test
   void whoHasWaitedForLongestComesFirst() {
     startBehind(FIRST - 1);
-    Receiver liar = receiver(1);
+    ReceiverProgress liar = receiver(1);
     want(liar, 10, 12);
     want(receiver, 40, 50);
     read();
@@ -148,7 +148,7 @@ class BackfillTest {
   /** A sender that restarted has read none of them yet, and receivers ask for their names. */
   @Test
   void learnsFromHistoryWhereSnapshotsStart() {
-    Gaps gaps = new Gaps();
+    LogGaps gaps = new LogGaps();
     Entry start = new Entry(11, null, new byte[20], List.of(new Header(Entry.START, null)));
     Frame run = Frame.of(List.of(Fixtures.entry(10), start, Fixtures.entry(12)));
 
@@ -159,14 +159,14 @@ class BackfillTest {
 
   private void startBehind(long after) {
     log = new SentLog(1, OPTIONS, after);
-    backfill = new Backfill(log, new Gaps(), OPTIONS);
+    backfill = new Backfill(log, new LogGaps(), OPTIONS);
     receiver = receiver(0);
   }
 
-  private Receiver receiver(int id) {
+  private ReceiverProgress receiver(int id) {
     Backfill.Stream entries =
         backfill.new Stream(frames -> frames.forEach(frame -> sent.add(id + ":" + frame.first())));
-    return new Receiver(1, OPTIONS, entries, backfill.new Stream(frames -> {}));
+    return new ReceiverProgress(1, OPTIONS, entries, backfill.new Stream(frames -> {}));
   }
 
   private void append(int entries) {
@@ -188,7 +188,7 @@ class BackfillTest {
     return now - start;
   }
 
-  private void want(Receiver by, long from, long to) {
+  private void want(ReceiverProgress by, long from, long to) {
     assertThat(by.entries.send(from, to, 0)).isZero();
   }
 

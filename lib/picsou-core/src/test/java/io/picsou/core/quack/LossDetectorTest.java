@@ -35,7 +35,7 @@ class LossDetectorTest {
           Duration.ofNanos(1),
           Duration.ofNanos(WINDOW),
           Duration.ofNanos(50 * WINDOW));
-  private final View view = new View(link, options).offer(20, 0);
+  private final SenderState view = new SenderState(link, options).offer(20, 0);
   private final ReorderWindows windows = new ReorderWindows(link, 0, options, view.receivers);
   private final List<String> lost = new ArrayList<>();
   private final LossDetector detector = detector(64);
@@ -43,11 +43,11 @@ class LossDetectorTest {
   LossDetectorTest() {
     for (int receiver = 0; receiver < 3; receiver++) {
       windows.offered(0, receiver, 1, 0);
-      view.quacks.onAck(receiver, new Ack(0, 1, View.NONE), 1);
+      view.quacks.onAck(receiver, new Ack(0, 1, SenderState.NONE), 1);
       windows.onAck(receiver, detector, 0, 1);
     }
     for (int receiver = 0; receiver < 3; receiver++) {
-      view.quacks.onAck(receiver, new Ack(0, 0, View.NONE), 1);
+      view.quacks.onAck(receiver, new Ack(0, 0, SenderState.NONE), 1);
     }
   }
 
@@ -94,7 +94,7 @@ class LossDetectorTest {
   @Test
   void whoClaimsEverythingComplainsAboutNothing() {
     for (long claim : new long[] {Long.MAX_VALUE, Long.MAX_VALUE - 10, Long.MAX_VALUE / 2}) {
-      view.quacks.onAck(3, new Ack(0, claim, View.NONE), 10);
+      view.quacks.onAck(3, new Ack(0, claim, SenderState.NONE), 10);
       detector.onAck(3, 10);
       detector.onAck(3, 10_000);
     }
@@ -149,7 +149,7 @@ class LossDetectorTest {
     LossDetector blind = detector(1);
     for (long at : new long[] {10, TIMEOUT}) {
       for (int receiver = 0; receiver < 2; receiver++) {
-        view.quacks.onAck(receiver, new Ack(0, 0, View.NONE), at);
+        view.quacks.onAck(receiver, new Ack(0, 0, SenderState.NONE), at);
         blind.onAck(receiver, at);
       }
     }

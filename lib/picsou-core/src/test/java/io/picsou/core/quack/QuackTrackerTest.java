@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 public class QuackTrackerTest {
   private static QuackTracker tracker(Cluster cluster) {
     Link link = new Link("link", Fixtures.cluster("A", 1), cluster);
-    return new View(link, LinkOptions.defaults()).offer(200, 0).quacks;
+    return new SenderState(link, LinkOptions.defaults()).offer(200, 0).quacks;
   }
 
   @Test
@@ -74,8 +74,8 @@ public class QuackTrackerTest {
       log.append(Frame.of(List.of(Fixtures.entry(next))), 0, 0);
     }
     Cluster cluster = cluster(1, 1, 1);
-    Receiver[] receivers = new Receiver[cluster.size()];
-    Arrays.setAll(receivers, id -> new Receiver(LinkOptions.defaults(), 0));
+    ReceiverProgress[] receivers = new ReceiverProgress[cluster.size()];
+    Arrays.setAll(receivers, id -> new ReceiverProgress(LinkOptions.defaults(), 0));
     QuackTracker quacks = new QuackTracker(cluster, true, fromLists, 0, receivers, log);
     quacks.onAck(0, new Ack(0, 4, new long[] {0b10}), 0);
     quacks.onAck(1, new Ack(0, 3, new long[] {0b110}), 0);
@@ -97,12 +97,12 @@ public class QuackTrackerTest {
 
   @Test
   void whoLacksWhatAQuorumHasOwesAReport() {
-    View view = new View(Fixtures.link(1, 3), LinkOptions.defaults());
+    SenderState view = new SenderState(Fixtures.link(1, 3), LinkOptions.defaults());
     view.has(0, 5, 0);
     view.has(1, 5, 0);
 
-    assertThat(view.receivers[1].isSilent(Receiver.SILENCE_NANOS)).isFalse();
-    assertThat(view.receivers[2].isSilent(Receiver.SILENCE_NANOS)).isTrue();
+    assertThat(view.receivers[1].isSilent(ReceiverProgress.SILENCE_NANOS)).isFalse();
+    assertThat(view.receivers[2].isSilent(ReceiverProgress.SILENCE_NANOS)).isTrue();
   }
 
   /** Runs of one entry and more, of which the lists show any part. */
@@ -118,8 +118,8 @@ public class QuackTrackerTest {
       log.append(
           Frame.of(LongStream.rangeClosed(next, last).mapToObj(Fixtures::entry).toList()), 0, 0);
     }
-    Receiver[] receivers = new Receiver[cluster.size()];
-    Arrays.setAll(receivers, id -> new Receiver(LinkOptions.defaults(), 0));
+    ReceiverProgress[] receivers = new ReceiverProgress[cluster.size()];
+    Arrays.setAll(receivers, id -> new ReceiverProgress(LinkOptions.defaults(), 0));
     QuackTracker quacks = new QuackTracker(cluster, fromMemory, true, 0, receivers, log);
     long naive = 0;
 
@@ -152,14 +152,14 @@ public class QuackTrackerTest {
     }
   }
 
-  private static long stakeShowing(Cluster cluster, Receiver[] receivers, long sequence) {
+  private static long stakeShowing(Cluster cluster, ReceiverProgress[] receivers, long sequence) {
     return cluster.replicas().stream()
         .filter(replica -> receivers[replica.id()].ack().shows(sequence))
         .mapToLong(Replica::stake)
         .sum();
   }
 
-  private static long stakeOf(Cluster cluster, Receiver[] receivers, long sequence) {
+  private static long stakeOf(Cluster cluster, ReceiverProgress[] receivers, long sequence) {
     return cluster.replicas().stream()
         .filter(replica -> receivers[replica.id()].ack().durable() >= sequence)
         .mapToLong(Replica::stake)

@@ -22,7 +22,7 @@ class ReorderWindowsTest {
       new Link("link", Fixtures.cluster("A", 1), Fixtures.cluster("B", 4, new Thresholds(1, 1)));
 
   private Link link = Fixtures.link(3, 3);
-  private View view = new View(link, OPTIONS);
+  private SenderState view = new SenderState(link, OPTIONS);
   private ReorderWindows windows = new ReorderWindows(link, 0, OPTIONS, view.receivers);
   private long sequence;
   private long now;
@@ -46,7 +46,7 @@ class ReorderWindowsTest {
   @Test
   void coverTwoRoundsOfAcknowledgments() {
     link = Fixtures.link(50, 3);
-    view = new View(link, OPTIONS);
+    view = new SenderState(link, OPTIONS);
     windows = new ReorderWindows(link, 0, OPTIONS, view.receivers);
     arrive(0, 1, 0);
 
@@ -119,7 +119,7 @@ class ReorderWindowsTest {
   @Test
   void growIfAnHonestReceiverHadEntriesTwice() {
     link = FOUR;
-    view = new View(link, OPTIONS);
+    view = new SenderState(link, OPTIONS);
     windows = new ReorderWindows(link, 0, OPTIONS, view.receivers);
     for (int receiver = 1; receiver < 4; receiver++) {
       time(receiver, 1);
@@ -156,7 +156,7 @@ class ReorderWindowsTest {
   @ValueSource(longs = {1, 3_000 * MILLIS})
   void areNotSetByOneLiarAndOneHonestReceiver(long lie) {
     link = FOUR;
-    view = new View(link, OPTIONS);
+    view = new SenderState(link, OPTIONS);
     windows = new ReorderWindows(link, 0, OPTIONS, view.receivers);
     long[] delays = {50 * MILLIS, 100 * MILLIS, 60 * MILLIS, lie};
     for (int receiver : new int[] {3, 1}) {
@@ -189,7 +189,7 @@ class ReorderWindowsTest {
   }
 
   private void acknowledge(int receiver, long held, long at) {
-    view.quacks.onAck(receiver, new Ack(0, held, View.NONE), at);
+    view.quacks.onAck(receiver, new Ack(0, held, SenderState.NONE), at);
     LossDetector calm = new LossDetector(64, view.quacks, windows, new Schedule(link), null);
     windows.onAck(receiver, calm, view.quacks.arrived(), at);
     view.receivers[receiver].highest.reached(held, at);

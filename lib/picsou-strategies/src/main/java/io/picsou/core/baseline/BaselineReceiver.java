@@ -2,7 +2,7 @@ package io.picsou.core.baseline;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.half.ReceivingHalf;
+import io.picsou.core.half.AbstractReceiver;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
@@ -14,7 +14,7 @@ import io.picsou.core.quack.AckPacer;
  * entries from senders, drops what it has already, delivers in order, and acknowledges to every
  * sender at Picsou's pace (docs/protocol.md, sections 5 and 11).
  */
-public class BaselineReceiver extends ReceivingHalf {
+public class BaselineReceiver extends AbstractReceiver {
   private final AckPacer senderAcks;
 
   /**

@@ -2,16 +2,16 @@ package io.picsou.core.baseline;
 
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.gc.Gaps;
+import io.picsou.core.gc.LogGaps;
 import io.picsou.core.gc.SentLog;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.quack.Backfill;
-import io.picsou.core.quack.Laggards;
 import io.picsou.core.quack.ProbeTimer;
 import io.picsou.core.quack.QuackTracker;
-import io.picsou.core.quack.Receiver;
+import io.picsou.core.quack.ReceiverProgress;
+import io.picsou.core.quack.SlowReceiverThrottle;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
@@ -47,13 +47,13 @@ final class Fanout {
   /** Retains entries for members that need history, too, or history is resent without end. */
   private final SentLog log;
 
-  private final Receiver[] members;
+  private final ReceiverProgress[] members;
   private final QuackTracker quacks;
   private final Backfill backfill;
   private final Backfill.Stream[] old;
-  private final Patience patience;
+  private final StreamTimeouts patience;
   private final ProbeTimer probes;
-  private final Laggards laggards;
+  private final SlowReceiverThrottle laggards;
   private final PeerStream[] streams;
   private final Asked[] asked;
 
@@ -77,14 +77,14 @@ final class Fanout {
     this.output = output;
     this.log = new SentLog(peers, options, after);
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
-    this.members = new Receiver[cluster.size()];
-    Arrays.setAll(members, id -> new Receiver(options, 0));
+    this.members = new ReceiverProgress[cluster.size()];
+    Arrays.setAll(members, id -> new ReceiverProgress(options, 0));
     this.quacks = new QuackTracker(cluster, fromMemory, true, after, members, log);
-    this.backfill = new Backfill(log, new Gaps(), options);
+    this.backfill = new Backfill(log, new LogGaps(), options);
     this.old = new Backfill.Stream[members.length];
-    this.patience = new Patience(options);
+    this.patience = new StreamTimeouts(options);
     this.probes = new ProbeTimer(options.maxReorderWindow().toNanos());
-    this.laggards = new Laggards(quacks, options.retentionBytes());
+    this.laggards = new SlowReceiverThrottle(quacks, options.retentionBytes());
     this.streams = new PeerStream[members.length];
     this.asked = new Asked[members.length];
     for (int id = 0; id < streams.length; id++) {

@@ -2,7 +2,7 @@ package io.picsou.core.baseline;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.half.SendingHalf;
+import io.picsou.core.half.AbstractSender;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
@@ -15,7 +15,7 @@ import java.util.function.IntPredicate;
  * leader-to-leader, where sender 0 streams it to receiver 0 and the others send nothing
  * (docs/protocol.md, section 11). All count the receivers' acknowledgments into QUACKs.
  */
-public class FanoutSender extends SendingHalf {
+public class FanoutSender extends AbstractSender {
   /** The replica that leads its cluster where a strategy has a fixed leader. */
   static final int LEADER = 0;
 

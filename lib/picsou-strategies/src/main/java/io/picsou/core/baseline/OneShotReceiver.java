@@ -2,7 +2,7 @@ package io.picsou.core.baseline;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.half.LinkHalf;
+import io.picsou.core.half.AbstractProtocol;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
@@ -20,14 +20,14 @@ import java.util.TreeMap;
  * late for a reordering window, and no longer than the receive window has room; what finds that
  * full is dropped. It acknowledges nothing.
  */
-public final class OneShotReceiver extends LinkHalf implements ReceiverProtocol {
-  private record Waiting(Frame frame, Partner from) {}
+public final class OneShotReceiver extends AbstractProtocol implements ReceiverProtocol {
+  private record Waiting(Frame frame, PartnerProgress from) {}
 
   private record Arrival(long last, long atNanos) {}
 
   private final long windowBytes;
   private final long patienceNanos;
-  private final Map<Integer, Partner> partners = new TreeMap<>();
+  private final Map<Integer, PartnerProgress> partners = new TreeMap<>();
   private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
   private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>();
   private long waitingBytes;
@@ -50,7 +50,7 @@ public final class OneShotReceiver extends LinkHalf implements ReceiverProtocol 
     this.patienceNanos = options.minReorderWindow().toNanos();
     this.delivered = delivered;
     for (int sender = self; sender < link.sending().size(); sender += link.receiving().size()) {
-      partners.put(sender, new Partner(delivered));
+      partners.put(sender, new PartnerProgress(delivered));
     }
   }
 
@@ -62,7 +62,7 @@ public final class OneShotReceiver extends LinkHalf implements ReceiverProtocol 
 
   @Override
   protected boolean take(Peer peer, Message message, long nowNanos) {
-    Partner partner = peer.side() == Side.SENDING ? partners.get(peer.replica()) : null;
+    PartnerProgress partner = peer.side() == Side.SENDING ? partners.get(peer.replica()) : null;
     if (partner == null || !(message instanceof Message.Data data)) {
       return false;
     }
@@ -70,7 +70,7 @@ public final class OneShotReceiver extends LinkHalf implements ReceiverProtocol 
     return true;
   }
 
-  private void take(Partner partner, Message.Data data, long nowNanos) {
+  private void take(PartnerProgress partner, Message.Data data, long nowNanos) {
     Frame frame = data.frame();
     partner.arrived(data.quacked(), frame.last());
     Waiting twin = waiting.get(frame.first());
@@ -128,7 +128,7 @@ public final class OneShotReceiver extends LinkHalf implements ReceiverProtocol 
   /** Nothing up to here is still to come, or worth waiting for. */
   private long complete() {
     long least = Long.MAX_VALUE;
-    for (Partner partner : partners.values()) {
+    for (PartnerProgress partner : partners.values()) {
       least = Math.min(least, partner.complete());
     }
     return Math.max(overdue, least);

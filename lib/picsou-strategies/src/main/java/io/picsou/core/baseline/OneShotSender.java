@@ -2,12 +2,12 @@ package io.picsou.core.baseline;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.half.SendingHalf;
+import io.picsou.core.half.AbstractSender;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.schedule.Schedule;
-import io.picsou.core.schedule.Turns;
+import io.picsou.core.schedule.Stripes;
 
 /**
  * The sending half of one-shot (docs/protocol.md, section 11): sends its share of the log to its
@@ -15,9 +15,9 @@ import io.picsou.core.schedule.Turns;
  * it has been handed to the transport, so {@link #quacked} equals {@link #offered}, no window ever
  * fills, and what holds the application back is the transport's congestion alone.
  */
-public final class OneShotSender extends SendingHalf {
+public final class OneShotSender extends AbstractSender {
   private final int partner;
-  private final Turns turns;
+  private final Stripes turns;
   private final Schedule schedule;
   private long offered;
 
@@ -31,7 +31,7 @@ public final class OneShotSender extends SendingHalf {
   public OneShotSender(Link link, int self, LinkOptions options, long after) {
     super(link, self);
     this.partner = self % link.receiving().size();
-    this.turns = new Turns(options.stripe(), options.stripeBytes());
+    this.turns = new Stripes(options.stripe(), options.stripeBytes());
     this.schedule = new Schedule(link);
     this.offered = after;
     this.sent = after;

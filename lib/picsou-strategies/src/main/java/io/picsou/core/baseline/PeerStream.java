@@ -18,7 +18,7 @@ final class PeerStream {
   private final long windowBytes;
   private final SentLog log;
   private final Backfill.Stream backfill;
-  private final Patience patience;
+  private final StreamTimeouts patience;
   private final Fanout.Output output;
   private Ack ack;
   private long next;
@@ -34,7 +34,7 @@ final class PeerStream {
       long windowBytes,
       SentLog log,
       Backfill.Stream backfill,
-      Patience patience,
+      StreamTimeouts patience,
       Fanout.Output output) {
     this.peer = peer;
     this.windowBytes = windowBytes;

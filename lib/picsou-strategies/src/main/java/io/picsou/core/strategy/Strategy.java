@@ -2,7 +2,7 @@ package io.picsou.core.strategy;
 
 import io.picsou.core.baseline.BaselineReceiver;
 import io.picsou.core.baseline.FanoutSender;
-import io.picsou.core.baseline.LeadingReceiver;
+import io.picsou.core.baseline.LeaderReceiver;
 import io.picsou.core.baseline.OneShotReceiver;
 import io.picsou.core.baseline.OneShotSender;
 import io.picsou.core.baseline.OtuReceiver;
@@ -31,7 +31,7 @@ public enum Strategy {
   ATA(FanoutSender::allToAll, BaselineReceiver::new),
 
   /** Leader-to-leader: one sends all to one, who forwards; stalls when either leader is down. */
-  LL(FanoutSender::leader, LeadingReceiver::of),
+  LL(FanoutSender::leader, LeaderReceiver::of),
 
   /** GeoBFT's: the leader sends to u + 1 receivers, who forward; on time-out they ask the next. */
   OTU(OtuSender::new, OtuReceiver::new);

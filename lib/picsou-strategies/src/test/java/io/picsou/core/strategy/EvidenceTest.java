@@ -28,18 +28,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule of docs/protocol.md, section 12, that the state machines check; one liar of four. */
 class EvidenceTest {
-  private static final long PATIENCE = 10_000 * LinkSimulation.MILLIS;
+  private static final long PATIENCE = 10_000 * ScriptedLink.MILLIS;
 
   /** By when one of four senders has helped receivers that have all rolled back. */
-  private static final long HELP = 15_000 * LinkSimulation.MILLIS;
+  private static final long HELP = 15_000 * ScriptedLink.MILLIS;
 
   private static final Epochs EPOCHS = new Epochs(0, 0);
   private static final Link LINK = new Link("link", cluster("A"), cluster("B"));
 
-  private final PicsouSender sender =
-      new PicsouSender(LINK, 0, LinkSimulationTest.options(1, 256), 0);
+  private final PicsouSender sender = new PicsouSender(LINK, 0, PicsouLinkTest.options(1, 256), 0);
   private final PicsouReceiver receiver =
-      new PicsouReceiver(LINK, 0, LinkSimulationTest.options(1, 256), 0);
+      new PicsouReceiver(LINK, 0, PicsouLinkTest.options(1, 256), 0);
 
   @Test
   void anAckOfWhatNobodyKnowsIsEvidenceIfItStays() {
@@ -109,7 +108,7 @@ class EvidenceTest {
   /** A sender that has just started cannot know how far the others were before it. */
   @Test
   void anAckFarAheadOfReceiversThatRolledBackIsNone() {
-    PicsouSender late = new PicsouSender(LINK, 0, LinkSimulationTest.options(1, 256), 100);
+    PicsouSender late = new PicsouSender(LINK, 0, PicsouLinkTest.options(1, 256), 100);
     for (int periods = 0; periods < 5; periods++) {
       long now = 1 + periods * PATIENCE;
       late.handle(envelope(Peer.receiver(0), new Message.Acknowledge(upTo(100_000))), now);
@@ -146,7 +145,7 @@ class EvidenceTest {
     receiver.handle(envelope(Peer.receiver(2), forward), 4);
     assertThat(receiver.pollEvidence()).as("a peer forwards what it cannot check").isNull();
     assertThat(receiver.deliver().entries().get(1).payload())
-        .isEqualTo(LinkSimulation.entry(2, 20).payload());
+        .isEqualTo(ScriptedLink.entry(2, 20).payload());
   }
 
   @Test
@@ -213,7 +212,7 @@ class EvidenceTest {
     Message lie = new Message.Acknowledge(upTo(Long.MAX_VALUE));
     receiver.handle(envelope(Peer.receiver(1), lie), 1);
     for (int i = 0; i <= 10; i++) {
-      receiver.tick(1 + i * 500 * LinkSimulation.MILLIS);
+      receiver.tick(1 + i * 500 * ScriptedLink.MILLIS);
     }
     assertThat(receiver.counters().fetches()).isZero();
   }
@@ -255,7 +254,7 @@ class EvidenceTest {
 
   private static Frame run(long first, long last) {
     return Frame.of(
-        LongStream.rangeClosed(first, last).mapToObj(k -> LinkSimulation.entry(k, 20)).toList());
+        LongStream.rangeClosed(first, last).mapToObj(k -> ScriptedLink.entry(k, 20)).toList());
   }
 
   private static Cluster cluster(String id) {

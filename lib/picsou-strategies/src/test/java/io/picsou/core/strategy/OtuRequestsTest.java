@@ -19,15 +19,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whom an OTU receiver asks for what it misses. */
 class OtuRequestsTest {
-  private static final long TIMEOUT = 80 * LinkSimulation.MILLIS;
+  private static final long TIMEOUT = 80 * ScriptedLink.MILLIS;
 
   /** Every sender is silent, so the receiver goes from view to view as well. */
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 7})
   void asksEverySenderInTurn(int senders) {
     Link link = new Link("link", cluster("A", senders), cluster("B", 1));
-    ReceiverProtocol receiver =
-        Strategy.OTU.receiver(link, 0, LinkSimulationTest.options(1, 256), 0);
+    ReceiverProtocol receiver = Strategy.OTU.receiver(link, 0, PicsouLinkTest.options(1, 256), 0);
     Message probe = new Message.Probe(0, 5);
     receiver.handle(new Envelope(Peer.sender(1), new Epochs(0, 0), probe), 0);
     Set<Integer> asked = new LinkedHashSet<>();

@@ -31,7 +31,7 @@ class OtuSenderTest {
   }
 
   private SenderProtocol sender(int id) {
-    return Strategy.OTU.sender(link, id, LinkSimulationTest.options(1, 256), 0);
+    return Strategy.OTU.sender(link, id, PicsouLinkTest.options(1, 256), 0);
   }
 
   private static List<Integer> receiversOf(SenderProtocol sender, long sequence) {

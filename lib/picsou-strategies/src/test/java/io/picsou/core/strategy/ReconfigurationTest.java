@@ -26,7 +26,7 @@ import net.jqwik.api.Tag;
 
 /** Clusters change while entries flow (docs/protocol.md, section 8). */
 class ReconfigurationTest {
-  private static final long SECOND = 1_000 * LinkSimulation.MILLIS;
+  private static final long SECOND = 1_000 * ScriptedLink.MILLIS;
   private static final int CHANGES = 3;
   private static final Ack UP_TO_4 = new Ack(4, 4, new long[0]);
 
@@ -36,19 +36,19 @@ class ReconfigurationTest {
   void deliversEverythingOnceAcrossReconfigurations(@ForAll long seed) {
     Random random = new Random(seed);
     Link current = link(random, 0, 0);
-    LinkSimulation link =
-        new LinkSimulation(Strategy.PICSOU, seed, current, LinkSimulationTest.options(4, 256));
+    ScriptedLink link =
+        new ScriptedLink(Strategy.PICSOU, seed, current, PicsouLinkTest.options(4, 256));
     link.loss = random.nextInt(3) * 0.03;
     link.commit(1_000);
     link.startAll();
     for (int change = 1; change <= CHANGES; change++) {
       Link next = next(random, current);
       long inMillis = change * 60L + random.nextInt(15);
-      link.at(inMillis * LinkSimulation.MILLIS, () -> link.commit(700));
-      link.at(inMillis * LinkSimulation.MILLIS, () -> switchOver(link, next, random));
+      link.at(inMillis * ScriptedLink.MILLIS, () -> link.commit(700));
+      link.at(inMillis * ScriptedLink.MILLIS, () -> switchOver(link, next, random));
       current = next;
     }
-    link.run(400 * LinkSimulation.MILLIS, () -> false);
+    link.run(400 * ScriptedLink.MILLIS, () -> false);
     Link last = current;
 
     assertThat(link.run(600 * SECOND, () -> link.complete() && allUp(link, last)))
@@ -61,7 +61,7 @@ class ReconfigurationTest {
   @Example
   void quackedNeverGoesBackAndAcksCountAnew() {
     Link before = link(4, 0, 4, 0);
-    PicsouSender sender = new PicsouSender(before, 0, LinkSimulationTest.options(1, 256), 0);
+    PicsouSender sender = new PicsouSender(before, 0, PicsouLinkTest.options(1, 256), 0);
     sender.offer(run(1, 8), 1);
     sender.handle(ack(1, new Epochs(0, 0), UP_TO_4), 2);
     sender.handle(ack(2, new Epochs(0, 0), UP_TO_4), 2);
@@ -82,8 +82,7 @@ class ReconfigurationTest {
 
   @Example
   void whatWasNotQuackedIsScheduledUnderTheNewMembership() {
-    PicsouSender sender =
-        new PicsouSender(link(4, 0, 4, 0), 1, LinkSimulationTest.options(1, 256), 0);
+    PicsouSender sender = new PicsouSender(link(4, 0, 4, 0), 1, PicsouLinkTest.options(1, 256), 0);
     sender.offer(run(1, 8), 1);
     sender.handle(ack(1, new Epochs(0, 0), UP_TO_4), 2);
     sender.handle(ack(2, new Epochs(0, 0), UP_TO_4), 2);
@@ -100,7 +99,7 @@ class ReconfigurationTest {
   @Example
   void whoeverIsAheadIsNoLiar() {
     PicsouReceiver receiver =
-        new PicsouReceiver(link(4, 3, 4, 3), 0, LinkSimulationTest.options(1, 256), 0);
+        new PicsouReceiver(link(4, 3, 4, 3), 0, PicsouLinkTest.options(1, 256), 0);
     for (Epochs epochs : List.of(new Epochs(4, 3), new Epochs(3, 4), new Epochs(3, 2))) {
       Message data = new Message.Data(run(1, 1), false, 0);
       receiver.handle(new Envelope(Peer.sender(0), epochs, data), 1);
@@ -113,8 +112,7 @@ class ReconfigurationTest {
 
   @Example
   void refusesWhatIsNoSuccessor() {
-    PicsouSender sender =
-        new PicsouSender(link(4, 3, 4, 3), 3, LinkSimulationTest.options(1, 256), 0);
+    PicsouSender sender = new PicsouSender(link(4, 3, 4, 3), 3, PicsouLinkTest.options(1, 256), 0);
     assertThatThrownBy(() -> sender.reconfigure(link(4, 3, 4, 3), 1))
         .hasMessageContaining("already");
     assertThatThrownBy(() -> sender.reconfigure(link(5, 3, 4, 4), 1))
@@ -127,35 +125,35 @@ class ReconfigurationTest {
     assertThatThrownBy(() -> sender.reconfigure(other, 1)).hasMessageContaining("cannot follow");
   }
 
-  private static void switchOver(LinkSimulation link, Link next, Random random) {
+  private static void switchOver(ScriptedLink link, Link next, Random random) {
     link.join(next);
     for (Peer peer : peers(link)) {
-      long at = random.nextInt(40) * LinkSimulation.MILLIS;
+      long at = random.nextInt(40) * ScriptedLink.MILLIS;
       if (random.nextInt(4) == 0) {
         link.at(at / 2, () -> crashIfUp(link, peer));
       }
       link.at(at, () -> reconfigure(link, peer, next));
       if (random.nextInt(4) == 0) {
-        link.at(at + 5 * LinkSimulation.MILLIS, () -> bounce(link, peer));
+        link.at(at + 5 * ScriptedLink.MILLIS, () -> bounce(link, peer));
       }
     }
   }
 
   /** Whoever was told of a later configuration already does not go back. */
-  private static void reconfigure(LinkSimulation link, Peer peer, Link next) {
+  private static void reconfigure(ScriptedLink link, Peer peer, Link next) {
     Epochs known = Epochs.of(link.configuration(peer));
     if (!known.isNewerThan(Epochs.of(next))) {
       link.reconfigure(peer, next);
     }
   }
 
-  private static void crashIfUp(LinkSimulation link, Peer peer) {
+  private static void crashIfUp(ScriptedLink link, Peer peer) {
     if (link.isUp(peer)) {
       link.crash(peer);
     }
   }
 
-  private static void bounce(LinkSimulation link, Peer peer) {
+  private static void bounce(ScriptedLink link, Peer peer) {
     if (link.isUp(peer)) {
       link.crash(peer);
       link.restart(peer);
@@ -163,7 +161,7 @@ class ReconfigurationTest {
   }
 
   /** Everyone that was ever there: those who are no members any more learn of it too. */
-  private static List<Peer> peers(LinkSimulation link) {
+  private static List<Peer> peers(ScriptedLink link) {
     List<Peer> peers = new ArrayList<>();
     for (int i = 0; i < link.senderCount(); i++) {
       peers.add(Peer.sender(i));
@@ -174,7 +172,7 @@ class ReconfigurationTest {
     return peers;
   }
 
-  private static boolean allUp(LinkSimulation link, Link last) {
+  private static boolean allUp(ScriptedLink link, Link last) {
     boolean up = true;
     for (int i = 0; i < last.sending().size(); i++) {
       up &= link.isUp(Peer.sender(i));
@@ -185,7 +183,7 @@ class ReconfigurationTest {
     return up;
   }
 
-  private static void assertDelivered(LinkSimulation link, Link last, long entries) {
+  private static void assertDelivered(ScriptedLink link, Link last, long entries) {
     for (int receiver = 0; receiver < last.receiving().size(); receiver++) {
       long next = 1;
       for (Frame run : link.deliveredBy.get(receiver)) {
@@ -235,7 +233,7 @@ class ReconfigurationTest {
   private static Frame run(long first, long last) {
     List<Entry> entries = new ArrayList<>();
     for (long k = first; k <= last; k++) {
-      entries.add(LinkSimulation.entry(k, 20));
+      entries.add(ScriptedLink.entry(k, 20));
     }
     return Frame.of(entries);
   }

@@ -11,12 +11,12 @@ import io.picsou.sim.node.ReceiverNode;
  * bit by bit what has arrived.
  */
 final class AckChecker extends Checker {
-  private final Arrivals arrivals;
+  private final ArrivalTracker arrivals;
 
   /** One acknowledgment often goes to many; it stays true, so it is checked once. */
   private Ack checked;
 
-  AckChecker(History history, Arrivals arrivals) {
+  AckChecker(History history, ArrivalTracker arrivals) {
     super(history);
     this.arrivals = arrivals;
   }

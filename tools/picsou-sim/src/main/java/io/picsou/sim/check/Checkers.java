@@ -17,7 +17,8 @@ public final class Checkers {
    * @param observers takes them
    */
   public Checkers(History history, Observers observers) {
-    Arrivals arrivals = new Arrivals(history.log(), history.scenario().size(Side.RECEIVING));
+    ArrivalTracker arrivals =
+        new ArrivalTracker(history.log(), history.scenario().size(Side.RECEIVING));
     liveness = new LivenessChecker(history);
     memory = new MemoryChecker(history);
     checkers = new ArrayList<>();
@@ -34,7 +35,7 @@ public final class Checkers {
   }
 
   /** What only some strategies promise. */
-  private static List<Checker> ofStrategy(History history, Arrivals arrivals) {
+  private static List<Checker> ofStrategy(History history, ArrivalTracker arrivals) {
     Checker order = new OrderChecker(history);
     Checker quack = new QuackChecker(history, arrivals);
     Checker ack = new AckChecker(history, arrivals);

@@ -46,7 +46,7 @@ final class CostChecker extends Checker {
     if (!history.is(Profile.CALM)) {
       return;
     }
-    Copies due = Copies.of(history.strategy(), history.scenario().setup().link());
+    ExpectedCopies due = ExpectedCopies.of(history.strategy(), history.scenario().setup().link());
     long entries = history.log().end();
     require(
         across >= entries * due.leastAcross() && across <= entries * due.mostAcross(),

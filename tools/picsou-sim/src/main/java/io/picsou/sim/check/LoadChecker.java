@@ -5,7 +5,7 @@ import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Side;
-import io.picsou.core.schedule.Turns;
+import io.picsou.core.schedule.Stripes;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.scenario.Profile;
@@ -46,7 +46,7 @@ final class LoadChecker extends Checker {
    * entry: four standard deviations, of at most a half per entry.
    */
   private double chance(long entries) {
-    Turns turns = new Turns(history.options().stripe(), history.options().stripeBytes());
+    Stripes turns = new Stripes(history.options().stripe(), history.options().stripeBytes());
     int overhead = EntryCodec.OVERHEAD_BYTES;
     Workload workload = history.scenario().workload();
     long probe = 1L << 40;

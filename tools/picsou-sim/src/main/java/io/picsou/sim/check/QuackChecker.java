@@ -11,9 +11,9 @@ import io.picsou.sim.node.SenderNode;
  * QUACKed.
  */
 final class QuackChecker extends Checker {
-  private final Arrivals arrivals;
+  private final ArrivalTracker arrivals;
 
-  QuackChecker(History history, Arrivals arrivals) {
+  QuackChecker(History history, ArrivalTracker arrivals) {
     super(history);
     this.arrivals = arrivals;
   }

@@ -14,9 +14,9 @@ import java.util.function.Predicate;
  * give it the next one any more, and only directly in front of the start of a snapshot.
  */
 final class SkipChecker extends Checker {
-  private final Arrivals arrivals;
+  private final ArrivalTracker arrivals;
 
-  SkipChecker(History history, Arrivals arrivals) {
+  SkipChecker(History history, ArrivalTracker arrivals) {
     super(history);
     this.arrivals = arrivals;
   }

@@ -24,7 +24,7 @@ final class Channel {
   private final Testbed.Batching batching;
   private final Congestion congestion;
   private final WireBytes sizes = new WireBytes();
-  private final Station<?> from;
+  private final ExperimentNode<?> from;
   private final Peer to;
   private final ArrayDeque<Envelope> entries = new ArrayDeque<>();
   private final ArrayDeque<Envelope> requests = new ArrayDeque<>();
@@ -35,14 +35,14 @@ final class Channel {
   private long oldestNanos;
   private boolean timed;
 
-  Channel(Testbed.Batching batching, Station<?> from, Peer to) {
+  Channel(Testbed.Batching batching, ExperimentNode<?> from, Peer to) {
     this.batching = batching;
     this.congestion = new Congestion(batching.queueBytes());
     this.from = from;
     this.to = to;
   }
 
-  Station<?> from() {
+  ExperimentNode<?> from() {
     return from;
   }
 

@@ -40,10 +40,10 @@ public final class ExperimentRun {
   private final long warmNanos;
   private final long endNanos;
   private final EventQueue events = new EventQueue();
-  private final List<SendingStation> senders = new ArrayList<>();
-  private final List<ReceivingStation> receivers = new ArrayList<>();
-  private final Growth growth;
-  private final Plant plant;
+  private final List<ExperimentSender> senders = new ArrayList<>();
+  private final List<ExperimentReceiver> receivers = new ArrayList<>();
+  private final ThroughputMeter growth;
+  private final ExperimentContext plant;
 
   /**
    * @param warmupSeconds before anything is measured
@@ -53,7 +53,7 @@ public final class ExperimentRun {
     this.experiment = experiment;
     this.warmNanos = (long) (warmupSeconds * NANOS_PER_SECOND);
     this.endNanos = warmNanos + (long) (seconds * NANOS_PER_SECOND);
-    this.growth = new Growth(warmNanos, experiment.strategy() == Strategy.OST, correct());
+    this.growth = new ThroughputMeter(warmNanos, experiment.strategy() == Strategy.OST, correct());
     Network network =
         new Network(
             events,
@@ -64,7 +64,7 @@ public final class ExperimentRun {
             (from, to, in) -> {
               throw new IllegalStateException("only batches travel here");
             });
-    this.plant = new Plant(experiment, events, network, growth);
+    this.plant = new ExperimentContext(experiment, events, network, growth);
     populate();
   }
 
@@ -114,7 +114,7 @@ public final class ExperimentRun {
       boolean up = fault != Fault.CRASHED;
       if (self.side() == Side.SENDING) {
         senders.add(
-            new SendingStation(
+            new ExperimentSender(
                 plant,
                 self,
                 up
@@ -124,7 +124,7 @@ public final class ExperimentRun {
         plant.install(senders.get(self.replica()));
       } else {
         receivers.add(
-            new ReceivingStation(plant, self, up ? receiver(self.replica(), fault) : null));
+            new ExperimentReceiver(plant, self, up ? receiver(self.replica(), fault) : null));
         plant.install(receivers.get(self.replica()));
       }
     }
@@ -158,13 +158,13 @@ public final class ExperimentRun {
     long sent = 0;
     long resent = 0;
     long dropped = 0;
-    for (SendingStation sender : senders) {
+    for (ExperimentSender sender : senders) {
       SenderCounters counters = sender.crashed() ? null : sender.protocol.counters();
       sent += counters == null ? 0 : counters.entriesSent();
       resent += counters == null ? 0 : counters.entriesResent();
       dropped += sender.drops();
     }
-    for (ReceivingStation receiver : receivers) {
+    for (ExperimentReceiver receiver : receivers) {
       dropped += receiver.drops();
     }
     return new Totals(

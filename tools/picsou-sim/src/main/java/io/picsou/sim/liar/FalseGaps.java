@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Tells every receiver that what it lacks is gone, and that snapshots start at any entries. */
-final class FalseGaps implements Lie {
+final class FalseGaps implements ByzantineBehavior {
   /** How many starts it names. */
   private static final int STARTS = 100;
 

@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** Forges all that it sends, and vouches for a log that has just these forgeries. */
-final class FalseWitness implements Lie {
+final class FalseWitness implements ByzantineBehavior {
   private final UnaryOperator<Frame> forgery;
   private final Map<Long, Entry> log = new HashMap<>();
 

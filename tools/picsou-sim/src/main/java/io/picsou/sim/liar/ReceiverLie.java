@@ -11,25 +11,25 @@ import java.util.function.UnaryOperator;
 /** What a Byzantine receiver does (docs/simulator.md). */
 public enum ReceiverLie {
   /** Acknowledges everything, existing or not. */
-  ACK_INF(Kind.ACKS) {
+  ACK_INF(BehaviorKind.ACKS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       long[] claims = {Long.MAX_VALUE, Long.MAX_VALUE / 2, 1L << 40, 100_000};
       long claim = claims[random.nextInt(claims.length)];
       return acks(ack -> new Ack(claim, claim, NO_BITS));
     }
   },
   /** Acknowledges nothing. */
-  ACK_ZERO(Kind.ACKS) {
+  ACK_ZERO(BehaviorKind.ACKS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return acks(ack -> new Ack(0, 0, NO_BITS));
     }
   },
   /** Trails behind by φ, without a list. */
-  ACK_DELAY(Kind.ACKS) {
+  ACK_DELAY(BehaviorKind.ACKS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return acks(
           ack -> {
             long held = Math.max(0, ack.held() - phi);
@@ -38,9 +38,9 @@ public enum ReceiverLie {
     }
   },
   /** Acknowledges at random around the truth. */
-  ACK_RANDOM(Kind.ACKS) {
+  ACK_RANDOM(BehaviorKind.ACKS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return acks(
           ack -> {
             long held = random.nextLong(2 * ack.held() + 20);
@@ -50,9 +50,9 @@ public enum ReceiverLie {
     }
   },
   /** Says that it lacks every second entry of what is on its way, to have those resent. */
-  COMPLAIN(Kind.ACKS) {
+  COMPLAIN(BehaviorKind.ACKS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return acks(
           ack -> new Ack(ack.durable(), ack.held(), phi < 2 ? NO_BITS : new long[] {EVERY_SECOND}));
     }
@@ -60,9 +60,9 @@ public enum ReceiverLie {
   /**
    * Acknowledges truly, but reports resends as needless, and that it hears of senders, at random.
    */
-  REPORTS(Kind.ACKS) {
+  REPORTS(BehaviorKind.ACKS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return (truth, out) -> {
         long[] heard = random.longs(random.nextInt(3)).toArray();
         out.accept(Rewrites.reports(truth, random.nextLong(), heard));
@@ -70,30 +70,30 @@ public enum ReceiverLie {
     }
   },
   /** Takes back all that it has acknowledged, again and again, and has itself helped. */
-  ROLL_BACK(Kind.ROLLBACKS) {
+  ROLL_BACK(BehaviorKind.ROLLBACKS) {
     @Override
-    Lie lie(Random random, int phi) {
-      return new Forgetful();
+    ByzantineBehavior lie(Random random, int phi) {
+      return new RepeatedRollback();
     }
   },
   /** Says nothing. */
-  SILENCE(Kind.OMISSIONS) {
+  SILENCE(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return (truth, out) -> {};
     }
   },
   /** Acknowledges truly, but forwards nothing. */
-  NO_FORWARD(Kind.OMISSIONS) {
+  NO_FORWARD(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return dropping(truth -> truth.message() instanceof Message.Forward);
     }
   },
   /** Forwards to some peers only. */
-  FORWARD_SOME(Kind.OMISSIONS) {
+  FORWARD_SOME(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       int favoured = 2 + random.nextInt(2);
       return dropping(
           truth ->
@@ -101,38 +101,38 @@ public enum ReceiverLie {
     }
   },
   /** Leaves its peers' requests unanswered. */
-  NO_ANSWER(Kind.OMISSIONS) {
+  NO_ANSWER(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return new Deaf();
     }
   },
   /** Forwards frames whose checksums are wrong. */
-  CORRUPT_FORWARD(Kind.OMISSIONS) {
+  CORRUPT_FORWARD(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return (truth, out) -> out.accept(Rewrites.frame(truth, Rewrites::corrupted));
     }
   },
   /** Forwards entries that nobody committed. */
-  FORGED_FORWARD(Kind.FORGERIES) {
+  FORGED_FORWARD(BehaviorKind.FORGERIES) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return (truth, out) ->
           out.accept(Rewrites.frame(truth, frame -> Rewrites.forged(frame, random.nextInt(4))));
     }
   },
   /** Forwards forged entries and vouches for them to its peers. */
-  FALSE_WITNESS(Kind.FORGERIES) {
+  FALSE_WITNESS(BehaviorKind.FORGERIES) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return new FalseWitness(Rewrites::altered);
     }
   },
   /** Asks its peers for everything, again and again; answers nobody, or two would never end. */
-  FETCH_FLOOD(Kind.OMISSIONS) {
+  FETCH_FLOOD(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       return new Deaf() {
         @Override
         public void tell(Envelope truth, Consumer<Envelope> out) {
@@ -146,16 +146,16 @@ public enum ReceiverLie {
     }
   },
   /** Speaks of a configuration that does not exist. */
-  WRONG_EPOCH(Kind.OMISSIONS) {
+  WRONG_EPOCH(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random, int phi) {
+    ByzantineBehavior lie(Random random, int phi) {
       long by = random.nextBoolean() ? 1 : -1;
       return (truth, out) -> out.accept(Rewrites.epoch(truth, by));
     }
   };
 
   /** Tells the truth, but does not answer requests. */
-  private static class Deaf implements Lie {
+  private static class Deaf implements ByzantineBehavior {
     @Override
     public void tell(Envelope truth, Consumer<Envelope> out) {
       out.accept(truth);
@@ -170,29 +170,29 @@ public enum ReceiverLie {
   private static final long[] NO_BITS = {};
   private static final long EVERY_SECOND = 0xAAAAAAAAAAAAAAAAL;
 
-  private final Kind kind;
+  private final BehaviorKind kind;
 
-  ReceiverLie(Kind kind) {
+  ReceiverLie(BehaviorKind kind) {
     this.kind = kind;
   }
 
   /** What this lie is about. */
-  public Kind kind() {
+  public BehaviorKind kind() {
     return kind;
   }
 
   /** Turns a correct receiver into a liar. */
   public ReceiverProtocol disguise(ReceiverProtocol truth, int phi, Random random) {
-    return new LyingReceiver(truth, lie(random, phi));
+    return new ByzantineReceiver(truth, lie(random, phi));
   }
 
-  abstract Lie lie(Random random, int phi);
+  abstract ByzantineBehavior lie(Random random, int phi);
 
-  private static Lie acks(UnaryOperator<Ack> change) {
+  private static ByzantineBehavior acks(UnaryOperator<Ack> change) {
     return (truth, out) -> out.accept(Rewrites.ack(truth, change));
   }
 
-  private static Lie dropping(java.util.function.Predicate<Envelope> which) {
+  private static ByzantineBehavior dropping(java.util.function.Predicate<Envelope> which) {
     return (truth, out) -> {
       if (!which.test(truth)) {
         out.accept(truth);

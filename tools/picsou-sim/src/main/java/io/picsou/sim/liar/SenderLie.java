@@ -12,16 +12,16 @@ import java.util.function.Consumer;
 /** What a Byzantine sender does (docs/simulator.md). */
 public enum SenderLie {
   /** Says nothing. */
-  SILENCE(Kind.OMISSIONS) {
+  SILENCE(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return (truth, out) -> {};
     }
   },
   /** Sends to some receivers only. */
-  SOME_SILENCE(Kind.OMISSIONS) {
+  SOME_SILENCE(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       int favoured = 2 + random.nextInt(2);
       return (truth, out) -> {
         if (truth.peer().replica() % favoured == 0) {
@@ -31,18 +31,18 @@ public enum SenderLie {
     }
   },
   /** Says that far too much is QUACKed. */
-  FALSE_WATERMARK(Kind.OMISSIONS) {
+  FALSE_WATERMARK(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       long[] claims = {Long.MAX_VALUE, Long.MAX_VALUE / 2, 1L << 40, 100_000, 0};
       long claim = claims[random.nextInt(claims.length)];
       return (truth, out) -> out.accept(Rewrites.watermark(truth, claim));
     }
   },
   /** Says everything several times. */
-  DUPLICATES(Kind.OMISSIONS) {
+  DUPLICATES(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return (truth, out) -> {
         for (int i = random.nextInt(4); i >= 0; i--) {
           out.accept(truth);
@@ -51,9 +51,9 @@ public enum SenderLie {
     }
   },
   /** Sends its share to every receiver, and asks for acknowledgments all the time. */
-  FLOOD(Kind.OMISSIONS) {
+  FLOOD(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return (truth, out) -> {
         out.accept(truth);
         for (int receiver = 0; receiver <= truth.peer().replica(); receiver++) {
@@ -66,23 +66,23 @@ public enum SenderLie {
     }
   },
   /** Sends frames whose checksums are wrong. */
-  CORRUPT(Kind.OMISSIONS) {
+  CORRUPT(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return (truth, out) -> out.accept(Rewrites.frame(truth, Rewrites::corrupted));
     }
   },
   /** Speaks of a configuration that does not exist. */
-  WRONG_EPOCH(Kind.OMISSIONS) {
+  WRONG_EPOCH(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return (truth, out) -> out.accept(Rewrites.epoch(truth, 1));
     }
   },
   /** Sends what only receivers send. */
-  WRONG_ROLE(Kind.OMISSIONS) {
+  WRONG_ROLE(BehaviorKind.OMISSIONS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       Ack everything = new Ack(Long.MAX_VALUE, Long.MAX_VALUE, new long[0]);
       return (truth, out) -> {
         out.accept(truth);
@@ -92,24 +92,24 @@ public enum SenderLie {
     }
   },
   /** Sends entries that nobody committed, and vouches for them between the true ones of others. */
-  WRONG_PAYLOAD(Kind.FORGERIES) {
+  WRONG_PAYLOAD(BehaviorKind.FORGERIES) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return new FalseWitness(frame -> Rewrites.forged(frame, 0));
     }
   },
   /** Sends committed entries under wrong sequences. */
-  WRONG_SEQUENCE(Kind.FORGERIES) {
+  WRONG_SEQUENCE(BehaviorKind.FORGERIES) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       int by = 1 + random.nextInt(3);
       return (truth, out) -> out.accept(Rewrites.frame(truth, frame -> Rewrites.moved(frame, by)));
     }
   },
   /** Tells every receiver something else. */
-  EQUIVOCATION(Kind.FORGERIES) {
+  EQUIVOCATION(BehaviorKind.FORGERIES) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return (truth, out) -> {
         int salt = truth.peer().replica();
         out.accept(Rewrites.frame(truth, f -> salt == 0 ? f : Rewrites.forged(f, salt)));
@@ -117,10 +117,10 @@ public enum SenderLie {
     }
   },
   /** Its log has other entries, for which it also vouches; the same ones as those of its like. */
-  OTHER_LOG(Kind.FORGERIES) {
+  OTHER_LOG(BehaviorKind.FORGERIES) {
     @Override
-    Lie lie(Random random) {
-      return new Lie() {
+    ByzantineBehavior lie(Random random) {
+      return new ByzantineBehavior() {
         @Override
         public void tell(Envelope truth, Consumer<Envelope> out) {
           out.accept(truth);
@@ -134,9 +134,9 @@ public enum SenderLie {
     }
   },
   /** Vouches for what nobody has, for other places, or not at all. */
-  FALSE_VOUCHES(Kind.FORGERIES) {
+  FALSE_VOUCHES(BehaviorKind.FORGERIES) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return (truth, out) -> {
         int by = random.nextInt(5);
         if (by < 4 || !(truth.message() instanceof Message.Vouch)) {
@@ -153,9 +153,9 @@ public enum SenderLie {
     }
   },
   /** Says that it is of a release that does not vouch, and forges entries. */
-  OLD_RELEASE(Kind.FORGERIES) {
+  OLD_RELEASE(BehaviorKind.FORGERIES) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return (truth, out) -> {
         if (!(truth.message() instanceof Message.Vouch)) {
           out.accept(Rewrites.frame(truth, Rewrites::altered));
@@ -164,16 +164,16 @@ public enum SenderLie {
     }
   },
   /** Says that entries are gone which are not, and invents starts of snapshots. */
-  FALSE_GAPS(Kind.GAPS) {
+  FALSE_GAPS(BehaviorKind.GAPS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return new FalseGaps(1 + random.nextInt(3));
     }
   },
   /** Never says that something is gone. */
-  NO_GAPS(Kind.GAPS) {
+  NO_GAPS(BehaviorKind.GAPS) {
     @Override
-    Lie lie(Random random) {
+    ByzantineBehavior lie(Random random) {
       return (truth, out) ->
           out.accept(
               truth.message() instanceof Message.Probe told
@@ -182,21 +182,21 @@ public enum SenderLie {
     }
   };
 
-  private final Kind kind;
+  private final BehaviorKind kind;
 
-  SenderLie(Kind kind) {
+  SenderLie(BehaviorKind kind) {
     this.kind = kind;
   }
 
   /** What this lie is about. */
-  public Kind kind() {
+  public BehaviorKind kind() {
     return kind;
   }
 
   /** Turns a correct sender into a liar. */
   public SenderProtocol disguise(SenderProtocol truth, Random random) {
-    return new LyingSender(truth, lie(random));
+    return new ByzantineSender(truth, lie(random));
   }
 
-  abstract Lie lie(Random random);
+  abstract ByzantineBehavior lie(Random random);
 }

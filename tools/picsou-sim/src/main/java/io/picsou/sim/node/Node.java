@@ -21,7 +21,7 @@ public abstract class Node<P extends Protocol> {
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  final World world;
+  final NodeContext world;
   final Random random;
   private final Peer peer;
   private final boolean correct;
@@ -33,7 +33,7 @@ public abstract class Node<P extends Protocol> {
   private long pausedUntilNanos;
   private boolean dead;
 
-  Node(World world, Peer peer, Link link, boolean correct, long seed) {
+  Node(NodeContext world, Peer peer, Link link, boolean correct, long seed) {
     this.world = world;
     this.peer = peer;
     this.link = link;

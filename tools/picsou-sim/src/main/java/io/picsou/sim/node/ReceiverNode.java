@@ -28,7 +28,7 @@ public final class ReceiverNode extends Node<ReceiverProtocol> {
   private boolean syncing;
 
   public ReceiverNode(
-      World world, Peer peer, Link link, boolean correct, long seed, Factory factory) {
+      NodeContext world, Peer peer, Link link, boolean correct, long seed, Factory factory) {
     super(world, peer, link, correct, seed);
     this.factory = factory;
   }

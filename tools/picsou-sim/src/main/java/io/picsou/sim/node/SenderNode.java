@@ -33,7 +33,7 @@ public final class SenderNode extends Node<SenderProtocol> {
   private boolean readingAgain;
 
   public SenderNode(
-      World world, Peer peer, Link link, boolean correct, long seed, Factory factory) {
+      NodeContext world, Peer peer, Link link, boolean correct, long seed, Factory factory) {
     super(world, peer, link, correct, seed);
     this.factory = factory;
     this.copy = new LogCopy(world.log());

@@ -70,8 +70,8 @@ public record Scenario(
   }
 
   private boolean withinThresholds(Side side) {
-    Allowance failing = new Allowance(clusters(side), Thresholds::u);
-    Allowance lying = new Allowance(clusters(side), Thresholds::r);
+    FaultBudget failing = new FaultBudget(clusters(side), Thresholds::u);
+    FaultBudget lying = new FaultBudget(clusters(side), Thresholds::r);
     for (int i = 0; i < size(side); i++) {
       Peer peer = new Peer(side, i);
       if (!correct(peer)) {

@@ -4,7 +4,7 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.net.NetworkOptions;
-import io.picsou.sim.node.World;
+import io.picsou.sim.node.NodeContext;
 
 /**
  * The system under test.
@@ -21,7 +21,7 @@ public record Setup(
     Link link,
     LinkOptions options,
     NetworkOptions network,
-    World.Habits habits,
+    NodeContext.Options habits,
     boolean proofs) {
   /** The same between other clusters. */
   public Setup with(Link other) {

@@ -19,7 +19,7 @@ final class Mutants {
   private static final String PICSOU = CORE + "picsou.";
   private static final String WINDOWS = "quack.ReorderWindows";
   private static final String GC = "gc.";
-  private static final String VOUCHED = "vouch.Vouched";
+  private static final String TALLY = "vouch.VouchTally";
   private static final String HALF = "half.";
   private static final String SCHEDULE = "schedule.";
 
@@ -44,19 +44,19 @@ final class Mutants {
           core("skipped proof check", "proof.ProofVerifier", "signed", True.class, 200),
           picsou("believes one sender's watermark", "PeerRepair", "watermark", Any.class, 200),
           picsou("no peer fetch", "PeerRepair", "run", Nothing.class, 200),
-          core("stands in for the living", "quack.DeadPaths", "firstAlive", One.class, 100),
+          core("stands in for the living", "quack.DeadPathDetector", "firstAlive", One.class, 100),
           core("no help for the stuck", "quack.Backfill", "help", Nothing.class, 200),
-          core("ignores rollbacks", "pace.Claim", "check", False.class, 200),
-          core("believes r vouching senders", VOUCHED, "enoughSenders", OneLess.class, 200),
-          core("believes one vouching peer", VOUCHED, "enoughPeers", Anybody.class, 200),
+          core("ignores rollbacks", "pace.UnconfirmedClaimTimer", "check", False.class, 200),
+          core("believes r vouching senders", TALLY, "enoughSenders", OneLess.class, 200),
+          core("believes one vouching peer", TALLY, "enoughPeers", Anybody.class, 200),
           core("acknowledges before others vouch", GC + "EntryStore", "held", Arrived.class, 200),
           core("no tail probe", "quack.ProbeTimer", "due", False.class, 200),
           core("φ-bits off by one", GC + "EntryStore", "phiList", Shift.class, 100),
           core("delivery out of order", GC + "EntryStore", "deliver", AnyOrder.class, 100),
           core("delivers twice", GC + "EntryStore", "deliver", Again.class, 100),
-          core("ack before durable", HALF + "ReceivingHalf", "ack", Eager.class, 100),
-          core("forwards twice", HALF + "ReceivingHalf", "forward", Twice.class, 100),
-          core("forwards nothing", HALF + "ReceivingHalf", "forward", Nothing.class, 100),
+          core("ack before durable", HALF + "AbstractReceiver", "ack", Eager.class, 100),
+          core("forwards twice", HALF + "AbstractReceiver", "forward", Twice.class, 100),
+          core("forwards nothing", HALF + "AbstractReceiver", "forward", Nothing.class, 100),
           skips("skips on one sender's word", "naming", Plenty.class, 100),
           skips("gives nobody time before a skip", "isTooLate", True.class, 100),
           skips("waits for all before a skip", "isEnough", OfAll.class, 100),

@@ -40,14 +40,16 @@ class MutationTest {
     for (Mutant mutant : Mutants.ALL) {
       int seed = seed(row(mutant));
       if (passed.add(mutant.profileName() + seed)) {
-        assertThat(Probe.firstCatch(seed, 1, mutant.profileName())).as("seed %d", seed).isNull();
+        assertThat(MutantRunner.firstCatch(seed, 1, mutant.profileName()))
+            .as("seed %d", seed)
+            .isNull();
       }
     }
   }
 
   /** Which checker notices a variant first, from a seed on, and at which; null if none does. */
   private static String[] caught(Mutant mutant, int from, int seeds) throws Exception {
-    Class<?> probe = new MutantLoader(mutant).loadClass(Probe.class.getName());
+    Class<?> probe = new MutantLoader(mutant).loadClass(MutantRunner.class.getName());
     return (String[])
         probe
             .getMethod("firstCatch", int.class, int.class, String.class)

@@ -1,0 +1,64 @@
+package io.picsou.core.entry;
+
+import java.nio.ByteBuffer;
+
+/** Finds headers in encoded entries ({@link EntryCodec}) without decoding them. */
+final class HeaderScanner {
+  private static final int PAYLOAD_LENGTH_AT = 20;
+  private static final int KEY_LENGTH_AT = 16;
+
+  /** Bytes of a header's two lengths. */
+  private static final int LENGTHS = 6;
+
+  private static final int NONE = -1;
+
+  private HeaderScanner() {}
+
+  /** Where the last header of an entry starts, or -1 if it has none or is malformed. */
+  static int last(ByteBuffer in, int offset, int size) {
+    long last = NONE;
+    long next = first(in, offset);
+    while (next + LENGTHS <= size) {
+      last = next;
+      next = behind(in, offset, size, next);
+    }
+    return last >= 0 && next == size ? offset + (int) last : NONE;
+  }
+
+  /** Whether an entry has a header of a name in ASCII. */
+  static boolean has(ByteBuffer in, int offset, int size, String name) {
+    long next = first(in, offset);
+    while (next + LENGTHS <= size) {
+      if (isNamed(in, offset + (int) next, offset + size, name)) {
+        return true;
+      }
+      next = behind(in, offset, size, next);
+    }
+    return false;
+  }
+
+  /** Whether the header at a place has a name in ASCII. */
+  static boolean isNamed(ByteBuffer in, int header, int end, String name) {
+    boolean same =
+        Short.toUnsignedInt(in.getShort(header)) == name.length()
+            && header + LENGTHS + name.length() <= end;
+    for (int i = 0; same && i < name.length(); i++) {
+      same = in.get(header + 2 + i) == name.charAt(i);
+    }
+    return same;
+  }
+
+  private static long first(ByteBuffer in, int offset) {
+    return EntryCodec.OVERHEAD_BYTES
+        + (long) Math.max(0, in.getInt(offset + KEY_LENGTH_AT))
+        + Math.max(0, in.getInt(offset + PAYLOAD_LENGTH_AT));
+  }
+
+  /** Where the next header would start; behind the entry if this one is malformed. */
+  private static long behind(ByteBuffer in, int offset, int size, long header) {
+    long valueAt = header + 2 + Short.toUnsignedInt(in.getShort(offset + (int) header));
+    return valueAt + 4 > size
+        ? Long.MAX_VALUE / 2
+        : valueAt + 4 + Math.max(0, in.getInt(offset + (int) valueAt));
+  }
+}

@@ -1,0 +1,56 @@
+package io.picsou.core.picsou;
+
+import io.picsou.core.entry.EntryCodec;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.gc.EntryStore;
+import io.picsou.core.proof.ProofVerifier;
+import java.nio.ByteBuffer;
+
+/**
+ * Finds entries that differ from those held under the same sequence. Their commit proofs may
+ * differ: other replicas may have signed.
+ */
+final class EquivocationDetector {
+  static final long NONE = 0;
+
+  private EquivocationDetector() {}
+
+  /** The first sequence of a frame that is held with another content, or {@link #NONE}. */
+  static long find(Frame frame, EntryStore store) {
+    for (long next = frame.first(); next <= frame.last(); ) {
+      Frame held = store.find(next);
+      if (held == null) {
+        next++;
+        continue;
+      }
+      long last = Math.min(held.last(), frame.last());
+      long conflict = compare(held.slice(next, last), frame.slice(next, last));
+      if (conflict != NONE) {
+        return conflict;
+      }
+      next = last + 1;
+    }
+    return NONE;
+  }
+
+  private static long compare(Frame held, Frame other) {
+    if (held.bytes().equals(other.bytes())) {
+      return NONE;
+    }
+    if (held.count() == 1) {
+      return content(held).equals(content(other)) ? NONE : held.first();
+    }
+    long middle = held.first() + held.count() / 2;
+    long first =
+        compare(held.slice(held.first(), middle - 1), other.slice(held.first(), middle - 1));
+    return first != NONE
+        ? first
+        : compare(held.slice(middle, held.last()), other.slice(middle, held.last()));
+  }
+
+  private static ByteBuffer content(Frame entry) {
+    int from = EntryCodec.PREFIX_BYTES;
+    ByteBuffer bytes = entry.bytes();
+    return bytes.slice(from, ProofVerifier.contentEnd(bytes, 0, bytes.limit()) - from);
+  }
+}

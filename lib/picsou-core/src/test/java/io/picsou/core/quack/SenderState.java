@@ -1,0 +1,41 @@
+package io.picsou.core.quack;
+
+import io.picsou.core.cluster.Link;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.gc.SentLog;
+import io.picsou.core.picsou.Fixtures;
+import io.picsou.core.protocol.Ack;
+import io.picsou.core.protocol.LinkOptions;
+import java.util.Arrays;
+import java.util.List;
+
+/** What a sender knows, for tests of single rules: its log, where every entry is a run. */
+final class SenderState {
+  static final long[] NONE = {};
+
+  final SentLog log;
+  final ReceiverProgress[] receivers;
+  final QuackTracker quacks;
+
+  SenderState(Link link, LinkOptions options) {
+    log = new SentLog(link.sending().size(), options, 0);
+    receivers = new ReceiverProgress[link.receiving().size()];
+    Arrays.setAll(
+        receivers, id -> new ReceiverProgress(link.sending().size(), options, null, null));
+    boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
+    quacks = new QuackTracker(link.receiving(), fromMemory, true, 0, receivers, log);
+  }
+
+  /** The log goes on, each entry in a turn of its own. */
+  SenderState offer(int entries, long nowNanos) {
+    for (int i = 0; i < entries; i++) {
+      long next = log.offered() + 1;
+      log.append(Frame.of(List.of(Fixtures.entry(next))), next - 1, nowNanos);
+    }
+    return this;
+  }
+
+  void has(int receiver, long upTo, long nowNanos) {
+    quacks.onAck(receiver, new Ack(upTo, upTo, NONE), nowNanos);
+  }
+}

@@ -1,0 +1,139 @@
+package io.picsou.core.vouch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Thresholds;
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.entry.Header;
+import io.picsou.core.picsou.Fixtures;
+import io.picsou.core.protocol.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class VouchBuilderTest {
+  private final List<Message.Vouch> told = new ArrayList<>();
+  private final VouchBuilder voucher = voucher();
+
+  /** Of a single sender, which vouches for everything. */
+  private VouchBuilder voucher() {
+    return VouchBuilder.of(Fixtures.cluster("A", 1), 0, told::add);
+  }
+
+  private static Frame run(long first, long last) {
+    return Frame.of(LongStream.rangeClosed(first, last).mapToObj(Fixtures::entry).toList());
+  }
+
+  private List<Message.Run> runs() {
+    return told.stream().flatMap(vouch -> vouch.runs().stream()).toList();
+  }
+
+  @Test
+  void vouchesForAllThatItWasGivenAtOnce() {
+    voucher.add(run(1, 300), 0);
+    voucher.add(run(301, 520), 0);
+    assertThat(voucher.hasNews()).isTrue();
+    voucher.tell();
+    voucher.tell();
+
+    assertThat(voucher.hasNews()).isFalse();
+    assertThat(told).hasSize(1);
+    assertThat(runs()).extracting(Message.Run::first).containsExactly(1L, 257L, 513L);
+    assertThat(runs()).extracting(Message.Run::last).containsExactly(256L, 512L, 520L);
+  }
+
+  /** A replica that restarts in the middle of a run agrees with the others from the next one on. */
+  @Test
+  void allAgreeHoweverTheyReadTheirLogs() {
+    voucher.add(run(1, 600), 0);
+    voucher.tell();
+    List<Message.Run> others = runs();
+    told.clear();
+    VouchBuilder restarted = voucher();
+    for (long next = 100; next < 600; next += 100) {
+      restarted.add(run(next + 1, Math.min(600, next + 100)), 0);
+      restarted.tell();
+    }
+
+    assertThat(runs().get(0).first()).isEqualTo(101);
+    assertThat(runs())
+        .usingRecursiveFieldByFieldElementComparator()
+        .contains(others.get(1), others.get(2));
+  }
+
+  @Test
+  void asManySendersAsAreEnoughVouchForARunUntilReceiversAsk() {
+    Cluster senders = Fixtures.cluster("A", 4, Thresholds.byzantine(4));
+    for (int self = 0; self < 4; self++) {
+      VouchBuilder one = VouchBuilder.of(senders, self, told::add);
+      one.add(run(1, 1024), 0);
+      one.tell();
+    }
+    assertThat(runs())
+        .extracting(Message.Run::first)
+        .containsExactlyInAnyOrder(1L, 1L, 257L, 257L, 513L, 513L, 769L, 769L);
+
+    told.clear();
+    VouchBuilder asked = VouchBuilder.of(senders, 0, told::add);
+    long now = 7;
+    for (int question = 1; question < VouchingSchedule.QUESTIONS; question++) {
+      now += VouchingSchedule.AT_ONCE_NANOS;
+      asked.asked(now);
+      asked.asked(now + 1);
+    }
+    asked.add(run(1, 1024), now);
+    now += VouchingSchedule.AT_ONCE_NANOS;
+    asked.asked(now);
+    asked.add(run(1025, 2048), now);
+    asked.add(run(2049, 3072), now + VouchingSchedule.HELP_NANOS);
+    asked.tell();
+    assertThat(runs()).hasSize(2 + 4 + 2);
+  }
+
+  @Test
+  void goesOnBehindAGapAnew() {
+    voucher.add(run(1, 10), 0);
+    voucher.add(run(21, 30), 0);
+    voucher.tell();
+
+    assertThat(told).extracting(Message.Vouch::first).containsExactly(1L, 21L);
+    assertThat(told).extracting(Message.Vouch::last).containsExactly(10L, 30L);
+  }
+
+  @Test
+  void answersAQuestionAboutFewEntriesOneByOne() {
+    VouchBuilder answer = VouchBuilder.answering(new Message.Doubt(5, 7), told::add);
+    answer.add(run(5, 7), 0);
+    answer.tell();
+
+    assertThat(runs()).extracting(Message.Run::first).containsExactly(5L, 6L, 7L);
+  }
+
+  /** Other replicas may have signed the same entry. */
+  @Test
+  void commitProofsMakeNoDifferenceAndAllElseDoes() {
+    byte[] digest = digest(entry(1, "picsou.proof", 1));
+
+    assertThat(digest(entry(1, "picsou.proof", 2))).isEqualTo(digest);
+    assertThat(digest(entry(2, "picsou.proof", 1))).isNotEqualTo(digest);
+    assertThat(digest(entry(1, "another", 1))).isNotEqualTo(digest(entry(1, "another", 2)));
+    assertThat(digest(Entry.of(1, new byte[] {1}))).isNotEqualTo(digest);
+  }
+
+  private static Entry entry(int payload, String header, int value) {
+    return new Entry(
+        1,
+        null,
+        new byte[] {(byte) payload},
+        List.of(new Header(header, new byte[] {(byte) value})));
+  }
+
+  private static byte[] digest(Entry entry) {
+    RunDigest digest = new RunDigest(1);
+    digest.add(Frame.of(List.of(entry, Entry.of(2, new byte[3]))));
+    return digest.value();
+  }
+}

@@ -1,0 +1,173 @@
+package io.picsou.core.vouch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Thresholds;
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.gc.EntryStore;
+import io.picsou.core.picsou.Fixtures;
+import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Four senders and four receivers, one of each may lie. */
+class VouchTallyTest {
+  private final EntryStore store = new EntryStore(1 << 20, 1 << 20, 0);
+  private final List<String> forged = new ArrayList<>();
+  private final Link link = new Link("link", cluster("A"), cluster("B"));
+  private final VouchTally vouched = new VouchTally(link, store, 0, this::found);
+
+  private static Cluster cluster(String id) {
+    return Fixtures.cluster(id, 4, Thresholds.byzantine(4));
+  }
+
+  private static Frame run(long first, long last, int content) {
+    return Frame.of(
+        LongStream.rangeClosed(first, last)
+            .mapToObj(k -> Entry.of(k, new byte[] {(byte) content}))
+            .toList());
+  }
+
+  private void found(long first, long last) {
+    forged.add(first + "-" + last);
+  }
+
+  private void drop(long first, long last) {
+    store.drop(first, last);
+    vouched.dropped(first, last);
+  }
+
+  private void arrives(long first, long last, int content) {
+    Frame part = run(first, last, content);
+    store.add(part, null);
+    vouched.arrived(part);
+  }
+
+  private void vouches(Peer peer, long first, long last, int content) {
+    RunDigest digest = new RunDigest(first);
+    digest.add(run(first, last, content));
+    Message.Run told = new Message.Run(first, last, digest.value());
+    vouched.onVouch(peer, new Message.Vouch(List.of(told)));
+  }
+
+  @Test
+  void takesTwoToVouch() {
+    arrives(1, 8, 0);
+    vouches(Peer.sender(0), 1, 8, 0);
+    vouches(Peer.sender(0), 1, 8, 0);
+    assertThat(vouched.upTo()).isZero();
+    assertThat(vouched.isInVain(0, 8)).isTrue();
+    vouches(Peer.sender(2), 1, 8, 0);
+    assertThat(vouched.upTo()).isEqualTo(8);
+    assertThat(vouched.isInVain(0, 8)).isFalse();
+  }
+
+  @Test
+  void twoPeersAreAsGoodButASenderAndAPeerAreNot() {
+    arrives(1, 8, 0);
+    vouches(Peer.sender(0), 1, 8, 0);
+    vouches(Peer.receiver(0), 1, 8, 0);
+    assertThat(vouched.upTo()).isZero();
+    vouches(Peer.receiver(1), 1, 8, 0);
+    assertThat(vouched.upTo()).isEqualTo(8);
+  }
+
+  @Test
+  void theOrderMakesNoDifference() {
+    vouches(Peer.sender(3), 5, 8, 0);
+    vouches(Peer.sender(1), 1, 4, 0);
+    arrives(5, 8, 0);
+    vouches(Peer.sender(1), 5, 8, 0);
+    assertThat(vouched.isRight(8)).isTrue();
+    vouches(Peer.sender(3), 1, 4, 0);
+    assertThat(vouched.upTo()).isZero();
+    arrives(1, 4, 0);
+    assertThat(vouched.upTo()).isEqualTo(8);
+  }
+
+  /** As at the end of a log that grows slowly; what is delivered may be gone meanwhile. */
+  @Test
+  void aRunGoesOn() {
+    for (long last = 1; last <= 256; last++) {
+      arrives(last, last, 0);
+      vouches(Peer.sender(0), 1, last, 0);
+      vouches(Peer.sender(1), 1, last, 0);
+      assertThat(vouched.upTo()).isEqualTo(last);
+      store.vouched(last);
+      store.deliver();
+      store.release(last);
+    }
+  }
+
+  @Test
+  void aForgedRunIsFoundWhoeverVouchesForItAndTheRightOneTakesItsPlace() {
+    vouches(Peer.sender(3), 1, 8, 1);
+    arrives(1, 8, 1);
+    vouches(Peer.sender(0), 1, 8, 0);
+    assertThat(forged).isEmpty();
+    vouches(Peer.sender(1), 1, 8, 0);
+    assertThat(forged).containsExactly("1-8");
+
+    drop(1, 8);
+    arrives(1, 8, 0);
+    assertThat(vouched.upTo()).isEqualTo(8);
+  }
+
+  @Test
+  void oneByOneTheForgedEntryIsFound() {
+    arrives(1, 4, 0);
+    arrives(5, 5, 1);
+    arrives(6, 8, 0);
+    for (int honest = 0; honest < 2; honest++) {
+      vouches(Peer.sender(honest), 1, 8, 0);
+    }
+    assertThat(forged).containsExactly("1-8");
+    for (long next = 1; next <= 8; next++) {
+      vouches(Peer.sender(0), next, next, 0);
+      vouches(Peer.sender(1), next, next, 0);
+    }
+
+    assertThat(forged).containsExactly("1-8", "2-8", "5-5");
+    assertThat(vouched.upTo()).isEqualTo(4);
+    drop(5, 5);
+    arrives(5, 5, 0);
+    assertThat(vouched.upTo()).isEqualTo(8);
+  }
+
+  @Test
+  void whatIsDroppedIsComparedAnew() {
+    arrives(5, 8, 0);
+    vouches(Peer.sender(0), 5, 8, 0);
+    vouches(Peer.sender(1), 5, 8, 0);
+    drop(7, 7);
+    arrives(7, 7, 1);
+
+    assertThat(vouched.isRight(7)).isFalse();
+    assertThat(forged).containsExactly("5-8");
+  }
+
+  @Test
+  void whatALiarVouchesForIsBounded() {
+    for (long first = 1; first <= VouchTally.MAX_CLAIMS + 1; first++) {
+      vouches(Peer.sender(3), first, first, 1);
+    }
+
+    assertThat(vouched.isInVain(3, VouchTally.MAX_CLAIMS)).isTrue();
+    assertThat(vouched.isInVain(3, VouchTally.MAX_CLAIMS + 1)).isFalse();
+  }
+
+  @Test
+  void noRunIsLongerThanThoseOfHonestReplicas() {
+    vouched.onVouch(
+        Peer.sender(3),
+        new Message.Vouch(List.of(new Message.Run(1, 1 + VouchBuilder.LONGEST, new byte[32]))));
+
+    assertThat(vouched.isInVain(3, 1)).isFalse();
+  }
+}

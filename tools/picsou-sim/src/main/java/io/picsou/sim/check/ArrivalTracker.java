@@ -1,0 +1,95 @@
+package io.picsou.sim.check;
+
+import io.picsou.core.entry.Frame;
+import io.picsou.core.protocol.Envelope;
+import io.picsou.core.protocol.Message;
+import io.picsou.sim.node.CommittedLog;
+import io.picsou.sim.node.Node;
+import io.picsou.sim.node.Observer;
+import io.picsou.sim.node.ReceiverNode;
+import java.util.BitSet;
+
+/** Which entries have ever reached which receiver in its present life, as the network knows. */
+final class ArrivalTracker implements Observer {
+  private final CommittedLog log;
+  private final BitSet[] arrived;
+
+  /** The part of it that nobody has forged. */
+  private final BitSet[] committed;
+
+  /** What of that correct receivers have, together; a crash takes nothing away here. */
+  private final BitSet anywhere = new BitSet();
+
+  ArrivalTracker(CommittedLog log, int receivers) {
+    this.log = log;
+    arrived = new BitSet[receivers];
+    committed = new BitSet[receivers];
+    for (int i = 0; i < receivers; i++) {
+      arrived[i] = new BitSet();
+      committed[i] = new BitSet();
+    }
+  }
+
+  @Override
+  public void started(Node<?> node) {
+    if (node instanceof ReceiverNode receiver) {
+      BitSet own = arrived[node.peer().replica()];
+      own.clear();
+      own.set(0, (int) receiver.durable() + 1);
+      committed[node.peer().replica()].clear();
+      committed[node.peer().replica()].or(own);
+    }
+  }
+
+  @Override
+  public void received(Node<?> at, Envelope in) {
+    Frame frame = frame(in.message());
+    if (frame != null && at instanceof ReceiverNode && frame.last() < Integer.MAX_VALUE) {
+      arrived[at.peer().replica()].set((int) frame.first(), (int) frame.last() + 1);
+      if (log.willContain(frame)) {
+        committed(at, frame.first(), frame.last());
+        return;
+      }
+      for (long next = frame.first(); next <= frame.last(); next++) {
+        if (log.willContain(frame.slice(next, next))) {
+          committed(at, next, next);
+        }
+      }
+    }
+  }
+
+  private void committed(Node<?> at, long first, long last) {
+    committed[at.peer().replica()].set((int) first, (int) last + 1);
+    if (at.correct()) {
+      anywhere.set((int) first, (int) last + 1);
+    }
+  }
+
+  /** What a receiver gives up, it acknowledges as if it had arrived. */
+  @Override
+  public void skipped(ReceiverNode at, long first, long last) {
+    arrived[at.peer().replica()].set((int) first, (int) last + 1);
+    committed(at, first, last);
+  }
+
+  boolean has(int receiver, long sequence) {
+    return sequence < Integer.MAX_VALUE && arrived[receiver].get((int) sequence);
+  }
+
+  /** Everything up to here has arrived as it was committed. */
+  long prefix(int receiver) {
+    return committed[receiver].nextClearBit(1) - 1L;
+  }
+
+  /** The same of correct receivers together. */
+  long prefixAnywhere() {
+    return anywhere.nextClearBit(1) - 1L;
+  }
+
+  static Frame frame(Message message) {
+    if (message instanceof Message.Data data) {
+      return data.frame();
+    }
+    return message instanceof Message.Forward forward ? forward.frame() : null;
+  }
+}

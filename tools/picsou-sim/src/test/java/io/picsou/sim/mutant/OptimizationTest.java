@@ -1,0 +1,76 @@
+package io.picsou.sim.mutant;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.sim.figures.ThroughputScenarios;
+import net.bytebuddy.asm.Advice;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * What only makes links faster has to do so: without it, some scenario is clearly slower. Delete a
+ * rule that no scenario misses.
+ */
+@Tag("slow")
+class OptimizationTest {
+  private static final double FAST = 0.9;
+  private static final double SLOW = 0.85;
+
+  @ParameterizedTest(name = "{0}: {1}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a window that follows the delay | a liar                 | pace.CongestionWindow | bytes         | All
+          room for runs of every sender   | crashes                | pace.CongestionWindow | offered       | Nothing
+          following others behind a loss  | crashes, ten replicas  | gc.SentLog            | shown         | Nothing
+          dead paths                      | crashes                | quack.DeadPathDetector | firstAlive    | Next
+          pauses for slow receivers       | a stall beside a liar  | quack.SlowReceiverThrottle        | pauseEndNanos | Never
+          caught liars count as faulty    | a stall beside a liar  | quack.ReceiverProgress        | catchLying    | Nothing
+          patience after needless resends | slow cards             | quack.ReorderWindows  | onNeedless    | Nothing
+          less patience after losses      | crashes, small entries | quack.ReorderWindows  | lost          | Nothing
+          """)
+  void isMissed(String what, String scenario, String type, String method, String how)
+      throws Exception {
+    Class<?> advice =
+        switch (how) {
+          case "All" -> All.class;
+          case "Next" -> Next.class;
+          case "Never" -> Never.class;
+          default -> Mutants.Nothing.class;
+        };
+    Mutant off = new Mutant(what, "io.picsou.core." + type, method, advice, 0);
+    Class<?> probe = new MutantLoader(off).loadClass(ThroughputScenarios.class.getName());
+
+    double with = ThroughputScenarios.rate(scenario);
+    double without = (double) probe.getMethod("rate", String.class).invoke(null, scenario);
+
+    assertThat(with).as("with it").isGreaterThan(FAST);
+    assertThat(without).as("without it").isLessThan(SLOW * with);
+  }
+
+  static final class All {
+    @Advice.OnMethodExit
+    static void exit(
+        @Advice.Return(readOnly = false) long bytes, @Advice.FieldValue("maxBytes") long most) {
+      bytes = most;
+    }
+  }
+
+  /** No pause. */
+  static final class Never {
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false) long nanos) {
+      nanos = Long.MAX_VALUE;
+    }
+  }
+
+  /** The attempt that is asked about, dead or not. */
+  static final class Next {
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false) int attempt, @Advice.Argument(1) int from) {
+      attempt = from;
+    }
+  }
+}
