@@ -60,7 +60,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void drawsNothingUnseeded() {
+  void usesNoUnseededRandomness() {
     noClasses()
         .should()
         .callConstructor(java.util.Random.class)
@@ -73,7 +73,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void arrowsPointOneWay() {
+  void packagesAreLayered() {
     layeredArchitecture()
         .consideringOnlyDependenciesInLayers()
         .layer("strategy")

@@ -30,7 +30,7 @@ public record Campaign(List<Strategy> strategies, List<Profile> profiles) {
 
   /** The scenario that a seed stands for. */
   public Scenario scenario(long seed) {
-    return ScenarioGenerator.draw(seed, strategies, profiles);
+    return ScenarioGenerator.generate(seed, strategies, profiles);
   }
 
   /**

@@ -23,16 +23,16 @@ final class FaultInjector {
     this.events = history.events();
   }
 
-  void plan() {
+  void schedule() {
     for (Fault fault : history.scenario().faults()) {
-      plan(fault);
+      schedule(fault);
     }
     events.at(history.scenario().healAtNanos(), this::heal);
   }
 
-  private void plan(Fault fault) {
+  private void schedule(Fault fault) {
     if (fault instanceof Fault.Crash crash) {
-      plan(crash, node(crash.peer()));
+      schedule(crash, node(crash.peer()));
     } else if (fault instanceof Fault.Rollback loss) {
       ReceiverNode node = history.receivers().get(loss.peer().replica());
       events.at(loss.atNanos(), () -> node.rollBack(loss.keptPercent()));
@@ -54,11 +54,14 @@ final class FaultInjector {
       events.at(partition.untilNanos(), () -> cut(partition, false));
     } else if (fault instanceof Fault.Reconfiguration change) {
       Random random = new Random(history.scenario().seed() ^ change.atNanos());
-      history.nodes().filter(this::learns).forEach(node -> plan(change, node, random));
+      history
+          .nodes()
+          .filter(this::receivesReconfigurations)
+          .forEach(node -> schedule(change, node, random));
     }
   }
 
-  private void plan(Fault.Crash crash, Node<?> node) {
+  private void schedule(Fault.Crash crash, Node<?> node) {
     if (crash.permanent()) {
       events.at(crash.atNanos(), node::die);
     } else {
@@ -67,13 +70,13 @@ final class FaultInjector {
     }
   }
 
-  private void plan(Fault.Reconfiguration change, Node<?> node, Random random) {
+  private void schedule(Fault.Reconfiguration change, Node<?> node, Random random) {
     long at = change.atNanos() + random.nextLong(change.spreadNanos() + 1);
     events.at(at, () -> node.reconfigure(change.next()));
   }
 
   /** Whether a replica is told when the clusters change. */
-  private boolean learns(Node<?> node) {
+  private boolean receivesReconfigurations(Node<?> node) {
     return history.scenario().faults().stream()
         .noneMatch(
             fault -> fault instanceof Fault.StaleConfig && fault.victims().contains(node.peer()));

@@ -24,10 +24,10 @@ final class NodeFactory {
     this.scenario = scenario;
   }
 
-  SenderNode sender(NodeContext world, Peer peer, long seed) {
+  SenderNode sender(NodeContext context, Peer peer, long seed) {
     Random random = new Random(~seed);
     return new SenderNode(
-        world,
+        context,
         peer,
         link(peer),
         scenario.correct(peer),
@@ -35,10 +35,10 @@ final class NodeFactory {
         (link, after) -> sender(link, peer, after, random));
   }
 
-  ReceiverNode receiver(NodeContext world, Peer peer, long seed) {
+  ReceiverNode receiver(NodeContext context, Peer peer, long seed) {
     Random random = new Random(~seed);
     return new ReceiverNode(
-        world,
+        context,
         peer,
         link(peer),
         scenario.correct(peer),
@@ -50,9 +50,9 @@ final class NodeFactory {
     SenderProtocol protocol =
         scenario.setup().strategy().sender(link, peer.replica(), options(), after);
     for (Fault fault : scenario.faults()) {
-      if (fault instanceof Fault.LyingSender liar && liar.peer().equals(peer)) {
-        SenderLie lie = liar.lieOf();
-        protocol = lie.disguise(protocol, random);
+      if (fault instanceof Fault.LyingSender byzantine && byzantine.peer().equals(peer)) {
+        SenderLie lie = byzantine.lieOf();
+        protocol = lie.wrap(protocol, random);
       }
     }
     return protocol;
@@ -61,24 +61,25 @@ final class NodeFactory {
   private ReceiverProtocol receiver(Link link, Peer peer, long durable, Random random) {
     ReceiverProtocol protocol =
         scenario.setup().strategy().receiver(link, peer.replica(), options(), durable);
-    introduce(protocol);
+    greet(protocol);
     for (Fault fault : scenario.faults()) {
-      if (fault instanceof Fault.LyingReceiver liar && liar.peer().equals(peer)) {
-        ReceiverLie lie = liar.lieOf();
-        protocol = lie.disguise(protocol, options().phi(), random);
+      if (fault instanceof Fault.LyingReceiver byzantine && byzantine.peer().equals(peer)) {
+        ReceiverLie lie = byzantine.lieOf();
+        protocol = lie.wrap(protocol, options().phi(), random);
       }
     }
     return protocol;
   }
 
   /** Nobody has to vouch for entries with commit proofs; and some liars say that they cannot. */
-  private void introduce(ReceiverProtocol receiver) {
+  private void greet(ReceiverProtocol receiver) {
     for (int id = 0; id < scenario.size(Side.SENDING) && scenario.setup().proofs(); id++) {
       receiver.greeted(Peer.sender(id), false);
     }
     for (Fault fault : scenario.faults()) {
-      if (fault instanceof Fault.LyingSender liar && liar.lieOf() == SenderLie.OLD_RELEASE) {
-        receiver.greeted(liar.peer(), false);
+      if (fault instanceof Fault.LyingSender byzantine
+          && byzantine.lieOf() == SenderLie.OLD_RELEASE) {
+        receiver.greeted(byzantine.peer(), false);
       }
     }
   }

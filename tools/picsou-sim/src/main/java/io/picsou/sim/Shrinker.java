@@ -42,7 +42,7 @@ public final class Shrinker {
   private boolean round() {
     boolean smaller = fewerFaults();
     for (Function<Scenario, Scenario> step : ShrinkSteps.STEPS) {
-      while (tryOut(step.apply(smallest.scenario()))) {
+      while (tryCandidate(step.apply(smallest.scenario()))) {
         smaller = true;
       }
     }
@@ -56,7 +56,7 @@ public final class Shrinker {
       for (int from = 0; from < smallest.scenario().faults().size(); ) {
         List<Fault> rest = new ArrayList<>(smallest.scenario().faults());
         rest.subList(from, Math.min(rest.size(), from + part)).clear();
-        if (tryOut(smallest.scenario().with(rest))) {
+        if (tryCandidate(smallest.scenario().with(rest))) {
           fewer = true;
         } else {
           from += part;
@@ -70,7 +70,7 @@ public final class Shrinker {
     return runs >= MAX_RUNS || events >= MAX_EVENTS;
   }
 
-  private boolean tryOut(Scenario candidate) {
+  private boolean tryCandidate(Scenario candidate) {
     if (candidate.equals(smallest.scenario())
         || !candidate.withinThresholds()
         || candidate.cluster(Side.SENDING).size() < 1

@@ -34,10 +34,10 @@ public final class Simulation {
   private static final long MAX_EVENTS = 10_000_000;
 
   /** It may have more if it has many replicas, which report all the time while they wait. */
-  private static final long EVENTS_OF_REPLICA = 1_000_000;
+  private static final long MAX_EVENTS_PER_REPLICA = 1_000_000;
 
   /** How much longer a history goes on when everything is delivered, to see it fall silent. */
-  static final long AFTERWARDS_NANOS = 300_000_000;
+  static final long QUIESCENCE_NANOS = 300_000_000;
 
   private final Scenario scenario;
   private final EventQueue events = new EventQueue();
@@ -63,7 +63,7 @@ public final class Simulation {
             workload.entries(),
             workload.minBytes(),
             workload.maxBytes(),
-            workload.round(),
+            workload.snapshotInterval(),
             signing == null ? null : signing.prover());
     this.history = new History(scenario, events, log, new ArrayList<>(), new ArrayList<>());
     this.network =
@@ -75,7 +75,8 @@ public final class Simulation {
             scenario.size(Side.RECEIVING),
             this::arrived);
     observers.add(recorder);
-    populate(new NodeContext(events, log, network::send, observers, scenario.setup().habits()));
+    createNodes(
+        new NodeContext(events, log, network::send, observers, scenario.setup().nodeOptions()));
     this.checkers = new Checkers(history, observers);
   }
 
@@ -87,37 +88,37 @@ public final class Simulation {
   private Outcome run() {
     Outcome.Failure failure = null;
     try {
-      plan();
-      play();
+      scheduleEvents();
+      runEvents();
     } catch (Violation violation) {
       failure = failure(violation.checker(), violation.getMessage());
     } catch (RuntimeException thrown) {
-      failure = failure("Exception", thrown + " at " + place(thrown));
+      failure = failure("Exception", thrown + " at " + location(thrown));
     }
     return new Outcome(scenario, failure, recorder.hash(), totals());
   }
 
-  private void plan() {
+  private void scheduleEvents() {
     history.nodes().forEach(node -> events.at(0, node::start));
     for (Workload.Burst burst : scenario.workload().bursts()) {
       events.at(burst.atNanos(), () -> commit(burst.entries()));
     }
-    new FaultInjector(history, network).plan();
+    new FaultInjector(history, network).schedule();
   }
 
-  private void play() {
+  private void runEvents() {
     long end = scenario.healAtNanos() + checkers.limitNanos();
     boolean complete = false;
     int replicas = scenario.cluster(Side.SENDING).size() + scenario.cluster(Side.RECEIVING).size();
-    long most = Math.max(MAX_EVENTS, EVENTS_OF_REPLICA * replicas);
+    long maxEvents = Math.max(MAX_EVENTS, MAX_EVENTS_PER_REPLICA * replicas);
     while (events.nextNanos() <= end) {
-      if (events.executed() >= most) {
-        throw new Violation("Liveness", "no end after " + most + " events");
+      if (events.executed() >= maxEvents) {
+        throw new Violation("Liveness", "no end after " + maxEvents + " events");
       }
       events.step();
       if (!complete && events.nowNanos() >= scenario.healAtNanos() && checkers.complete()) {
         complete = true;
-        end = events.nowNanos() + AFTERWARDS_NANOS;
+        end = events.nowNanos() + QUIESCENCE_NANOS;
       }
     }
     events.advanceTo(end);
@@ -129,16 +130,16 @@ public final class Simulation {
     history.senders().forEach(SenderNode::committed);
   }
 
-  private void populate(NodeContext world) {
-    NodeFactory fleet = new NodeFactory(scenario);
+  private void createNodes(NodeContext context) {
+    NodeFactory factory = new NodeFactory(scenario);
     for (Side side : Side.values()) {
       for (int id = 0; id < scenario.size(side); id++) {
         Peer peer = new Peer(side, id);
         long seed = scenario.seed() * 1_000_003 + 2L * id + side.ordinal();
         if (side == Side.SENDING) {
-          history.senders().add(fleet.sender(world, peer, seed));
+          history.senders().add(factory.sender(context, peer, seed));
         } else {
-          history.receivers().add(fleet.receiver(world, peer, seed));
+          history.receivers().add(factory.receiver(context, peer, seed));
         }
       }
     }
@@ -161,8 +162,8 @@ public final class Simulation {
     for (ProofVerifier.Breach breach : result.breaches()) {
       observers.accused(at, new Evidence(in.peer(), breach.rule(), breach.sequence()));
     }
-    for (Message sound : result.sound()) {
-      at.receive(new Envelope(in.peer(), in.epochs(), sound));
+    for (Message valid : result.sound()) {
+      at.receive(new Envelope(in.peer(), in.epochs(), valid));
     }
   }
 
@@ -204,7 +205,7 @@ public final class Simulation {
         checkers.mostBytes());
   }
 
-  private static String place(RuntimeException thrown) {
+  private static String location(RuntimeException thrown) {
     StackTraceElement[] stack = thrown.getStackTrace();
     for (StackTraceElement frame : stack) {
       if (frame.getClassName().startsWith("io.picsou.")) {

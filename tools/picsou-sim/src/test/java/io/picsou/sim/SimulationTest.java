@@ -53,13 +53,13 @@ class SimulationTest {
       assertThat(words[0])
           .as("seeds of an older draw stand for nothing any more: find another, or drop it")
           .isEqualTo(Integer.toString(ScenarioGenerator.VERSION));
-      String[] place = words[1].split(":");
-      Campaign drawn =
-          place.length == 1
+      String[] parts = words[1].split(":");
+      Campaign generated =
+          parts.length == 1
               ? EVERYTHING
-              : new Campaign(List.of(Strategy.PICSOU), List.of(Profile.valueOf(place[0])));
-      long seed = Long.parseLong(place[place.length - 1]);
-      Outcome outcome = Simulation.run(drawn.scenario(seed));
+              : new Campaign(List.of(Strategy.PICSOU), List.of(Profile.valueOf(parts[0])));
+      long seed = Long.parseLong(parts[parts.length - 1]);
+      Outcome outcome = Simulation.run(generated.scenario(seed));
 
       assertThat(outcome.violation()).as(outcome.scenario()::describe).isNull();
     }
@@ -85,8 +85,8 @@ class SimulationTest {
     Scenario scenario =
         LongStream.range(1, 100)
             .mapToObj(calm::scenario)
-            .filter(drawn -> drawn.cluster(Side.SENDING).thresholds().r() == 0)
-            .filter(drawn -> drawn.cluster(Side.RECEIVING).thresholds().r() == 0)
+            .filter(generated -> generated.cluster(Side.SENDING).thresholds().r() == 0)
+            .filter(generated -> generated.cluster(Side.RECEIVING).thresholds().r() == 0)
             .findFirst()
             .orElseThrow();
     Fault forger = new Fault.LyingSender(Peer.sender(0), SenderLie.WRONG_PAYLOAD);

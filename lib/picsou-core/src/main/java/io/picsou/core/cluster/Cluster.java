@@ -45,10 +45,10 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
   }
 
   /** The stake of all replicas whose ids pass a test. */
-  public long stakeOf(IntPredicate holds) {
+  public long stakeOf(IntPredicate predicate) {
     long stake = 0;
     for (int replica = 0; replica < replicas.size(); replica++) {
-      stake += holds.test(replica) ? stake(replica) : 0;
+      stake += predicate.test(replica) ? stake(replica) : 0;
     }
     return stake;
   }
@@ -94,11 +94,11 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
             "cluster %s: replica ids must be 0 to %d, each once; found %d at position %d"
                 .formatted(id, replicas.size() - 1, replica.id(), i));
       }
-      Integer twin = replica.address().isEmpty() ? null : addresses.put(replica.address(), i);
-      if (twin != null) {
+      Integer duplicate = replica.address().isEmpty() ? null : addresses.put(replica.address(), i);
+      if (duplicate != null) {
         throw new IllegalArgumentException(
             "cluster %s: replicas %d and %d share address %s"
-                .formatted(id, twin, i, replica.address()));
+                .formatted(id, duplicate, i, replica.address()));
       }
     }
   }

@@ -52,11 +52,11 @@ public record Link(String id, Cluster sending, Cluster receiving) {
     return id + " from " + sending.id() + " to " + receiving.id();
   }
 
-  private static void requireHigherEpoch(Cluster now, Cluster next) {
-    if (!next.equals(now) && next.epoch() <= now.epoch()) {
+  private static void requireHigherEpoch(Cluster current, Cluster next) {
+    if (!next.equals(current) && next.epoch() <= current.epoch()) {
       throw new IllegalArgumentException(
           "cluster %s has epoch %d; another configuration of it needs a higher one, not %d"
-              .formatted(now.id(), now.epoch(), next.epoch()));
+              .formatted(current.id(), current.epoch(), next.epoch()));
     }
   }
 }

@@ -55,7 +55,7 @@ public final class EntryCodec {
    * @throws IllegalArgumentException if it is larger than {@link #MAX_ENTRY_BYTES}
    */
   public static byte[] encode(Entry entry) {
-    ByteBuffer out = ByteBuffer.allocate(limited(entry.sequence(), encodedBytes(entry)));
+    ByteBuffer out = ByteBuffer.allocate(checkSize(entry.sequence(), encodedBytes(entry)));
     encode(entry, out);
     return out.array();
   }
@@ -67,7 +67,7 @@ public final class EntryCodec {
    * @throws IllegalArgumentException if it is larger than {@link #MAX_ENTRY_BYTES}
    */
   public static void encode(Entry entry, ByteBuffer out) {
-    limited(entry.sequence(), encodedBytes(entry));
+    checkSize(entry.sequence(), encodedBytes(entry));
     int start = out.position();
     out.position(start + PREFIX_BYTES);
     out.putLong(entry.sequence());
@@ -79,7 +79,7 @@ public final class EntryCodec {
       out.putShort((short) name.length).put(name).putInt(lengthOrNone(header.value()));
       put(header.value(), out);
     }
-    seal(out, start);
+    writePrefix(out, start);
   }
 
   /**
@@ -90,11 +90,11 @@ public final class EntryCodec {
    */
   public static void encode(long sequence, byte[] source, int from, int length, ByteBuffer out) {
     int start = out.position();
-    limited(sequence, OVERHEAD_BYTES + (long) length);
+    checkSize(sequence, OVERHEAD_BYTES + (long) length);
     out.position(start + PREFIX_BYTES);
     out.putLong(sequence).putInt(-1).putInt(length);
     out.put(source, from, length);
-    seal(out, start);
+    writePrefix(out, start);
   }
 
   /**
@@ -186,13 +186,13 @@ public final class EntryCodec {
     int payloadLength = body.getInt(SEQUENCE_AT + 12);
     body.position(OVERHEAD_BYTES);
     try {
-      byte[] key = take(body, keyLength);
-      byte[] payload = take(body, payloadLength);
+      byte[] key = readBytes(body, keyLength);
+      byte[] payload = readBytes(body, payloadLength);
       List<Header> headers = new ArrayList<>();
       while (body.hasRemaining()) {
-        byte[] name = take(body, Short.toUnsignedInt(body.getShort()));
+        byte[] name = readBytes(body, Short.toUnsignedInt(body.getShort()));
         headers.add(
-            new Header(new String(name, StandardCharsets.UTF_8), take(body, body.getInt())));
+            new Header(new String(name, StandardCharsets.UTF_8), readBytes(body, body.getInt())));
       }
       return new Entry(sequence, key, payload, headers);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
@@ -222,7 +222,7 @@ public final class EntryCodec {
     return in.slice(at, end - at);
   }
 
-  private static byte[] take(ByteBuffer in, int length) {
+  private static byte[] readBytes(ByteBuffer in, int length) {
     if (length == -1) {
       return null;
     }
@@ -244,13 +244,13 @@ public final class EntryCodec {
     return (int) crc.getValue();
   }
 
-  private static void seal(ByteBuffer out, int start) {
+  private static void writePrefix(ByteBuffer out, int start) {
     int length = out.position() - start - PREFIX_BYTES;
     out.putInt(start, length)
         .putInt(start + CHECKSUM_AT, checksum(out, start + PREFIX_BYTES, length));
   }
 
-  private static int limited(long sequence, long bytes) {
+  private static int checkSize(long sequence, long bytes) {
     if (bytes > MAX_ENTRY_BYTES) {
       throw new IllegalArgumentException(
           "entry " + sequence + " has " + bytes + " bytes, the limit is " + MAX_ENTRY_BYTES);

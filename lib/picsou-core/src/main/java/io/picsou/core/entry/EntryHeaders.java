@@ -36,10 +36,10 @@ public final class EntryHeaders {
   /** Prefix of the entry's own headers; their values are {@link #toText encoded}. */
   public static final String OWN = "picsou.header.";
 
-  private static final char MARK = 'x';
+  private static final char TEXT_PREFIX = 'x';
 
   /** An id that every header converter gives back as the same string; others may be a boolean. */
-  private static final String SAFE = "(?!(true|false|null)$)[a-zA-Z][a-zA-Z0-9._-]*";
+  private static final String PLAIN_ID = "(?!(true|false|null)$)[a-zA-Z][a-zA-Z0-9._-]*";
 
   private EntryHeaders() {}
 
@@ -48,7 +48,7 @@ public final class EntryHeaders {
    * #RSM} alone get on with them as far as their header converter keeps the id.
    */
   public static Map<String, String> rsm(String id) {
-    return id.matches(SAFE)
+    return id.matches(PLAIN_ID)
         ? Map.of(RSM, id)
         : Map.of(RSM, id, RSM_ENCODED, toText(id.getBytes(StandardCharsets.UTF_8)));
   }
@@ -71,7 +71,7 @@ public final class EntryHeaders {
    * simple header converter from taking the text for a number.
    */
   public static String toText(byte[] value) {
-    return value == null ? MARK + "-" : MARK + HexFormat.of().formatHex(value);
+    return value == null ? TEXT_PREFIX + "-" : TEXT_PREFIX + HexFormat.of().formatHex(value);
   }
 
   /**
@@ -80,9 +80,9 @@ public final class EntryHeaders {
    * @throws IllegalArgumentException if the text is not such a value
    */
   public static byte[] fromText(String text) {
-    if (text.isEmpty() || text.charAt(0) != MARK) {
+    if (text.isEmpty() || text.charAt(0) != TEXT_PREFIX) {
       throw new IllegalArgumentException("header value '" + text + "' does not start with x");
     }
-    return text.equals(MARK + "-") ? null : HexFormat.of().parseHex(text, 1, text.length());
+    return text.equals(TEXT_PREFIX + "-") ? null : HexFormat.of().parseHex(text, 1, text.length());
   }
 }

@@ -21,14 +21,14 @@ public final class Frame {
   private final ByteBuffer bytes;
 
   /** The encoded size of each entry; so entries are found without a look at those before them. */
-  private final int each;
+  private final int entrySize;
 
   private final long digest;
 
-  private Frame(long first, int count, int each, long digest, ByteBuffer bytes) {
+  private Frame(long first, int count, int entrySize, long digest, ByteBuffer bytes) {
     this.first = first;
     this.count = count;
-    this.each = count == 1 ? bytes.limit() : each;
+    this.entrySize = count == 1 ? bytes.limit() : entrySize;
     this.digest = digest;
     this.bytes = bytes;
   }
@@ -59,16 +59,16 @@ public final class Frame {
     ByteBuffer bytes = encoded.slice();
     long first = 0;
     int count = 0;
-    int each = MIXED;
+    int entrySize = MIXED;
     long digest = UNKNOWN;
     for (int at = 0; at < bytes.limit(); count++) {
       int size = EntryCodec.verifyAt(bytes, at);
       long sequence = EntryCodec.sequenceAt(bytes, at);
       if (count == 0) {
         first = sequence;
-        each = size;
-      } else if (size != each) {
-        each = MIXED;
+        entrySize = size;
+      } else if (size != entrySize) {
+        entrySize = MIXED;
       }
       if (sequence != first + count || sequence < 1) {
         throw new CorruptEntryException(
@@ -80,7 +80,7 @@ public final class Frame {
     if (count == 0) {
       throw new CorruptEntryException("empty frame");
     }
-    return new Frame(first, count, each, digest, bytes);
+    return new Frame(first, count, entrySize, digest, bytes);
   }
 
   /**
@@ -175,8 +175,8 @@ public final class Frame {
     if (from == first && to == last()) {
       return this;
     }
-    int start = skip(0, from - first);
-    int end = to == last() ? bytes.limit() : skip(start, to - from + 1);
+    int start = offsetAfter(0, from - first);
+    int end = to == last() ? bytes.limit() : offsetAfter(start, to - from + 1);
     return part(from, to, start, end);
   }
 
@@ -202,23 +202,23 @@ public final class Frame {
    * Cuts this frame where the key of its entries changes; the pieces share the bytes.
    *
    * @param keys asked for every entry, or for one of each piece if all have the same size
-   * @param alike how many entries of its size have the same key, from this one on; at least 1
+   * @param runLengths how many entries of its size have the same key, from this one on; at least 1
    */
-  public void cut(OfEntry keys, OfEntry alike, Pieces pieces) {
-    if (each == MIXED) {
-      walk(keys, pieces);
+  public void cut(OfEntry keys, OfEntry runLengths, Pieces pieces) {
+    if (entrySize == MIXED) {
+      cutMixedSizes(keys, pieces);
       return;
     }
     for (int done = 0; done < count; ) {
       long from = first + done;
-      int taken = (int) Math.min(count - done, alike.of(from, each));
-      pieces.take(slice(from, from + taken - 1), keys.of(from, each));
+      int taken = (int) Math.min(count - done, runLengths.of(from, entrySize));
+      pieces.take(slice(from, from + taken - 1), keys.of(from, entrySize));
       done += taken;
     }
   }
 
   /** In one walk over the entries' lengths. */
-  private void walk(OfEntry keys, Pieces pieces) {
+  private void cutMixedSizes(OfEntry keys, Pieces pieces) {
     int start = 0;
     long from = first;
     long key = keys.of(first, sizeAt(0));
@@ -249,7 +249,8 @@ public final class Frame {
   Frame part(long from, long to, int start, int end) {
     return from == first && to == last()
         ? this
-        : new Frame(from, (int) (to - from + 1), each, UNKNOWN, bytes.slice(start, end - start));
+        : new Frame(
+            from, (int) (to - from + 1), entrySize, UNKNOWN, bytes.slice(start, end - start));
   }
 
   /**
@@ -266,12 +267,12 @@ public final class Frame {
 
   /** The encoded size of the entry at an offset of {@link #bytes}, where there must be one. */
   public int sizeAt(int offset) {
-    return each == MIXED ? EntryCodec.sizeAt(bytes, offset) : each;
+    return entrySize == MIXED ? EntryCodec.sizeAt(bytes, offset) : entrySize;
   }
 
-  private int skip(int from, long entries) {
-    if (each != MIXED) {
-      return from + (int) entries * each;
+  private int offsetAfter(int from, long entries) {
+    if (entrySize != MIXED) {
+      return from + (int) entries * entrySize;
     }
     int at = from;
     for (long i = 0; i < entries; i++) {

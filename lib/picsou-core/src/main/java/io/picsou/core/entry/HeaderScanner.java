@@ -8,7 +8,7 @@ final class HeaderScanner {
   private static final int KEY_LENGTH_AT = 16;
 
   /** Bytes of a header's two lengths. */
-  private static final int LENGTHS = 6;
+  private static final int LENGTH_FIELDS_BYTES = 6;
 
   private static final int NONE = -1;
 
@@ -18,9 +18,9 @@ final class HeaderScanner {
   static int last(ByteBuffer in, int offset, int size) {
     long last = NONE;
     long next = first(in, offset);
-    while (next + LENGTHS <= size) {
+    while (next + LENGTH_FIELDS_BYTES <= size) {
       last = next;
-      next = behind(in, offset, size, next);
+      next = nextHeader(in, offset, size, next);
     }
     return last >= 0 && next == size ? offset + (int) last : NONE;
   }
@@ -28,11 +28,11 @@ final class HeaderScanner {
   /** Whether an entry has a header of a name in ASCII. */
   static boolean has(ByteBuffer in, int offset, int size, String name) {
     long next = first(in, offset);
-    while (next + LENGTHS <= size) {
+    while (next + LENGTH_FIELDS_BYTES <= size) {
       if (isNamed(in, offset + (int) next, offset + size, name)) {
         return true;
       }
-      next = behind(in, offset, size, next);
+      next = nextHeader(in, offset, size, next);
     }
     return false;
   }
@@ -41,7 +41,7 @@ final class HeaderScanner {
   static boolean isNamed(ByteBuffer in, int header, int end, String name) {
     boolean same =
         Short.toUnsignedInt(in.getShort(header)) == name.length()
-            && header + LENGTHS + name.length() <= end;
+            && header + LENGTH_FIELDS_BYTES + name.length() <= end;
     for (int i = 0; same && i < name.length(); i++) {
       same = in.get(header + 2 + i) == name.charAt(i);
     }
@@ -55,7 +55,7 @@ final class HeaderScanner {
   }
 
   /** Where the next header would start; behind the entry if this one is malformed. */
-  private static long behind(ByteBuffer in, int offset, int size, long header) {
+  private static long nextHeader(ByteBuffer in, int offset, int size, long header) {
     long valueAt = header + 2 + Short.toUnsignedInt(in.getShort(offset + (int) header));
     return valueAt + 4 > size
         ? Long.MAX_VALUE / 2

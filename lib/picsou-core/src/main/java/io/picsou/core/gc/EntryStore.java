@@ -24,10 +24,10 @@ public final class EntryStore {
   private final TreeMap<Long, Frame> retained = new TreeMap<>();
 
   /** Which replica brought each frame that waits, by its first entry; null if nobody asks. */
-  private final Map<Long, Peer> bringers = new HashMap<>();
+  private final Map<Long, Peer> origins = new HashMap<>();
 
   /** Where each unbroken run of arrived entries starts and ends. The first run starts at 0. */
-  private final TreeMap<Long, Long> runs = new TreeMap<>();
+  private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
   private long delivered;
 
@@ -35,7 +35,7 @@ public final class EntryStore {
   private long arrived;
 
   /** Others vouch for everything up to here, or nobody has to. */
-  private long vouched = Long.MAX_VALUE;
+  private long vouchedUpTo = Long.MAX_VALUE;
 
   private long waitingBytes;
   private long retainedBytes;
@@ -45,7 +45,7 @@ public final class EntryStore {
     this.windowBytes = windowBytes;
     this.retentionBytes = retentionBytes;
     this.delivered = delivered;
-    put(0, delivered);
+    putRange(0, delivered);
   }
 
   /** The parts of a frame that are not held yet, in order; usually all of it or nothing. */
@@ -62,19 +62,19 @@ public final class EntryStore {
   /**
    * Stores a part that is not held yet.
    *
-   * @param from as {@link #bringer} tells it; may be null
+   * @param from as {@link #origin} tells it; may be null
    * @return false if the window is full; the next entry to deliver always fits
    */
   public boolean add(Frame part, Peer from) {
-    boolean next = part.first() == delivered + 1;
-    if (!next && waitingBytes + part.sizeBytes() > room(part)) {
+    boolean isNext = part.first() == delivered + 1;
+    if (!isNext && waitingBytes + part.sizeBytes() > capacityFor(part)) {
       return false;
     }
     waiting.put(part.first(), part);
-    bringers.put(part.first(), from);
+    origins.put(part.first(), from);
     entryBytes = part.sizeBytes() / part.count();
     waitingBytes += part.sizeBytes();
-    arrive(part.first(), part.last());
+    addRange(part.first(), part.last());
     return true;
   }
 
@@ -82,37 +82,37 @@ public final class EntryStore {
    * What lies within the window fits with all that is missing before it. Half of the window is left
    * for that by what lies beyond, or who was left behind could not catch up.
    */
-  private long room(Frame part) {
-    boolean within = part.last() - arrived() <= windowBytes / entryBytes;
-    return within ? windowBytes : windowBytes / 2;
+  private long capacityFor(Frame part) {
+    boolean withinWindow = part.last() - arrived() <= windowBytes / entryBytes;
+    return withinWindow ? windowBytes : windowBytes / 2;
   }
 
   /** Makes one run of entries and all runs that touch or overlap them. */
-  private void arrive(long first, long last) {
+  private void addRange(long first, long last) {
     long from = first;
     long to = last;
-    for (Map.Entry<Long, Long> run = runs.floorEntry(last + 1);
-        run != null && run.getValue() >= first - 1;
-        run = runs.floorEntry(last + 1)) {
-      runs.remove(run.getKey());
-      from = Math.min(from, run.getKey());
-      to = Math.max(to, run.getValue());
+    for (Map.Entry<Long, Long> range = ranges.floorEntry(last + 1);
+        range != null && range.getValue() >= first - 1;
+        range = ranges.floorEntry(last + 1)) {
+      ranges.remove(range.getKey());
+      from = Math.min(from, range.getKey());
+      to = Math.max(to, range.getValue());
     }
-    put(from, to);
+    putRange(from, to);
   }
 
-  private void put(long first, long last) {
-    runs.put(first, last);
+  private void putRange(long first, long last) {
+    ranges.put(first, last);
     arrived = first == 0 ? last : arrived;
   }
 
   /** The next run in order that was vouched for, or null. */
   public Frame deliver() {
-    Frame next = vouched <= delivered ? null : waiting.remove(delivered + 1);
+    Frame next = vouchedUpTo <= delivered ? null : waiting.remove(delivered + 1);
     if (next != null) {
-      long last = Math.min(next.last(), vouched);
+      long last = Math.min(next.last(), vouchedUpTo);
       waitingBytes -= next.sizeBytes();
-      keep(next, last + 1, next.last(), bringers.remove(next.first()));
+      putWaiting(next, last + 1, next.last(), origins.remove(next.first()));
       next = next.slice(next.first(), last);
       delivered = last;
       retained.put(next.first(), next);
@@ -123,71 +123,71 @@ public final class EntryStore {
 
   /** Delivers from a sequence on; what is missing before it is given up. */
   public void skipTo(long next) {
-    take(delivered + 1, next - 1);
+    removeWaiting(delivered + 1, next - 1);
     delivered = next - 1;
-    vouched = Math.max(vouched, delivered);
-    arrive(0, delivered);
+    vouchedUpTo = Math.max(vouchedUpTo, delivered);
+    addRange(0, delivered);
   }
 
   /**
    * Others vouch for the entries up to this one: the store holds and delivers only these. Returns
    * whether they are more than before.
    */
-  public boolean vouched(long upTo) {
-    boolean more = upTo > vouched;
-    vouched = upTo;
-    return more;
+  public boolean setVouchedUpTo(long upTo) {
+    boolean advanced = upTo > vouchedUpTo;
+    vouchedUpTo = upTo;
+    return advanced;
   }
 
   /** Forgets entries that are not delivered, as if they had never come; both ends included. */
   public void drop(long first, long last) {
-    take(first, last);
-    for (Map.Entry<Long, Long> run = runs.floorEntry(last);
-        run != null && run.getValue() >= first;
-        run = runs.floorEntry(last)) {
-      runs.remove(run.getKey());
-      if (run.getKey() < first) {
-        put(run.getKey(), first - 1);
+    removeWaiting(first, last);
+    for (Map.Entry<Long, Long> range = ranges.floorEntry(last);
+        range != null && range.getValue() >= first;
+        range = ranges.floorEntry(last)) {
+      ranges.remove(range.getKey());
+      if (range.getKey() < first) {
+        putRange(range.getKey(), first - 1);
       }
-      if (run.getValue() > last) {
-        put(last + 1, run.getValue());
+      if (range.getValue() > last) {
+        putRange(last + 1, range.getValue());
       }
     }
   }
 
   /** Takes entries out of those that wait; both ends included. */
-  private void take(long first, long last) {
+  private void removeWaiting(long first, long last) {
     for (Map.Entry<Long, Frame> next = waiting.floorEntry(last);
         next != null && next.getValue().last() >= first;
         next = waiting.floorEntry(last)) {
       Frame frame = waiting.remove(next.getKey());
-      Peer bringer = bringers.remove(frame.first());
+      Peer origin = origins.remove(frame.first());
       waitingBytes -= frame.sizeBytes();
-      keep(frame, frame.first(), first - 1, bringer);
-      keep(frame, last + 1, frame.last(), bringer);
+      putWaiting(frame, frame.first(), first - 1, origin);
+      putWaiting(frame, last + 1, frame.last(), origin);
     }
   }
 
-  private void keep(Frame frame, long from, long to, Peer bringer) {
+  private void putWaiting(Frame frame, long from, long to, Peer origin) {
     if (from <= to) {
       Frame part = frame.slice(from, to);
       waiting.put(from, part);
-      bringers.put(from, bringer);
+      origins.put(from, origin);
       waitingBytes += part.sizeBytes();
     }
   }
 
   /** The replica that brought all of some entries that wait; null if there is none. */
-  public Peer bringer(long first, long last) {
-    Peer bringer = null;
+  public Peer origin(long first, long last) {
+    Peer origin = null;
     for (Frame part : parts(first, last, Long.MAX_VALUE)) {
-      Peer next = bringers.get(waiting.floorKey(part.first()));
-      if (bringer != null && !bringer.equals(next)) {
+      Peer next = origins.get(waiting.floorKey(part.first()));
+      if (origin != null && !origin.equals(next)) {
         return null;
       }
-      bringer = next;
+      origin = next;
     }
-    return nextMissing(first) > last ? bringer : null;
+    return nextMissing(first) > last ? origin : null;
   }
 
   public long delivered() {
@@ -205,13 +205,13 @@ public final class EntryStore {
   }
 
   /** Everything behind this sequence that was delivered is retained. */
-  public long retainedBehind() {
+  public long retainedAfter() {
     return retained.isEmpty() ? delivered : retained.firstKey() - 1;
   }
 
   /** Everything up to here has arrived, and was vouched for. */
   public long held() {
-    return Math.min(arrived(), vouched);
+    return Math.min(arrived(), vouchedUpTo);
   }
 
   /** Everything up to here has arrived. */
@@ -221,7 +221,7 @@ public final class EntryStore {
 
   /** The highest sequence that has arrived. */
   public long highest() {
-    return runs.lastEntry().getValue();
+    return ranges.lastEntry().getValue();
   }
 
   /** Lets delivered entries go that no peer needs from here, or that exceed the retention. */
@@ -261,13 +261,13 @@ public final class EntryStore {
 
   /** The end of the gap that starts right behind a sequence that is held, at most {@code limit}. */
   public long gapEnd(long from, long limit) {
-    Long next = runs.ceilingKey(from);
+    Long next = ranges.ceilingKey(from);
     return next == null ? limit : Math.min(limit, next - 1);
   }
 
   /** The first sequence from here on that is not held. */
   public long nextMissing(long from) {
-    return Math.max(from, runs.floorEntry(from).getValue() + 1);
+    return Math.max(from, ranges.floorEntry(from).getValue() + 1);
   }
 
   /**
@@ -280,10 +280,10 @@ public final class EntryStore {
       return NO_BITS;
     }
     BitSet bits = new BitSet((int) (limit - held));
-    for (Map.Entry<Long, Long> run : runs.headMap(limit, true).entrySet()) {
-      if (run.getValue() > held) {
-        long from = Math.max(run.getKey(), held + 1);
-        bits.set((int) (from - held - 1), (int) (Math.min(run.getValue(), limit) - held));
+    for (Map.Entry<Long, Long> range : ranges.headMap(limit, true).entrySet()) {
+      if (range.getValue() > held) {
+        long from = Math.max(range.getKey(), held + 1);
+        bits.set((int) (from - held - 1), (int) (Math.min(range.getValue(), limit) - held));
       }
     }
     return bits.toLongArray();

@@ -14,15 +14,15 @@ public final class LogGaps {
   static final int MAX_STARTS = 1 << 10;
 
   /** The most entries that are remembered as gone. */
-  static final int MAX_GONE = 1 << 8;
+  static final int MAX_UNAVAILABLE = 1 << 8;
 
   private final TreeSet<Long> starts = new TreeSet<>();
-  private final TreeSet<Long> gone = new TreeSet<>();
+  private final TreeSet<Long> unavailable = new TreeSet<>();
 
   /** The last gap in the sender's own log, both ends included. */
-  private long first = 1;
+  private long gapFirst = 1;
 
-  private long last;
+  private long gapLast;
 
   /**
    * Takes in the next run of the log.
@@ -31,24 +31,24 @@ public final class LogGaps {
    * @return whether there is a gap before it
    * @throws IllegalArgumentException if there is one and the run does not begin with a start
    */
-  public boolean isBefore(Frame run, long offered) {
+  public boolean onOffered(Frame run, long offered) {
     boolean start = run.isStart();
     if (start) {
-      add(run.first());
+      addStart(run.first());
     }
     if (run.first() <= offered + 1 || !start) {
       return false; // the log itself refuses what does not belong there
     }
-    first = offered + 1;
-    last = run.first() - 1;
+    gapFirst = offered + 1;
+    gapLast = run.first() - 1;
     return true;
   }
 
   /** Learns starts from entries that were read again; a sender that restarted knew none of them. */
-  public void read(Frame run) {
+  public void learnStarts(Frame run) {
     for (Frame part : Frames.parts(run, Integer.MAX_VALUE)) {
       if (part.isStart()) {
-        add(part.first());
+        addStart(part.first());
       }
     }
   }
@@ -56,22 +56,22 @@ public final class LogGaps {
   /**
    * An entry that a receiver wanted is gone from the log.
    *
-   * @param behind the starts behind it that are still there, in order; at least the first
+   * @param laterStarts the starts behind it that are still there, in order; at least the first
    */
-  public void gone(long sequence, long[] behind) {
-    gone.add(sequence);
-    if (gone.size() > MAX_GONE) {
-      gone.pollFirst();
+  public void onUnavailable(long sequence, long[] laterStarts) {
+    unavailable.add(sequence);
+    if (unavailable.size() > MAX_UNAVAILABLE) {
+      unavailable.pollFirst();
     }
-    if (behind.length > 0 && behind[0] > sequence) {
-      starts.subSet(sequence, behind[0]).clear();
+    if (laterStarts.length > 0 && laterStarts[0] > sequence) {
+      starts.subSet(sequence, laterStarts[0]).clear();
     }
-    for (long start : behind) {
-      add(start);
+    for (long start : laterStarts) {
+      addStart(start);
     }
   }
 
-  private void add(long start) {
+  private void addStart(long start) {
     starts.add(start);
     if (starts.size() > MAX_STARTS) {
       starts.pollFirst();
@@ -79,17 +79,17 @@ public final class LogGaps {
   }
 
   /** Whether an entry is known to be gone. */
-  public boolean have(long sequence) {
-    return (sequence >= first && sequence <= last) || gone.contains(sequence);
+  public boolean isUnavailable(long sequence) {
+    return (sequence >= gapFirst && sequence <= gapLast) || unavailable.contains(sequence);
   }
 
   /** How far receivers can have gone if the log ends at a sequence: over the gap behind it, too. */
-  public long end(long offered) {
-    return Math.max(offered, last);
+  public long highestReachable(long offered) {
+    return Math.max(offered, gapLast);
   }
 
   /** The known starts behind an entry, in order. */
-  public long[] startsBehind(long sequence) {
+  public long[] startsAfter(long sequence) {
     return starts.tailSet(sequence, false).stream().mapToLong(Long::longValue).toArray();
   }
 }

@@ -17,10 +17,10 @@ public final class SentLog {
   /**
    * Entries that were offered together and belong to one turn.
    *
-   * @param turn as the schedule counts turns; of no meaning to this class
+   * @param stripe as the schedule counts turns; of no meaning to this class
    * @param bytesBefore how many bytes were offered before it
    */
-  public record Run(Frame frame, long turn, long offeredAtNanos, long bytesBefore) {}
+  public record Run(Frame frame, long stripe, long offeredAtNanos, long bytesBefore) {}
 
   private final CongestionWindow window;
   private final long maxBytes;
@@ -39,7 +39,7 @@ public final class SentLog {
   private long lostEndBytes;
 
   /** Other senders have visibly gone this far. */
-  private long shown;
+  private long othersSentUpTo;
 
   private long unquackedBytes;
   private long retainedBytes;
@@ -75,17 +75,17 @@ public final class SentLog {
     if (lostUpTo <= released) {
       return unquackedBytes + bytes <= window.bytes();
     }
-    return next.first() <= shown || offeredBytes - lostEndBytes + bytes <= window.bytes();
+    return next.first() <= othersSentUpTo || offeredBytes - lostEndBytes + bytes <= window.bytes();
   }
 
   /** Takes what comes next, whether it fits or not. */
-  public Run append(Frame frame, long turn, long nowNanos) {
-    Run run = new Run(frame, turn, nowNanos, offeredBytes);
+  public Run append(Frame frame, long stripe, long nowNanos) {
+    Run run = new Run(frame, stripe, nowNanos, offeredBytes);
     runs.put(frame.first(), run);
     offered = frame.last();
     offeredBytes += frame.sizeBytes();
     unquackedBytes += frame.sizeBytes();
-    window.offered(frame.sizeBytes());
+    window.onOffered(frame.sizeBytes());
     return run;
   }
 
@@ -138,12 +138,12 @@ public final class SentLog {
    * An honest receiver has an entry, so other senders have gone that far. Behind a loss this sender
    * follows them, or it looks dead.
    */
-  public void shown(long upTo) {
-    shown = upTo;
+  public void setOthersSentUpTo(long upTo) {
+    othersSentUpTo = upTo;
   }
 
   /** A run, or a part of it, was lost. */
-  public void lost(Run run) {
+  public void onLost(Run run) {
     if (run.frame().last() > lostUpTo) {
       lostUpTo = run.frame().last();
       lostEndBytes = run.bytesBefore() + run.frame().sizeBytes();
@@ -168,7 +168,7 @@ public final class SentLog {
       released = run.frame().last();
       unquackedBytes -= run.frame().sizeBytes();
       retainedBytes += run.frame().sizeBytes();
-      window.quacked(run.frame().sizeBytes(), run.offeredAtNanos(), nowNanos);
+      window.onQuacked(run.frame().sizeBytes(), run.offeredAtNanos(), nowNanos);
     }
     while (retainedBytes > 0) {
       Frame oldest = runs.firstEntry().getValue().frame();

@@ -23,24 +23,24 @@ public abstract class AbstractProtocol implements Protocol {
   protected final ArrayDeque<Envelope> out = new ArrayDeque<>();
 
   protected Link link;
-  private final Peer me;
+  private final Peer selfPeer;
   private final ArrayDeque<Evidence> evidence = new ArrayDeque<>();
   private Epochs epochs;
   private EpochCounters otherEpochs = EpochCounters.ZERO;
 
-  protected AbstractProtocol(Link link, Peer me) {
+  protected AbstractProtocol(Link link, Peer selfPeer) {
     this.link = link;
-    this.me = me;
-    this.self = me.replica();
+    this.selfPeer = selfPeer;
+    this.self = selfPeer.replica();
     this.epochs = Epochs.of(link);
   }
 
   /** Takes the next configuration over, and drops messages that were not polled. */
-  protected final void follow(Link next) {
+  protected final void switchConfiguration(Link next) {
     link.requireSuccessor(next);
-    Cluster cluster = cluster(next, me.side());
+    Cluster cluster = cluster(next, selfPeer.side());
     if (self >= cluster.size()) {
-      throw new IllegalArgumentException(me + " is no member of epoch " + cluster.epoch());
+      throw new IllegalArgumentException(selfPeer + " is no member of epoch " + cluster.epoch());
     }
     link = next;
     epochs = Epochs.of(next);
@@ -52,10 +52,10 @@ public abstract class AbstractProtocol implements Protocol {
     Peer peer = envelope.peer();
     if (!envelope.epochs().equals(epochs)) {
       otherEpochs = otherEpochs.plus(envelope.epochs(), epochs);
-    } else if (peer.equals(me)
+    } else if (peer.equals(selfPeer)
         || peer.replica() >= cluster(link, peer.side()).size()
-        || !take(peer, envelope.message(), nowNanos)) {
-      accuse(peer, Evidence.Rule.WRONG_ROLE, 0);
+        || !onMessage(peer, envelope.message(), nowNanos)) {
+      recordEvidence(peer, Evidence.Rule.WRONG_ROLE, 0);
     }
   }
 
@@ -65,14 +65,14 @@ public abstract class AbstractProtocol implements Protocol {
   }
 
   /** Takes in what a member of this epoch sent; false for a message that its role does not send. */
-  protected abstract boolean take(Peer peer, Message message, long nowNanos);
+  protected abstract boolean onMessage(Peer peer, Message message, long nowNanos);
 
   protected final void transmit(Peer peer, Message message) {
     out.add(new Envelope(peer, epochs, message));
   }
 
   /** Notes that a peer broke a rule. */
-  protected final void accuse(Peer peer, Evidence.Rule rule, long sequence) {
+  protected final void recordEvidence(Peer peer, Evidence.Rule rule, long sequence) {
     if (evidence.size() < EVIDENCE_LIMIT) {
       evidence.add(new Evidence(peer, rule, sequence));
     }

@@ -44,20 +44,20 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
   }
 
   /** Acknowledges to others at the configured pace. */
-  protected static AckPacer pacer(int others, long intervalNanos, LinkOptions options) {
+  protected static AckPacer pacer(int targets, long intervalNanos, LinkOptions options) {
     long refresh =
         Math.max(options.ackInterval().toNanos(), options.minReorderWindow().toNanos() / 2);
-    return new AckPacer(others, intervalNanos, refresh);
+    return new AckPacer(targets, intervalNanos, refresh);
   }
 
   /** Does what is due; returns when something will be due again. */
-  protected abstract long work(long nowNanos);
+  protected abstract long runTimers(long nowNanos);
 
   /** This receiver has more than it acknowledged last. */
-  protected abstract void changed();
+  protected abstract void onStateChanged();
 
   /** Everything after this sequence is retained for peers, as far as there is room. */
-  protected abstract long needed();
+  protected abstract long retainAfter();
 
   @Override
   public final void handle(Envelope envelope, long nowNanos) {
@@ -67,7 +67,7 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
 
   @Override
   public final void tick(long nowNanos) {
-    deadlineNanos = work(nowNanos);
+    deadlineNanos = runTimers(nowNanos);
   }
 
   @Override
@@ -79,7 +79,7 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
   public Frame deliver() {
     Frame next = store.deliver();
     if (next != null) {
-      store.release(needed());
+      store.release(retainAfter());
     }
     return next;
   }
@@ -97,7 +97,7 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
     }
     if (sequence > durable) {
       durable = sequence;
-      changed();
+      onStateChanged();
     }
     tick(nowNanos);
   }
@@ -113,7 +113,7 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
   protected final boolean store(Frame part, Peer from) {
     boolean stored = store.add(part, from);
     if (stored) {
-      changed();
+      onStateChanged();
     } else {
       dropped += part.count();
     }
@@ -121,15 +121,15 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
   }
 
   /** Whether all that has arrived in order is delivered and durable. */
-  protected final boolean isSettled() {
+  protected final boolean isFullyDurable() {
     return durable == store.held();
   }
 
   /** Gives up what is missing before an entry, and goes on there. */
-  protected final void goOnAt(long sequence) {
+  protected final void skipTo(long sequence) {
     store.skipTo(sequence);
     durable = sequence - 1;
-    changed();
+    onStateChanged();
   }
 
   /** What this receiver has. */

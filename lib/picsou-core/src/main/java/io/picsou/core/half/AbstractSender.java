@@ -34,11 +34,11 @@ public abstract class AbstractSender extends AbstractProtocol implements SenderP
   /** Asks a receiver for an acknowledgment. */
   protected final void probe(int receiver) {
     probesSent++;
-    transmit(Peer.receiver(receiver), question(receiver));
+    transmit(Peer.receiver(receiver), probeFor(receiver));
   }
 
   /** What a probe says. */
-  protected Message.Probe question(int receiver) {
+  protected Message.Probe probeFor(int receiver) {
     return new Message.Probe(quacked(), offered());
   }
 

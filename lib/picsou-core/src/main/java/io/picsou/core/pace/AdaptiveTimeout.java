@@ -9,7 +9,7 @@ package io.picsou.core.pace;
  */
 public final class AdaptiveTimeout {
   /** After how many windows without needless resends it is halved. */
-  static final int CALM_WINDOWS = 256;
+  static final int DECAY_PERIODS = 256;
 
   private final long minNanos;
   private final long maxNanos;
@@ -36,7 +36,7 @@ public final class AdaptiveTimeout {
   /**
    * Help was given for entries that were only late. Counts once per window: they come in crowds.
    */
-  public void needless(long nowNanos) {
+  public void onSpurious(long nowNanos) {
     quietSinceNanos = nowNanos;
     if (!raised || nowNanos - raisedAtNanos >= nanos) {
       raised = true;
@@ -46,8 +46,8 @@ public final class AdaptiveTimeout {
   }
 
   /** Time has passed. */
-  public void settle(long nowNanos) {
-    if (nanos > minNanos && nowNanos - quietSinceNanos >= CALM_WINDOWS * nanos) {
+  public void decay(long nowNanos) {
+    if (nanos > minNanos && nowNanos - quietSinceNanos >= DECAY_PERIODS * nanos) {
       quietSinceNanos = nowNanos;
       nanos = Math.max(minNanos, nanos / 2);
     }

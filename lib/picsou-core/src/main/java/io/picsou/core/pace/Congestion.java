@@ -19,7 +19,7 @@ public final class Congestion {
 
   private final long capacityBytes;
   private long sinceNanos = NEVER;
-  private long takenSince;
+  private long drainedSinceBytes;
 
   /**
    * @param capacityBytes of the peer's queue
@@ -32,14 +32,14 @@ public final class Congestion {
    * To be called again and again while {@link #lasts}.
    *
    * @param congested whether too much waits
-   * @param takenBytes what has left the queue since the last call
+   * @param drainedBytes what has left the queue since the last call
    */
-  public void observe(boolean congested, long takenBytes, long nowNanos) {
-    takenSince += takenBytes;
+  public void observe(boolean congested, long drainedBytes, long nowNanos) {
+    drainedSinceBytes += drainedBytes;
     if (congested && sinceNanos == NEVER) {
       sinceNanos = nowNanos;
-      takenSince = 0;
-    } else if (!congested && takenSince >= capacityBytes / STEPS) {
+      drainedSinceBytes = 0;
+    } else if (!congested && drainedSinceBytes >= capacityBytes / STEPS) {
       sinceNanos = NEVER;
     }
   }

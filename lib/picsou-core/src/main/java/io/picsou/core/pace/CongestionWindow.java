@@ -13,25 +13,25 @@ public final class CongestionWindow {
   static final long FLOOR_BYTES = 1 << 20;
 
   /** The window changes by this part of the bytes that are QUACKed. */
-  static final int PART = 4;
+  static final int CHANGE_DIVISOR = 4;
 
   /** Entries are in time within so many acknowledgment rounds and so many path delays. */
-  static final int ROOM = 4;
+  static final int DELAY_FACTOR = 4;
 
   /** So many rounds count even if they take longer than the reordering window. */
-  static final int LEAST_ROUNDS = 2;
+  static final int MIN_ROUNDS = 2;
 
   /** How often the path delay is measured anew: the path may have become longer. */
   static final long PERIOD_NANOS = 10_000_000_000L;
 
   /** The window has room for so many runs of every sender, or receivers sit idle. */
-  static final int RUNS = 3;
+  static final int RUNS_PER_SENDER = 3;
 
   /** Such runs take at most this part of the configured window. */
-  static final int RUNS_PART = 2;
+  static final int RUNS_DIVISOR = 2;
 
   /** The usual size of a run is an average of about so many. */
-  static final int USUAL_OF = 16;
+  static final int AVERAGED_RUNS = 16;
 
   private static final long UNKNOWN = Long.MAX_VALUE;
 
@@ -46,9 +46,9 @@ public final class CongestionWindow {
   /** What the window has beyond its floor. */
   private long grownBytes;
 
-  private double usualRunBytes;
-  private long leastNanos = UNKNOWN;
-  private long leastBeforeNanos = UNKNOWN;
+  private double averageRunBytes;
+  private long minDelayNanos = UNKNOWN;
+  private long previousMinDelayNanos = UNKNOWN;
   private boolean started;
   private long periodEndNanos;
 
@@ -61,40 +61,42 @@ public final class CongestionWindow {
     this.roundNanos = senders * options.ackInterval().toNanos();
     long reorderNanos = options.minReorderWindow().toNanos();
     this.roundsNanos =
-        Math.max(LEAST_ROUNDS * roundNanos, Math.min(ROOM * roundNanos, reorderNanos));
+        Math.max(MIN_ROUNDS * roundNanos, Math.min(DELAY_FACTOR * roundNanos, reorderNanos));
   }
 
   /** The window now. */
   public long bytes() {
-    long runs = (long) Math.min(maxBytes / RUNS_PART, RUNS * senders * usualRunBytes);
+    long runs =
+        (long) Math.min(maxBytes / RUNS_DIVISOR, RUNS_PER_SENDER * senders * averageRunBytes);
     return Math.min(maxBytes, Math.max(runs, FLOOR_BYTES + grownBytes));
   }
 
   /** Entries were offered together. */
-  public void offered(long bytes) {
-    usualRunBytes = usualRunBytes == 0 ? bytes : usualRunBytes + (bytes - usualRunBytes) / USUAL_OF;
+  public void onOffered(long bytes) {
+    averageRunBytes =
+        averageRunBytes == 0 ? bytes : averageRunBytes + (bytes - averageRunBytes) / AVERAGED_RUNS;
   }
 
   /** Entries that were offered together are QUACKed. */
-  public void quacked(long bytes, long offeredAtNanos, long nowNanos) {
+  public void onQuacked(long bytes, long offeredAtNanos, long nowNanos) {
     long delayNanos = nowNanos - offeredAtNanos;
     if (!started || nowNanos - periodEndNanos >= 0) {
       started = true;
       periodEndNanos = nowNanos + PERIOD_NANOS;
-      leastBeforeNanos = leastNanos;
-      leastNanos = UNKNOWN;
+      previousMinDelayNanos = minDelayNanos;
+      minDelayNanos = UNKNOWN;
     }
-    if (2 * bytes >= usualRunBytes) { // a short run would make whole turns look late
-      leastNanos = Math.min(leastNanos, delayNanos);
+    if (2 * bytes >= averageRunBytes) { // a short run would make whole turns look late
+      minDelayNanos = Math.min(minDelayNanos, delayNanos);
     }
-    long change = (delayNanos <= allowedNanos() ? bytes : -bytes) / PART;
+    long change = (delayNanos <= allowedNanos() ? bytes : -bytes) / CHANGE_DIVISOR;
     grownBytes = Math.max(0, Math.min(maxBytes, grownBytes + change));
   }
 
   /** Entries that take no longer are in time. */
   long allowedNanos() {
-    long least = Math.min(leastNanos, leastBeforeNanos);
-    long pathNanos = least == UNKNOWN ? 0 : Math.max(0, least - roundNanos);
-    return roundsNanos + ROOM * pathNanos;
+    long minDelay = Math.min(minDelayNanos, previousMinDelayNanos);
+    long pathNanos = minDelay == UNKNOWN ? 0 : Math.max(0, minDelay - roundNanos);
+    return roundsNanos + DELAY_FACTOR * pathNanos;
   }
 }

@@ -1,19 +1,19 @@
 package io.picsou.core.pace;
 
 /**
- * Remembers when a growing value was first seen to have reached what. Holds at most {@link #MARKS}
- * points: closer ones are merged, and when it is full every second one goes, so that an answer is
- * late rather than wrong.
+ * Remembers when a growing value was first seen to have reached what. Holds at most {@link
+ * #MAX_POINTS} points: closer ones are merged, and when it is full every second one goes, so that
+ * an answer is late rather than wrong.
  */
 public final class ProgressTimeline {
-  static final int MARKS = 64;
+  static final int MAX_POINTS = 64;
 
   /** The answer for a value that was not reached. */
   public static final long NEVER = Long.MAX_VALUE;
 
   private final long resolutionNanos;
-  private final long[] values = new long[MARKS];
-  private final long[] seenAtNanos = new long[MARKS];
+  private final long[] values = new long[MAX_POINTS];
+  private final long[] seenAtNanos = new long[MAX_POINTS];
   private int size;
 
   public ProgressTimeline(long resolutionNanos) {
@@ -21,14 +21,14 @@ public final class ProgressTimeline {
   }
 
   /** The value is now seen to be at least this. */
-  public void reached(long value, long nowNanos) {
+  public void record(long value, long nowNanos) {
     if (size > 0 && value - values[size - 1] <= 0) {
       return;
     }
     if (size > 1 && nowNanos - seenAtNanos[size - 2] < resolutionNanos) {
       size--;
-    } else if (size == MARKS) {
-      thin();
+    } else if (size == MAX_POINTS) {
+      dropEverySecondPoint();
     }
     values[size] = value;
     seenAtNanos[size++] = nowNanos;
@@ -54,7 +54,7 @@ public final class ProgressTimeline {
     return 0;
   }
 
-  private void thin() {
+  private void dropEverySecondPoint() {
     size /= 2;
     for (int i = 0; i < size; i++) {
       values[i] = values[2 * i + 1];

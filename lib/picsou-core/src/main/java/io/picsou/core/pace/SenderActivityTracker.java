@@ -13,19 +13,19 @@ public final class SenderActivityTracker {
    * What is longer ago is forgotten. Acknowledgments may be late or lost for most of that, or who
    * is heard now and then would seem not to be.
    */
-  static final long MEMORY_NANOS = 1_000_000_000;
+  static final long EXPIRY_NANOS = 1_000_000_000;
 
   private final Map<Integer, Long> lastNanos = new HashMap<>();
 
-  public void from(int sender, long nowNanos) {
+  public void onData(int sender, long nowNanos) {
     lastNanos.put(sender, nowNanos);
   }
 
   /** One bit for every sender, as {@link BitSet#toLongArray} has them. */
-  public long[] senders(long nowNanos) {
-    lastNanos.values().removeIf(last -> nowNanos - last >= MEMORY_NANOS);
-    BitSet lately = new BitSet();
-    lastNanos.keySet().forEach(lately::set);
-    return lately.toLongArray();
+  public long[] activeSenders(long nowNanos) {
+    lastNanos.values().removeIf(last -> nowNanos - last >= EXPIRY_NANOS);
+    BitSet active = new BitSet();
+    lastNanos.keySet().forEach(active::set);
+    return active.toLongArray();
   }
 }

@@ -7,31 +7,31 @@ package io.picsou.core.pace;
  */
 public final class UnconfirmedClaimTimer {
   /** So often it has to be made: the clock may jump. */
-  static final int TIMES = 3;
+  static final int MIN_REPETITIONS = 3;
 
-  private final long patienceNanos;
-  private long claimed = Long.MIN_VALUE;
+  private final long timeoutNanos;
+  private long pendingClaim = Long.MIN_VALUE;
   private long sinceNanos;
-  private int times;
+  private int repetitions;
 
-  public UnconfirmedClaimTimer(long patienceNanos) {
-    this.patienceNanos = patienceNanos;
+  public UnconfirmedClaimTimer(long timeoutNanos) {
+    this.timeoutNanos = timeoutNanos;
   }
 
   /**
    * Takes in what is claimed now.
    *
-   * @param borneOut what may be claimed as far as others are to be believed
+   * @param confirmed what may be claimed as far as others are to be believed
    * @return whether earlier claims, too, are still not borne out; true once per patience
    */
-  public boolean check(long claim, long borneOut, long nowNanos) {
-    if (claim <= borneOut) {
-      claimed = Long.MIN_VALUE;
-    } else if (claimed <= borneOut) {
-      claimed = claim;
+  public boolean check(long claim, long confirmed, long nowNanos) {
+    if (claim <= confirmed) {
+      pendingClaim = Long.MIN_VALUE;
+    } else if (pendingClaim <= confirmed) {
+      pendingClaim = claim;
       sinceNanos = nowNanos;
-      times = 1;
-    } else if (++times >= TIMES && nowNanos - sinceNanos >= patienceNanos) {
+      repetitions = 1;
+    } else if (++repetitions >= MIN_REPETITIONS && nowNanos - sinceNanos >= timeoutNanos) {
       sinceNanos = nowNanos;
       return true;
     }

@@ -22,13 +22,13 @@ import java.util.stream.IntStream;
  */
 final class PeerRepair {
   /** How long an entry that a peer has may stay away before it is fetched: it may be on its way. */
-  static final long PATIENCE_NANOS = 100_000_000;
+  static final long FETCH_DELAY_NANOS = 100_000_000;
 
   /**
    * Where machines or networks are slow, entries come late again and again; up to so late. Peers
-   * still have time to help before senders do, after {@link Backfill#PATIENCE_NANOS}.
+   * still have time to help before senders do, after {@link Backfill#START_DELAY_NANOS}.
    */
-  static final long MAX_PATIENCE_NANOS = 16 * PATIENCE_NANOS;
+  static final long MAX_FETCH_DELAY_NANOS = 16 * FETCH_DELAY_NANOS;
 
   /** How long a request may stay unanswered; longer where all that comes takes longer. */
   static final long TIMEOUT_NANOS = 500_000_000;
@@ -52,24 +52,25 @@ final class PeerRepair {
   private final Quorum senderQuorum;
 
   /** When the highest sequence that exists was seen to be what. */
-  private final ProgressTimeline exists = new ProgressTimeline(PATIENCE_NANOS / 8);
+  private final ProgressTimeline highestTimeline = new ProgressTimeline(FETCH_DELAY_NANOS / 8);
 
-  private final AdaptiveTimeout patience = new AdaptiveTimeout(PATIENCE_NANOS, MAX_PATIENCE_NANOS);
+  private final AdaptiveTimeout fetchDelay =
+      new AdaptiveTimeout(FETCH_DELAY_NANOS, MAX_FETCH_DELAY_NANOS);
 
   /** What senders with a stake of r + 1 say is QUACKed: one of them is honest. */
   private long quacked;
 
   /** What senders cannot give any more. One peer is enough to say that it has it. */
-  private long gone;
+  private long unavailable;
 
   /** What was asked for last. */
-  private long askedFrom;
+  private long requestedFrom;
 
-  private long askedUpTo;
+  private long requestedUpTo;
 
   private long retryAtNanos;
-  private long heldBefore;
-  private int turn;
+  private long previousArrived;
+  private int rotation;
 
   PeerRepair(Link link, int self, LinkOptions options, EntryStore store) {
     this.receivers = link.receiving();
@@ -77,7 +78,7 @@ final class PeerRepair {
     this.self = self;
     this.store = store;
     this.peers = new ReceiverProgress[receivers.size()];
-    Arrays.setAll(peers, peer -> new ReceiverProgress(options, store.retainedBehind()));
+    Arrays.setAll(peers, peer -> new ReceiverProgress(options, store.retainedAfter()));
     this.peerQuorum = new Quorum(receivers);
     this.watermarks = new long[senders.size()];
     this.senderQuorum = new Quorum(senders);
@@ -95,14 +96,14 @@ final class PeerRepair {
   }
 
   /** Senders no longer have an entry: any peer that may have it is asked. */
-  void onGone(long sequence) {
-    gone = sequence;
+  void onUnavailable(long sequence) {
+    unavailable = sequence;
   }
 
   /** A peer has sent known entries. If they were fetched, they had only been late. */
-  void onRepeated(long first, long last, long nowNanos) {
-    if (first <= askedUpTo && last >= askedFrom) {
-      patience.needless(nowNanos);
+  void onDuplicate(long first, long last, long nowNanos) {
+    if (first <= requestedUpTo && last >= requestedFrom) {
+      fetchDelay.onSpurious(nowNanos);
     }
   }
 
@@ -111,22 +112,22 @@ final class PeerRepair {
    * needs help from senders first.
    */
   boolean isReachable(int peer, long nowNanos) {
-    return !peers[peer].isSilent(nowNanos) || peers[peer].ack().durable() >= store.retainedBehind();
+    return !peers[peer].isSilent(nowNanos) || peers[peer].ack().durable() >= store.retainedAfter();
   }
 
   /** Whether all peers have reported lately that they lack an entry. */
-  boolean isNowhere(long sequence, long nowNanos) {
+  boolean allPeersLack(long sequence, long nowNanos) {
     return others().allMatch(peer -> peers[peer].lacks(sequence, nowNanos));
   }
 
   /** Whether senders still wait for receivers that lack something before an entry. */
-  boolean isAhead(long sequence) {
+  boolean isAheadOfQuack(long sequence) {
     return quacked < sequence - 1;
   }
 
   /** What a peer reported last. */
   Ack ack(int peer) {
-    return peers[peer].last();
+    return peers[peer].lastReceived();
   }
 
   private IntStream others() {
@@ -137,51 +138,51 @@ final class PeerRepair {
    * What is behind this must be retained for peers as far as the retention reaches. Who lacks what
    * is not retained any more cannot go on with it, but gets from senders what these say is QUACKed.
    */
-  long needed() {
+  long retainAfter() {
     long needed = Long.MAX_VALUE;
     for (int peer = 0; peer < peers.length; peer++) {
       if (peer != self) {
-        needed = Math.min(needed, neededBehind(peers[peer].ack().durable()));
+        needed = Math.min(needed, neededAfter(peers[peer].ack().durable()));
       }
     }
     return needed;
   }
 
-  private long neededBehind(long durable) {
-    return durable >= store.retainedBehind() ? durable : Math.max(durable, quacked);
+  private long neededAfter(long durable) {
+    return durable >= store.retainedAfter() ? durable : Math.max(durable, quacked);
   }
 
   /**
    * Whether this receiver stands before an entry that senders cannot give any more. If all
    * receivers have lost it, nobody can bear out what was QUACKed.
    */
-  boolean lacksWhatIsGone() {
-    return gone > store.held();
+  boolean lacksUnavailableEntry() {
+    return unavailable > store.held();
   }
 
   /** Whether this receiver knows of an entry that it lacks. */
-  boolean missing() {
+  boolean hasMissingEntries() {
     return highest() > store.held();
   }
 
   /** Asks for what has been missing for too long. */
   void run(long nowNanos, Output output) {
     for (ReceiverProgress peer : peers) {
-      peer.expect(store.held(), nowNanos);
+      peer.expectAck(store.held(), nowNanos);
     }
-    exists.reached(highest(), nowNanos);
-    patience.settle(nowNanos);
-    long held = store.arrived();
-    if (held > heldBefore) { // an answer is coming in
-      heldBefore = held;
-      retryAtNanos = Math.min(retryAtNanos, nowNanos + patience.nanos());
+    highestTimeline.record(highest(), nowNanos);
+    fetchDelay.decay(nowNanos);
+    long arrived = store.arrived();
+    if (arrived > previousArrived) { // an answer is coming in
+      previousArrived = arrived;
+      retryAtNanos = Math.min(retryAtNanos, nowNanos + fetchDelay.nanos());
     }
-    long overdue = exists.valueAt(patience.nanos(), nowNanos);
-    if (held < overdue && (held >= askedUpTo || nowNanos - retryAtNanos >= 0)) {
+    long overdue = highestTimeline.valueAt(fetchDelay.nanos(), nowNanos);
+    if (arrived < overdue && (arrived >= requestedUpTo || nowNanos - retryAtNanos >= 0)) {
       retryAtNanos = nowNanos + TIMEOUT_NANOS;
-      turn++;
-      askedFrom = held + 1;
-      askedUpTo = ask(askedFrom, overdue, output);
+      rotation++;
+      requestedFrom = arrived + 1;
+      requestedUpTo = fetchGaps(requestedFrom, overdue, output);
     }
   }
 
@@ -190,20 +191,20 @@ final class PeerRepair {
     if (highest() <= store.arrived()) {
       return Long.MAX_VALUE;
     }
-    long since = exists.sinceNanos(store.arrived() + 1);
-    long due = (since == ProgressTimeline.NEVER ? nowNanos : since) + patience.nanos();
-    return store.arrived() < askedUpTo && due - nowNanos <= 0 ? retryAtNanos : due;
+    long since = highestTimeline.sinceNanos(store.arrived() + 1);
+    long due = (since == ProgressTimeline.NEVER ? nowNanos : since) + fetchDelay.nanos();
+    return store.arrived() < requestedUpTo && due - nowNanos <= 0 ? retryAtNanos : due;
   }
 
   /** Asks for as much as one answer has and the window takes; returns its end. */
-  private long ask(long first, long last, Output output) {
+  private long fetchGaps(long first, long last, Output output) {
     long bytes = Math.min(PicsouReceiver.FETCH_BYTES, store.freeBytes());
     long left = Math.max(1, bytes / store.entryBytes());
     long from = first;
     long end = first;
     for (int gaps = 0; from <= last && gaps < MAX_GAPS && left > 0; gaps++) {
       end = store.gapEnd(from, last - from < left ? last : from + left - 1);
-      askFor(from, end, output);
+      fetchRange(from, end, output);
       if (end == last) {
         return end; // which may be the highest number there is, if somebody lies
       }
@@ -213,15 +214,15 @@ final class PeerRepair {
     return end;
   }
 
-  private void askFor(long from, long to, Output output) {
+  private void fetchRange(long from, long to, Output output) {
     for (int i = 0; i < peers.length; i++) {
-      int peer = (turn + i) % peers.length;
+      int peer = (rotation + i) % peers.length;
       if (peer != self && ack(peer).shows(from)) {
         output.fetch(peer, from, shownUntil(ack(peer), from, to));
         return;
       }
     }
-    int peer = turn % peers.length;
+    int peer = rotation % peers.length;
     if (peer != self && from <= quacked) {
       output.fetch(peer, from, Math.min(to, quacked));
     }
@@ -237,11 +238,11 @@ final class PeerRepair {
 
   /** The highest sequence that exists as far as is known here. */
   long highest() {
-    return Math.max(gone, Math.max(known(), store.highest()));
+    return Math.max(unavailable, Math.max(reportedByQuorum(), store.highest()));
   }
 
   /** The highest sequence that exists for all that peers, or senders, with an honest one say. */
-  long known() {
+  long reportedByQuorum() {
     return Math.max(quacked, peerQuorum.reached(this::held, receivers.honestStake()));
   }
 
@@ -250,7 +251,7 @@ final class PeerRepair {
    * that it is QUACKed. After a change of the clusters fewer than r + 1 receivers may have what was
    * QUACKed before, so one is enough where nothing but evidence depends on it.
    */
-  long borneOut() {
+  long confirmed() {
     return others().mapToLong(this::held).reduce(Math.max(quacked, store.held()), Math::max);
   }
 

@@ -34,8 +34,8 @@ public final class PicsouReceiver extends VouchingReceiver {
   private PeerRepair repair;
   private AckPacer senderAcks;
   private AckPacer peerAcks;
-  private SenderActivityTracker heard;
-  private UnconfirmedClaimTimer[] watermarks;
+  private SenderActivityTracker senderActivity;
+  private UnconfirmedClaimTimer[] watermarkTimers;
   private SkipRule skips;
 
   /** By sender: where snapshots start behind what this receiver lacks. */
@@ -45,10 +45,10 @@ public final class PicsouReceiver extends VouchingReceiver {
   private long[] lastFirstSent;
 
   /** The newest acknowledgment that was sent to anyone, and when. */
-  private Ack told;
+  private Ack lastAck;
 
-  private long toldAtNanos;
-  private long needless;
+  private long lastAckAtNanos;
+  private long spuriousResends;
 
   /**
    * @param self this replica's id in the receiving cluster
@@ -57,53 +57,53 @@ public final class PicsouReceiver extends VouchingReceiver {
   public PicsouReceiver(Link link, int self, LinkOptions options, long delivered) {
     super(link, self, options, delivered);
     this.options = options;
-    begin();
+    reset();
   }
 
-  private void begin() {
+  private void reset() {
     int senders = link.sending().size();
     beginVouching();
     repair = new PeerRepair(link, self, options, store);
     long interval = options.ackInterval().toNanos();
     senderAcks = pacer(senders, interval, options);
     peerAcks = pacer(link.receiving().size() - 1, PEER_INTERVALS * interval, options);
-    heard = new SenderActivityTracker();
+    senderActivity = new SenderActivityTracker();
     lastFirstSent = new long[senders];
     starts = new long[senders][0];
-    told = null;
+    lastAck = null;
     // If all receivers have rolled back, only the sender that knows of a QUACK can prove it, by
     // helping when its turn comes.
-    long helpNanos = (senders + 1) * Backfill.PATIENCE_NANOS;
-    long underWay = 2 * options.maxReorderWindow().toNanos();
-    long patience = Math.max(underWay, helpNanos);
-    watermarks = new UnconfirmedClaimTimer[senders];
-    Arrays.setAll(watermarks, sender -> new UnconfirmedClaimTimer(patience));
-    skips = new SkipRule(link, patience + helpNanos, underWay);
+    long backfillRoundNanos = (senders + 1) * Backfill.START_DELAY_NANOS;
+    long inFlightNanos = 2 * options.maxReorderWindow().toNanos();
+    long claimTimeoutNanos = Math.max(inFlightNanos, backfillRoundNanos);
+    watermarkTimers = new UnconfirmedClaimTimer[senders];
+    Arrays.setAll(watermarkTimers, sender -> new UnconfirmedClaimTimer(claimTimeoutNanos));
+    skips = new SkipRule(link, claimTimeoutNanos + backfillRoundNanos, inFlightNanos);
   }
 
   @Override
   public void reconfigure(Link next, long nowNanos) {
-    follow(next);
-    begin();
+    switchConfiguration(next);
+    reset();
     tick(nowNanos);
   }
 
   @Override
-  protected boolean take(Peer peer, Message message, long nowNanos) {
+  protected boolean onMessage(Peer peer, Message message, long nowNanos) {
     return takeVouch(peer, message)
         || (peer.side() == Side.SENDING
-            ? fromSender(peer, message, nowNanos)
-            : fromPeer(peer, message, nowNanos));
+            ? onSenderMessage(peer, message, nowNanos)
+            : onPeerMessage(peer, message, nowNanos));
   }
 
-  private boolean fromSender(Peer sender, Message message, long nowNanos) {
+  private boolean onSenderMessage(Peer sender, Message message, long nowNanos) {
     if (message instanceof Message.Data data) {
       onWatermark(sender, data.quacked(), nowNanos);
       if (isForger(sender.replica())) {
         dropped += data.frame().count();
       } else if (isFlood(data)) {
         dropped += data.frame().count();
-        accuse(sender, Evidence.Rule.FLOOD, data.frame().last());
+        recordEvidence(sender, Evidence.Rule.FLOOD, data.frame().last());
       } else {
         onData(sender, data, nowNanos);
       }
@@ -118,26 +118,26 @@ public final class PicsouReceiver extends VouchingReceiver {
 
   private void onProbe(Peer sender, Message.Probe probe, long nowNanos) {
     onWatermark(sender, probe.quacked(), nowNanos);
-    long lacked = store.held() + 1;
+    long firstMissing = store.held() + 1;
     starts[sender.replica()] = probe.starts();
-    if (probe.gone() == lacked) {
-      boolean nowhere = repair.isNowhere(lacked, nowNanos);
-      boolean ahead = repair.isAhead(lacked);
+    if (probe.gone() == firstMissing) {
+      boolean allPeersLack = repair.allPeersLack(firstMissing, nowNanos);
+      boolean ahead = repair.isAheadOfQuack(firstMissing);
       for (int id = 0; id < link.sending().size(); id++) {
-        if (id == sender.replica() || vouchesInVain(id, lacked)) {
-          skips.onGone(id, starts[id], lacked, nowhere, ahead, nowNanos);
+        if (id == sender.replica() || vouchesInVain(id, firstMissing)) {
+          skips.onUnavailable(id, starts[id], firstMissing, allPeersLack, ahead, nowNanos);
         }
       }
     }
-    if (skips.isGone(lacked)) {
-      repair.onGone(lacked);
+    if (skips.isUnavailable(firstMissing)) {
+      repair.onUnavailable(firstMissing);
     }
   }
 
   private void onData(Peer sender, Message.Data data, long nowNanos) {
-    heard.from(sender.replica(), nowNanos);
+    senderActivity.onData(sender.replica(), nowNanos);
     List<Frame> missing = missingOf(data.frame(), sender);
-    countNeedless(sender.replica(), data, missing.isEmpty());
+    countSpuriousResends(sender.replica(), data, missing.isEmpty());
     for (Frame part : missing) {
       entriesReceived += part.count();
       receive(part, sender);
@@ -155,12 +155,12 @@ public final class PicsouReceiver extends VouchingReceiver {
    * entry, or a first transmission after its resend. Copies by the network do not count, nor does
    * help with QUACKed entries.
    */
-  private void countNeedless(int sender, Message.Data data, boolean known) {
+  private void countSpuriousResends(int sender, Message.Data data, boolean known) {
     Frame frame = data.frame();
     boolean late =
         data.resend() ? frame.last() > data.quacked() : frame.first() > lastFirstSent[sender];
     if (known && late) {
-      needless += frame.count();
+      spuriousResends += frame.count();
     }
     if (!data.resend()) {
       lastFirstSent[sender] = Math.max(lastFirstSent[sender], frame.last());
@@ -169,9 +169,9 @@ public final class PicsouReceiver extends VouchingReceiver {
 
   private void onWatermark(Peer sender, long quacked, long nowNanos) {
     repair.onWatermark(sender.replica(), quacked);
-    long borneOut = repair.lacksWhatIsGone() ? quacked : repair.borneOut();
-    if (watermarks[sender.replica()].check(quacked, borneOut, nowNanos)) {
-      accuse(sender, Evidence.Rule.FALSE_WATERMARK, quacked);
+    long confirmed = repair.lacksUnavailableEntry() ? quacked : repair.confirmed();
+    if (watermarkTimers[sender.replica()].check(quacked, confirmed, nowNanos)) {
+      recordEvidence(sender, Evidence.Rule.FALSE_WATERMARK, quacked);
     }
   }
 
@@ -182,13 +182,13 @@ public final class PicsouReceiver extends VouchingReceiver {
     return ahead > window / EntryCodec.OVERHEAD_BYTES;
   }
 
-  private boolean fromPeer(Peer peer, Message message, long nowNanos) {
+  private boolean onPeerMessage(Peer peer, Message message, long nowNanos) {
     int id = peer.replica();
     if (message instanceof Message.Forward forward) {
       repair.onPeerAck(id, forward.ack(), nowNanos);
       List<Frame> missing = missingOf(forward.frame(), peer);
       if (missing.isEmpty()) {
-        repair.onRepeated(forward.frame().first(), forward.frame().last(), nowNanos);
+        repair.onDuplicate(forward.frame().first(), forward.frame().last(), nowNanos);
       }
       for (Frame part : missing) {
         entriesFromPeers += part.count();
@@ -201,11 +201,11 @@ public final class PicsouReceiver extends VouchingReceiver {
       }
     } else if (message instanceof Message.Fetch fetch) {
       repair.onPeerAck(id, fetch.ack(), nowNanos);
-      answer(id, fetch, nowNanos);
+      answerFetch(id, fetch, nowNanos);
     } else {
       return false;
     }
-    store.release(needed());
+    store.release(retainAfter());
     return true;
   }
 
@@ -220,7 +220,7 @@ public final class PicsouReceiver extends VouchingReceiver {
     }
   }
 
-  private void answer(int peer, Message.Fetch fetch, long nowNanos) {
+  private void answerFetch(int peer, Message.Fetch fetch, long nowNanos) {
     Ack mine = recentAck(nowNanos);
     store
         .parts(fetch.first(), fetch.last(), FETCH_BYTES)
@@ -228,30 +228,33 @@ public final class PicsouReceiver extends VouchingReceiver {
   }
 
   private void acknowledge(Peer peer, long nowNanos) {
-    acknowledge(peer, new Message.Acknowledge(newAck(nowNanos), needless, heard.senders(nowNanos)));
+    acknowledge(
+        peer,
+        new Message.Acknowledge(
+            newAck(nowNanos), spuriousResends, senderActivity.activeSenders(nowNanos)));
   }
 
   private Ack newAck(long nowNanos) {
-    told = ack();
-    toldAtNanos = nowNanos;
-    return told;
+    lastAck = ack();
+    lastAckAtNanos = nowNanos;
+    return lastAck;
   }
 
   /** At most an interval old. Small frames would otherwise pay for a φ-list each. */
   private Ack recentAck(long nowNanos) {
-    boolean recent = told != null && nowNanos - toldAtNanos < options.ackInterval().toNanos();
-    return recent ? told : newAck(nowNanos);
+    boolean recent = lastAck != null && nowNanos - lastAckAtNanos < options.ackInterval().toNanos();
+    return recent ? lastAck : newAck(nowNanos);
   }
 
   @Override
-  protected void changed() {
+  protected void onStateChanged() {
     senderAcks.changed();
     peerAcks.changed();
   }
 
   @Override
-  protected long needed() {
-    return repair.needed();
+  protected long retainAfter() {
+    return repair.retainAfter();
   }
 
   @Override
@@ -260,12 +263,12 @@ public final class PicsouReceiver extends VouchingReceiver {
   }
 
   @Override
-  protected long work(long nowNanos) {
-    long start = skips.start(store.held() + 1, nowNanos);
-    if (start != SkipRule.NONE && isSettled()) {
-      goOnAt(start);
+  protected long runTimers(long nowNanos) {
+    long start = skips.dueSkipTarget(store.held() + 1, nowNanos);
+    if (start != SkipRule.NONE && isFullyDurable()) {
+      skipTo(start);
     }
-    boolean missing = repair.missing();
+    boolean missing = repair.hasMissingEntries();
     int sender = senderAcks.poll(nowNanos, missing);
     if (sender >= 0) {
       acknowledge(Peer.sender(sender), nowNanos);

@@ -40,14 +40,14 @@ public final class PicsouSender extends VouchingSender {
   private long nowNanos;
 
   /** Whether it has refused the next entries of its log. */
-  private boolean full;
+  private boolean offerRefused;
 
   /** When acknowledgments last showed something new. */
   private long progressAtNanos;
 
   // The next fields belong to one configuration of the link: first what the paper has.
   private ReceiverProgress[] receivers;
-  private Stripes turns;
+  private Stripes stripes;
   private Schedule schedule;
   private SentLog log;
   private QuackTracker quacks;
@@ -56,7 +56,7 @@ public final class PicsouSender extends VouchingSender {
   // And what makes it faster.
   private ReorderWindows windows;
   private DeadPathDetector deadPaths;
-  private SlowReceiverThrottle laggards;
+  private SlowReceiverThrottle throttle;
 
   /**
    * @param self this replica's id in the sending cluster
@@ -67,101 +67,102 @@ public final class PicsouSender extends VouchingSender {
     this.phi = Math.max(1, options.phi());
     this.options = options;
     this.probes = new ProbeTimer(options.maxReorderWindow().toNanos());
-    begin(after, after);
+    reset(after, after);
   }
 
   /** Starts under a configuration with an empty log that continues after a sequence. */
-  private void begin(long quacked, long after) {
+  private void reset(long quacked, long after) {
     int senders = link.sending().size();
-    turns = Stripes.of(senders, options.stripe(), options.stripeBytes(), phi);
+    stripes = Stripes.of(senders, options.stripe(), options.stripeBytes(), phi);
     schedule = new Schedule(link);
     log = new SentLog(senders, options, after);
     backfill = new Backfill(log, gaps, options);
     receivers = new ReceiverProgress[link.receiving().size()];
-    Arrays.setAll(receivers, this::receiver);
+    Arrays.setAll(receivers, this::newProgress);
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
     boolean fromLists = !link.toleratesLies(); // or receivers list what they may drop again
     quacks = new QuackTracker(link.receiving(), fromMemory, fromLists, quacked, receivers, log);
     windows = new ReorderWindows(link, self, options, receivers);
-    losses = new LossDetector(phi, quacks, windows, schedule, this::lost);
+    losses = new LossDetector(phi, quacks, windows, schedule, this::onLost);
     deadPaths = new DeadPathDetector(schedule, quacks);
-    laggards = new SlowReceiverThrottle(quacks, options.retentionBytes());
+    throttle = new SlowReceiverThrottle(quacks, options.retentionBytes());
     beginVouching();
   }
 
-  private ReceiverProgress receiver(int id) {
+  private ReceiverProgress newProgress(int id) {
     return new ReceiverProgress(
         link.sending().size(),
         options,
-        backfill.new Stream(entries -> sendAgain(id, entries)),
+        backfill.new Stream(entries -> sendBackfill(id, entries)),
         backfill.new Stream(entries -> vouchAgain(id, entries)));
   }
 
   @Override
   public void reconfigure(Link next, long nowNanos) {
     this.nowNanos = nowNanos;
-    follow(next);
-    List<Frame> held = log.frames();
-    begin(quacks.quacked(), log.first() - 1);
-    held.forEach(run -> schedule(run, true));
+    switchConfiguration(next);
+    List<Frame> retained = log.frames();
+    reset(quacks.quacked(), log.first() - 1);
+    retained.forEach(run -> dispatch(run, true));
     release();
     probeAll();
-    probes.progress(nowNanos, windows.timeoutNanos(), quacked() == log.offered());
+    probes.onProgress(nowNanos, windows.timeoutNanos(), quacked() == log.offered());
   }
 
   @Override
   public boolean offer(Frame run, long nowNanos) {
     this.nowNanos = nowNanos;
-    boolean blocked = gaps.isBefore(run, log.offered()) && !goOnAt(run.first());
-    full = blocked || !log.fits(run) || laggards.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
-    if (full) {
+    boolean blocked = gaps.onOffered(run, log.offered()) && !resumeAfterGap(run.first());
+    offerRefused = blocked || !log.fits(run) || throttle.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
+    if (offerRefused) {
       return false;
     }
-    schedule(run, false);
+    dispatch(run, false);
     release();
-    probes.offered(nowNanos, windows.timeoutNanos());
+    probes.onOffered(nowNanos, windows.timeoutNanos());
     return true;
   }
 
   /** Goes on behind a gap, as if opened anew, once receivers have what others had there. */
-  private boolean goOnAt(long start) {
+  private boolean resumeAfterGap(long start) {
     boolean passed = quacks.quacked() >= start - 1;
     if (passed) {
-      begin(quacks.quacked(), start - 1);
+      reset(quacks.quacked(), start - 1);
       probeAll();
     }
-    probes.offered(nowNanos, windows.timeoutNanos()); // and until then receivers hear of the start
+    probes.onOffered(
+        nowNanos, windows.timeoutNanos()); // and until then receivers hear of the start
     return passed;
   }
 
   /** Cuts a run into turns, and sends those that are this sender's. */
-  private void schedule(Frame run, boolean again) {
+  private void dispatch(Frame run, boolean resend) {
     vouch(run, nowNanos);
     run.cut(
-        turns::turn,
-        turns::left,
-        (piece, turn) -> transmit(log.append(piece, turn, nowNanos), again));
+        stripes::stripe,
+        stripes::remainingInStripe,
+        (piece, stripe) -> transmit(log.append(piece, stripe, nowNanos), resend));
   }
 
-  private void transmit(Run run, boolean again) {
+  private void transmit(Run run, boolean resend) {
     Frame frame = run.frame();
     if (frame.last() <= quacks.arrived() || quacks.showsAll(frame.first(), frame.last())) {
       return; // others were quicker
     }
-    int sender = schedule.sender(run.turn(), 0);
-    int receiver = schedule.receiver(run.turn(), 0);
+    int sender = schedule.sender(run.stripe(), 0);
+    int receiver = schedule.receiver(run.stripe(), 0);
     if (frame.last() <= quacks.arrived() + phi) { // acknowledgments show when it arrives
-      windows.offered(sender, receiver, frame.last(), run.offeredAtNanos());
+      windows.onOffered(sender, receiver, frame.last(), run.offeredAtNanos());
     }
-    boolean inVain = // it may be down, and will need older entries first when it returns
+    boolean skipReceiver = // it may be down, and will need older entries first when it returns
         receivers[receiver].isSilent(nowNanos)
             && log.needsHistory(receivers[receiver].ack().durable());
-    if (sender == self && !inVain) {
-      entriesResent += again ? frame.count() : 0;
-      send(receiver, frame, again, quacked());
+    if (sender == self && !skipReceiver) {
+      entriesResent += resend ? frame.count() : 0;
+      send(receiver, frame, resend, quacked());
     }
-    int attempt = deadPaths.firstAlive(run.turn(), 0, nowNanos);
-    if (attempt > 0 && schedule.sender(run.turn(), attempt) == self) {
+    int attempt = deadPaths.firstAlive(run.stripe(), 0, nowNanos);
+    if (attempt > 0 && schedule.sender(run.stripe(), attempt) == self) {
       losses.startAt(attempt, run, nowNanos);
       resend(run, frame, attempt);
     }
@@ -169,29 +170,29 @@ public final class PicsouSender extends VouchingSender {
 
   private void resend(Run run, Frame part, int attempt) {
     entriesResent += part.count();
-    send(schedule.receiver(run.turn(), attempt), part, true, quacked());
+    send(schedule.receiver(run.stripe(), attempt), part, true, quacked());
   }
 
-  private int lost(Run run, Frame part, int attempt) {
-    windows.lost(schedule.sender(run.turn(), attempt), nowNanos);
-    log.lost(run);
-    probes.progress(nowNanos, windows.timeoutNanos(), false); // a new attempt has its own time
-    int next = deadPaths.firstAlive(run.turn(), attempt + 1, nowNanos);
-    if (schedule.sender(run.turn(), next) == self) {
+  private int onLost(Run run, Frame part, int attempt) {
+    windows.onLost(schedule.sender(run.stripe(), attempt), nowNanos);
+    log.onLost(run);
+    probes.onProgress(nowNanos, windows.timeoutNanos(), false); // a new attempt has its own time
+    int next = deadPaths.firstAlive(run.stripe(), attempt + 1, nowNanos);
+    if (schedule.sender(run.stripe(), next) == self) {
       resend(run, part, next);
     }
     return next;
   }
 
-  private void sendAgain(int receiver, List<Frame> old) {
-    for (Frame frame : old) {
+  private void sendBackfill(int receiver, List<Frame> frames) {
+    for (Frame frame : frames) {
       entriesFromHistory += frame.count();
       send(receiver, frame, true, quacked());
     }
   }
 
   @Override
-  protected boolean take(Peer peer, Message message, long nowNanos) {
+  protected boolean onMessage(Peer peer, Message message, long nowNanos) {
     this.nowNanos = nowNanos;
     if (peer.side() != Side.RECEIVING) {
       return false;
@@ -199,7 +200,7 @@ public final class PicsouSender extends VouchingSender {
       onAck(peer, acknowledge);
     } else if (message instanceof Message.Doubt doubt) {
       asked(nowNanos);
-      backfill.tell(receivers[peer.replica()], doubt.first(), doubt.last(), nowNanos);
+      backfill.onDoubt(receivers[peer.replica()], doubt.first(), doubt.last(), nowNanos);
     } else {
       return false;
     }
@@ -218,27 +219,27 @@ public final class PicsouSender extends VouchingSender {
     int receiver = peer.replica();
     long before = quacks.arrived() + quacks.quacked();
     if (!quacks.onAck(receiver, message.ack(), nowNanos)) {
-      probes.offered(nowNanos, windows.timeoutNanos()); // soon shows whether it has rolled back
+      probes.onOffered(nowNanos, windows.timeoutNanos()); // soon shows whether it has rolled back
       return;
     }
     if (quacks.arrived() + quacks.quacked() > before) {
       progressAtNanos = nowNanos;
-      probes.progress(nowNanos, windows.timeoutNanos(), quacked() == log.offered());
+      probes.onProgress(nowNanos, windows.timeoutNanos(), quacked() == log.offered());
     }
-    if (receivers[receiver].catchLying(mayExist(), nowNanos)) {
-      accuse(peer, Evidence.Rule.ACK_BEYOND_SENT, message.ack().highest());
+    if (receivers[receiver].checkForImpossibleAck(highestPossibleSequence(), nowNanos)) {
+      recordEvidence(peer, Evidence.Rule.ACK_BEYOND_SENT, message.ack().highest());
     }
-    learn(receiver, message);
+    updateEstimates(receiver, message);
     losses.onAck(receiver, nowNanos);
     int senders = link.sending().size();
-    if (backfill.help(receivers[receiver], self, senders, quacks.arrived(), nowNanos)) {
-      if (full) { // and does not learn of later starts by what it is offered
+    if (backfill.onAck(receivers[receiver], self, senders, quacks.arrived(), nowNanos)) {
+      if (offerRefused) { // and does not learn of later starts by what it is offered
         backfill.searchStarts(receivers[receiver], link.toleratesLies());
       }
       probe(receiver);
     }
     release();
-    laggards.onAck(receiver, nowNanos);
+    throttle.onAck(receiver, nowNanos);
   }
 
   /**
@@ -246,25 +247,26 @@ public final class PicsouSender extends VouchingSender {
    * sender is further ahead of a QUACK than a window. Only where others stand still for long, a
    * receiver may have gone on before they do, behind what all of them lack.
    */
-  private long mayExist() {
+  private long highestPossibleSequence() {
     boolean progress = nowNanos - progressAtNanos < 2 * options.maxReorderWindow().toNanos();
-    if (quacks.isCatchingUp() || (!progress && isAnyoneWaiting())) {
+    if (quacks.isCatchingUp() || (!progress && isAnyReceiverStalled())) {
       return Long.MAX_VALUE;
     }
     long window = options.sendWindowBytes() / EntryCodec.OVERHEAD_BYTES + 1;
-    return Math.max(gaps.end(log.offered()), quacks.vouched()) + window;
+    return Math.max(gaps.highestReachable(log.offered()), quacks.highestConfirmed()) + window;
   }
 
-  private boolean isAnyoneWaiting() {
-    return Arrays.stream(receivers).anyMatch(each -> each.waitsBehind(quacks.quacked(), nowNanos));
+  private boolean isAnyReceiverStalled() {
+    return Arrays.stream(receivers)
+        .anyMatch(each -> each.isStalledAtOrBefore(quacks.quacked(), nowNanos));
   }
 
   /** Updates how long entries take, which paths are dead and how far other senders are. */
-  private void learn(int receiver, Message.Acknowledge message) {
-    windows.onNeedless(receiver, message.needless(), nowNanos);
+  private void updateEstimates(int receiver, Message.Acknowledge message) {
+    windows.onSpuriousResends(receiver, message.needless(), nowNanos);
     windows.onAck(receiver, losses, quacks.arrived(), nowNanos);
-    deadPaths.told(receiver, message.heard(), nowNanos);
-    log.shown(quacks.vouched());
+    deadPaths.onActivityReport(receiver, message.heard(), nowNanos);
+    log.setOthersSentUpTo(quacks.highestConfirmed());
   }
 
   private void release() {
@@ -278,12 +280,14 @@ public final class PicsouSender extends VouchingSender {
   }
 
   @Override
-  protected Message.Probe question(int receiver) {
-    long lacks = receivers[receiver].ack().held() + 1;
-    boolean gone = gaps.have(lacks);
-    return gone || link.toleratesLies() // then it may be of no use that one sender has an entry
-        ? new Message.Probe(quacked(), offered(), gone ? lacks : 0, gaps.startsBehind(lacks))
-        : super.question(receiver);
+  protected Message.Probe probeFor(int receiver) {
+    long firstMissing = receivers[receiver].ack().held() + 1;
+    boolean unavailable = gaps.isUnavailable(firstMissing);
+    return unavailable
+            || link.toleratesLies() // then it may be of no use that one sender has an entry
+        ? new Message.Probe(
+            quacked(), offered(), unavailable ? firstMissing : 0, gaps.startsAfter(firstMissing))
+        : super.probeFor(receiver);
   }
 
   @Override
@@ -298,22 +302,22 @@ public final class PicsouSender extends VouchingSender {
 
   @Override
   public void historyGone(long sequence, long[] starts, long nowNanos) {
-    backfill.gone(sequence, starts);
+    backfill.onUnavailable(sequence, starts);
   }
 
   @Override
   public void tick(long nowNanos) {
     this.nowNanos = nowNanos;
     tellReceivers(nowNanos);
-    if (probes.due(nowNanos)) {
+    if (probes.isDue(nowNanos)) {
       probeAll();
-      probes.sent(nowNanos);
+      probes.onSent(nowNanos);
     }
   }
 
   @Override
   public long nextDeadlineNanos() {
-    long others = Math.min(laggards.pauseEndNanos(nowNanos), newsDeadlineNanos());
+    long others = Math.min(throttle.pauseEndNanos(nowNanos), newsDeadlineNanos());
     return Math.min(probes.nextNanos(), others);
   }
 

@@ -13,7 +13,7 @@ import java.util.Arrays;
  */
 final class SkipRule {
   /** How long others may take to bring an entry when enough senders have said that it is gone. */
-  static final long PATIENCE_NANOS = 30_000_000_000L;
+  static final long MIN_WAIT_NANOS = 30_000_000_000L;
 
   /** The most starts that are believed to exist. */
   static final int MAX_STARTS = 1 << 10;
@@ -22,91 +22,97 @@ final class SkipRule {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final Cluster senders;
-  private final long patienceNanos;
-  private final long underWayNanos;
-  private final long handOnNanos;
+  private final long waitNanos;
+  private final long inFlightNanos;
+  private final long extensionNanos;
 
   /** By sender: the starts that it can give behind {@link #gone}; null if it has said nothing. */
   private final long[][] starts;
 
   /** The entry that senders say is gone. */
-  private long gone = NONE;
+  private long unavailable = NONE;
 
   /** Until when others may still bring it; {@link #NEVER} while too few say so. */
-  private long limitNanos = NEVER;
+  private long skipAtNanos = NEVER;
 
   /** Whether everybody seemed to lack it, and whether a peer seemed to have it after that. */
-  private boolean nowhere;
+  private boolean lackedByAll;
 
-  private boolean found;
+  private boolean extended;
 
   /** The first start behind it that an honest sender can give, or {@link #NONE}. */
-  private long next = NONE;
+  private long skipTarget = NONE;
 
   /**
-   * @param helpNanos how long it takes at most until every sender has tried to help
-   * @param underWayNanos how long a message may be under way
+   * @param backfillNanos how long it takes at most until every sender has tried to help
+   * @param inFlightNanos how long a message may be under way
    */
-  SkipRule(Link link, long helpNanos, long underWayNanos) {
+  SkipRule(Link link, long backfillNanos, long inFlightNanos) {
     this.senders = link.sending();
-    this.patienceNanos = Math.max(PATIENCE_NANOS, helpNanos);
-    this.underWayNanos = underWayNanos;
-    this.handOnNanos = link.toleratesLies() ? underWayNanos : 0;
+    this.waitNanos = Math.max(MIN_WAIT_NANOS, backfillNanos);
+    this.inFlightNanos = inFlightNanos;
+    this.extensionNanos = link.toleratesLies() ? inFlightNanos : 0;
     this.starts = new long[senders.size()][];
   }
 
   /**
    * A sender says that the entry that this receiver lacks is gone.
    *
-   * @param behind the starts behind it that the sender can give, in order
-   * @param missed whether all other receivers lack it, too. They may give it up before this one
-   *     does, and then look as if they had it, so what counts is whether this was ever so. But
+   * @param laterStarts the starts behind it that the sender can give, in order
+   * @param allPeersLack whether all other receivers lack it, too. They may give it up before this
+   *     one does, and then look as if they had it, so what counts is whether this was ever so. But
    *     where replicas may lie, a peer may have it without anybody to vouch for it until late. So
    *     the first that seems to have it gets time to hand it on.
-   * @param ahead whether the QUACK is still before it. A sender that has the entry may have to wait
-   *     until slower receivers give up something themselves.
+   * @param aheadOfQuack whether the QUACK is still before it. A sender that has the entry may have
+   *     to wait until slower receivers give up something themselves.
    */
-  void onGone(
-      int sender, long[] behind, long lacked, boolean missed, boolean ahead, long nowNanos) {
-    if (gone != lacked) {
-      gone = lacked;
-      limitNanos = NEVER;
-      nowhere = false;
-      found = false;
+  void onUnavailable(
+      int sender,
+      long[] laterStarts,
+      long firstMissing,
+      boolean allPeersLack,
+      boolean aheadOfQuack,
+      long nowNanos) {
+    if (unavailable != firstMissing) {
+      unavailable = firstMissing;
+      skipAtNanos = NEVER;
+      lackedByAll = false;
+      extended = false;
       Arrays.fill(starts, null);
     }
-    starts[sender] = behind.length > MAX_STARTS ? Arrays.copyOf(behind, MAX_STARTS) : behind;
-    long saying = senders.stakeOf(id -> starts[id] != null);
-    if (limitNanos == NEVER && isEnough(saying)) {
-      limitNanos = nowNanos + (ahead ? 2 : 1) * patienceNanos;
+    starts[sender] =
+        laterStarts.length > MAX_STARTS ? Arrays.copyOf(laterStarts, MAX_STARTS) : laterStarts;
+    long reportingStake = senders.stakeOf(id -> starts[id] != null);
+    if (skipAtNanos == NEVER && isEnough(reportingStake)) {
+      skipAtNanos = nowNanos + (aheadOfQuack ? 2 : 1) * waitNanos;
     }
-    if (missed && saying == senders.totalStake()) { // nobody is left to bring it
-      limitNanos = Math.min(limitNanos, nowNanos + underWayNanos);
-      nowhere = true;
-    } else if (nowhere && !missed && !found) {
-      limitNanos = Math.max(limitNanos, nowNanos + handOnNanos);
-      found = true;
+    if (allPeersLack && reportingStake == senders.totalStake()) { // nobody is left to bring it
+      skipAtNanos = Math.min(skipAtNanos, nowNanos + inFlightNanos);
+      lackedByAll = true;
+    } else if (lackedByAll && !allPeersLack && !extended) {
+      skipAtNanos = Math.max(skipAtNanos, nowNanos + extensionNanos);
+      extended = true;
     }
-    next = isGone(lacked) ? oldest() : NONE;
+    skipTarget = isUnavailable(firstMissing) ? oldestAgreedStart() : NONE;
   }
 
   /** Whether enough senders say that an entry is gone. */
-  boolean isGone(long lacked) {
-    return limitNanos != NEVER && gone == lacked;
+  boolean isUnavailable(long firstMissing) {
+    return skipAtNanos != NEVER && unavailable == firstMissing;
   }
 
   /** The start to go on at instead of waiting for an entry any longer, or {@link #NONE}. */
-  long start(long lacked, long nowNanos) {
-    return isGone(lacked) && isTooLate(nowNanos) ? next : NONE;
+  long dueSkipTarget(long firstMissing, long nowNanos) {
+    return isUnavailable(firstMissing) && hasWaitEnded(nowNanos) ? skipTarget : NONE;
   }
 
-  /** When {@link #start} may have another answer, though nobody says anything. */
-  long deadlineNanos(long lacked, long nowNanos) {
-    return isGone(lacked) && !isTooLate(nowNanos) ? limitNanos : Long.MAX_VALUE;
+  /** When {@link #dueSkipTarget} may have another answer, though nobody says anything. */
+  long deadlineNanos(long firstMissing, long nowNanos) {
+    return isUnavailable(firstMissing) && !hasWaitEnded(nowNanos) ? skipAtNanos : Long.MAX_VALUE;
   }
 
-  private boolean isTooLate(long nowNanos) {
-    return nowNanos - limitNanos >= 0;
+  private boolean hasWaitEnded(long nowNanos) {
+    return nowNanos - skipAtNanos >= 0;
   }
 
   /** Whether all senders that work are among them. */
@@ -114,22 +120,22 @@ final class SkipRule {
     return stake >= senders.totalStake() - senders.thresholds().u();
   }
 
-  private long oldest() {
+  private long oldestAgreedStart() {
     long oldest = NONE;
-    for (long[] told : starts) {
-      for (int i = 0; told != null && i < told.length; i++) {
-        if (oldest != NONE && told[i] >= oldest) {
+    for (long[] reported : starts) {
+      for (int i = 0; reported != null && i < reported.length; i++) {
+        if (oldest != NONE && reported[i] >= oldest) {
           break; // as all that follow, unless it lies
         }
-        if (told[i] > gone && naming(told[i]) >= senders.honestStake()) {
-          oldest = told[i];
+        if (reported[i] > unavailable && stakeListing(reported[i]) >= senders.honestStake()) {
+          oldest = reported[i];
         }
       }
     }
     return oldest;
   }
 
-  private long naming(long start) {
+  private long stakeListing(long start) {
     return senders.stakeOf(id -> starts[id] != null && Arrays.binarySearch(starts[id], start) >= 0);
   }
 }

@@ -76,7 +76,7 @@ abstract class VouchingReceiver extends AbstractReceiver {
       store.drop(held + 1, store.highest());
     }
     vouched = needsVouchers() ? new VouchTally(link, store, held, this::onForged) : null;
-    store.vouched(vouched == null ? Long.MAX_VALUE : held);
+    store.setVouchedUpTo(vouched == null ? Long.MAX_VALUE : held);
     forgers = new BitSet();
     stuckAt = NOWHERE;
     answeredUpTo = NOWHERE;
@@ -110,7 +110,9 @@ abstract class VouchingReceiver extends AbstractReceiver {
 
   /** Whether a sender vouches for the entry that is here, but not enough others do. */
   final boolean vouchesInVain(int sender, long sequence) {
-    return vouched != null && store.arrived() >= sequence && vouched.isInVain(sender, sequence);
+    return vouched != null
+        && store.arrived() >= sequence
+        && vouched.isUnconfirmedVoucher(sender, sequence);
   }
 
   /** Whether a sender was caught with forged entries. */
@@ -127,8 +129,8 @@ abstract class VouchingReceiver extends AbstractReceiver {
       return missing;
     }
     boolean direct = peer.side() == Side.SENDING; // peers forward unseen
-    if (vouched == null || (direct && vouched.isRight(conflict))) {
-      accuse(peer, Evidence.Rule.EQUIVOCATION, conflict);
+    if (vouched == null || (direct && vouched.isVerified(conflict))) {
+      recordEvidence(peer, Evidence.Rule.EQUIVOCATION, conflict);
     } else if (direct) { // what a peer has forwarded is more easily forged
       forget(Math.max(frame.first(), vouched.upTo() + 1), frame.last());
       return store.missingOf(frame);
@@ -139,7 +141,7 @@ abstract class VouchingReceiver extends AbstractReceiver {
   /** Stores new entries. */
   final void receive(Frame part, Peer from) {
     if (store(part, from) && vouched != null) {
-      vouched.arrived(part);
+      vouched.onStored(part);
       follow();
     }
   }
@@ -149,7 +151,7 @@ abstract class VouchingReceiver extends AbstractReceiver {
    * missing. Otherwise senders are asked for each of them.
    */
   private void onForged(long first, long last) {
-    Peer from = store.bringer(first, last);
+    Peer from = store.origin(first, last);
     if (from == null && first < last) {
       ask(Side.SENDING, new Message.Doubt(first, last), false);
       return;
@@ -157,20 +159,20 @@ abstract class VouchingReceiver extends AbstractReceiver {
     forget(first, last);
     if (from != null && from.side() == Side.SENDING) {
       forgers.set(from.replica());
-      accuse(from, Evidence.Rule.FORGED_ENTRY, first);
+      recordEvidence(from, Evidence.Rule.FORGED_ENTRY, first);
     }
   }
 
   private void forget(long first, long last) {
     store.drop(first, last);
-    vouched.dropped(first, last);
+    vouched.onDropped(first, last);
     tries = 0; // to ask was not needless
-    changed();
+    onStateChanged();
   }
 
   private void follow() {
-    if (store.vouched(vouched.upTo())) {
-      changed();
+    if (store.setVouchedUpTo(vouched.upTo())) {
+      onStateChanged();
     }
   }
 
@@ -199,7 +201,7 @@ abstract class VouchingReceiver extends AbstractReceiver {
     store
         .parts(doubt.first(), Math.min(doubt.last(), store.delivered()), PicsouReceiver.FETCH_BYTES)
         .forEach(part -> voucher.add(part, 0));
-    voucher.tell();
+    voucher.flush();
   }
 
   /** Asks others about what is here and nobody vouches for; returns when to look again. */
@@ -207,7 +209,7 @@ abstract class VouchingReceiver extends AbstractReceiver {
     if (vouched == null) {
       return NEVER;
     }
-    vouched.settled(store.delivered()); // some may have been given up
+    vouched.advanceTo(store.delivered()); // some may have been given up
     follow();
     long upTo = vouched.upTo();
     if (store.arrived() <= upTo) {
@@ -217,14 +219,14 @@ abstract class VouchingReceiver extends AbstractReceiver {
     if (stuckAt != upTo) {
       boolean answered = answeredUpTo != NOWHERE; // nobody vouches unasked for what is here
       if (tries > 0 && !answered) {
-        patience.needless(nowNanos);
+        patience.onSpurious(nowNanos);
       }
-      range = upTo == answeredUpTo ? Math.min(2 * range, MAX_ASKED) : VouchBuilder.LONGEST;
+      range = upTo == answeredUpTo ? Math.min(2 * range, MAX_ASKED) : VouchBuilder.MAX_RUN_ENTRIES;
       stuckAt = upTo;
       tries = 0;
       askAtNanos = answered ? nowNanos : nowNanos + pauseNanos();
     }
-    patience.settle(nowNanos);
+    patience.decay(nowNanos);
     if (nowNanos - askAtNanos >= 0) {
       ask(upTo + 1);
       askAtNanos = nowNanos + pauseNanos();
@@ -245,7 +247,7 @@ abstract class VouchingReceiver extends AbstractReceiver {
   private void ask(long first) {
     askedFrom = first;
     answeredUpTo = NOWHERE;
-    long last = first + (tries < 2 ? range : VouchBuilder.LONGEST) - 1;
+    long last = first + (tries < 2 ? range : VouchBuilder.MAX_RUN_ENTRIES) - 1;
     Message doubt = new Message.Doubt(first, last);
     askedFirst += tries > 0 ? 1 : 0;
     ask(Side.SENDING, doubt, tries == 0);

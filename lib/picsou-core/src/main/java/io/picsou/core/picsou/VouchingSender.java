@@ -46,7 +46,7 @@ abstract class VouchingSender extends AbstractSender {
   /** Vouches for the next entries of the log where replicas may lie. */
   final void vouch(Frame run, long nowNanos) {
     if (link.toleratesLies() && deaf.cardinality() < link.receiving().size()) {
-      newsAtNanos = voucher.hasNews() ? newsAtNanos : nowNanos + pauseNanos;
+      newsAtNanos = voucher.hasPending() ? newsAtNanos : nowNanos + pauseNanos;
       voucher.add(run, nowNanos);
     }
   }
@@ -54,12 +54,12 @@ abstract class VouchingSender extends AbstractSender {
   /** Vouches for all that it was offered since the last time, once it is time. */
   final void tellReceivers(long nowNanos) {
     if (nowNanos - newsAtNanos >= 0) {
-      voucher.tell();
+      voucher.flush();
     }
   }
 
   final long newsDeadlineNanos() {
-    return voucher.hasNews() ? newsAtNanos : Long.MAX_VALUE;
+    return voucher.hasPending() ? newsAtNanos : Long.MAX_VALUE;
   }
 
   private void tell(Message.Vouch vouch) {
@@ -72,7 +72,7 @@ abstract class VouchingSender extends AbstractSender {
 
   /** A receiver has a question about entries. */
   final void asked(long nowNanos) {
-    voucher.asked(nowNanos);
+    voucher.onRequest(nowNanos);
   }
 
   /** Vouches for entries that a receiver has asked about. */
@@ -82,6 +82,6 @@ abstract class VouchingSender extends AbstractSender {
     Peer peer = Peer.receiver(receiver);
     VouchBuilder answer = VouchBuilder.answering(doubt, vouch -> transmit(peer, vouch));
     entries.forEach(part -> answer.add(part, 0));
-    answer.tell();
+    answer.flush();
   }
 }

@@ -56,12 +56,12 @@ public final class CommitProver {
     List<Proof.Signed> signed = new ArrayList<>();
     signers.forEach(
         (replica, key) -> signed.add(new Proof.Signed(replica, Ed25519.sign(key, statement))));
-    List<Entry> proven = new ArrayList<>(block.size());
+    List<Entry> withProofs = new ArrayList<>(block.size());
     for (int i = 0; i < block.size(); i++) {
       byte[] proof = Proof.write(epoch, first, block.size(), signed, tree.path(i));
-      proven.add(withProof(block.get(i), proof));
+      withProofs.add(withProof(block.get(i), proof));
     }
-    return proven;
+    return withProofs;
   }
 
   private static MerkleTree tree(List<Entry> block, long first) {

@@ -52,7 +52,8 @@ final class MerkleTree {
   }
 
   /** The root that a leaf and its path lead to; null if the path is longer or shorter. */
-  static byte[] climb(byte[] leaf, int index, int leaves, ByteBuffer path, MessageDigest sha) {
+  static byte[] rootFromPath(
+      byte[] leaf, int index, int leaves, ByteBuffer path, MessageDigest sha) {
     byte[] hash = leaf;
     byte[] sibling = new byte[HASH_BYTES];
     int at = index;

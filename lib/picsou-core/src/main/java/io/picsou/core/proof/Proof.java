@@ -134,7 +134,7 @@ final class Proof {
   }
 
   /** Everything that is the same for all entries of the block, followed by their root. */
-  ByteBuffer claim(byte[] root) {
+  ByteBuffer cacheKey(byte[] root) {
     int end = pathAt();
     return ByteBuffer.allocate(end + root.length).put(bytes.slice(0, end)).put(root).flip();
   }

@@ -98,14 +98,14 @@ public final class ProofVerifier {
 
   /** Judges each entry of a frame, whose checksums and sequences are right. */
   public Result<Frame> verify(Frame frame) {
-    Pass pass = new Pass();
+    FrameCheck pass = new FrameCheck();
     List<Frame> sound = new ArrayList<>();
     ByteBuffer bytes = frame.bytes();
     long from = frame.first();
     long sequence = from;
     for (int at = 0; at < bytes.limit(); sequence++) {
       int size = EntryCodec.sizeAt(bytes, at);
-      if (!pass.isSound(bytes, at, size, sequence)) {
+      if (!pass.isValid(bytes, at, size, sequence)) {
         if (from < sequence) {
           sound.add(frame.slice(from, sequence - 1));
         }
@@ -126,20 +126,20 @@ public final class ProofVerifier {
   }
 
   /** One walk over a frame. */
-  private final class Pass {
+  private final class FrameCheck {
     private final MessageDigest sha = Ed25519.sha256();
     private final List<Breach> breaches = new ArrayList<>();
     private int unjudged;
     private int forgeries;
 
-    boolean isSound(ByteBuffer bytes, int at, int size, long sequence) {
+    boolean isValid(ByteBuffer bytes, int at, int size, long sequence) {
       int header = EntryCodec.lastHeaderAt(bytes, at, size, Proof.HEADER);
       if (header < 0) {
-        return refuse(Evidence.Rule.MISSING_PROOF, sequence);
+        return reject(Evidence.Rule.MISSING_PROOF, sequence);
       }
       Proof proof = Proof.read(EntryCodec.lastHeaderValue(bytes, header, at + size));
       if (proof == null) {
-        return refuse(Evidence.Rule.FORGED_PROOF, sequence);
+        return reject(Evidence.Rule.FORGED_PROOF, sequence);
       }
       SigningCluster signers = epochs.get(proof.epoch());
       if (signers == null) {
@@ -147,37 +147,39 @@ public final class ProofVerifier {
         return false;
       }
       if (!proof.covers(sequence)) {
-        return refuse(Evidence.Rule.WRONG_SEQUENCE, sequence);
+        return reject(Evidence.Rule.WRONG_SEQUENCE, sequence);
       }
       int from = at + EntryCodec.PREFIX_BYTES;
       byte[] leaf = MerkleTree.leaf(bytes.slice(from, header - from), sha);
       int index = (int) (sequence - proof.first());
-      byte[] root = MerkleTree.climb(leaf, index, proof.count(), proof.path(), sha);
-      return (root != null && enough(proof, signers) && holds(proof, signers, root))
-          || refuse(Evidence.Rule.FORGED_PROOF, sequence);
+      byte[] root = MerkleTree.rootFromPath(leaf, index, proof.count(), proof.path(), sha);
+      return (root != null
+              && hasEnoughStake(proof, signers)
+              && hasValidSignatures(proof, signers, root))
+          || reject(Evidence.Rule.FORGED_PROOF, sequence);
     }
 
-    private boolean refuse(Evidence.Rule rule, long sequence) {
+    private boolean reject(Evidence.Rule rule, long sequence) {
       breaches.add(new Breach(rule, sequence));
       return false;
     }
 
-    private boolean holds(Proof proof, SigningCluster signers, byte[] root) {
-      ByteBuffer claim = proof.claim(root);
-      if (verified.containsKey(claim)) {
+    private boolean hasValidSignatures(Proof proof, SigningCluster signers, byte[] root) {
+      ByteBuffer cacheKey = proof.cacheKey(root);
+      if (verified.containsKey(cacheKey)) {
         return true;
       }
-      if (forgeries == MAX_FORGERIES || !signed(proof, signers, root)) {
+      if (forgeries == MAX_FORGERIES || !verifySignatures(proof, signers, root)) {
         forgeries = Math.min(MAX_FORGERIES, forgeries + 1);
         return false;
       }
-      verified.put(claim, true);
+      verified.put(cacheKey, true);
       return true;
     }
   }
 
   /** Whether different members with enough stake claim to have signed. */
-  private static boolean enough(Proof proof, SigningCluster signers) {
+  private static boolean hasEnoughStake(Proof proof, SigningCluster signers) {
     long stake = 0;
     int previous = -1;
     for (int i = 0; i < proof.signatures(); i++) {
@@ -192,7 +194,7 @@ public final class ProofVerifier {
   }
 
   /** Whether every signature is right; a correct prover writes no wrong one. */
-  private boolean signed(Proof proof, SigningCluster signers, byte[] root) {
+  private boolean verifySignatures(Proof proof, SigningCluster signers, byte[] root) {
     byte[] statement = Proof.statement(rsm, proof.epoch(), proof.first(), proof.count(), root);
     for (int i = 0; i < proof.signatures(); i++) {
       if (!Ed25519.verify(signers.keys().get(proof.replica(i)), statement, proof.signature(i))) {

@@ -9,7 +9,7 @@ package io.picsou.core.quack;
  * them in larger clusters limit throughput where every replica has a machine of its own.
  */
 public final class AckPacer {
-  private final int others;
+  private final int targets;
   private final long refreshNanos;
   private final long intervalNanos;
   private int next;
@@ -18,19 +18,19 @@ public final class AckPacer {
   private boolean started;
 
   /**
-   * @param others how many replicas to tell
+   * @param targets how many replicas to tell
    * @param refreshNanos the pause between two rounds while something is missing
    */
-  public AckPacer(int others, long intervalNanos, long refreshNanos) {
-    this.others = others;
+  public AckPacer(int targets, long intervalNanos, long refreshNanos) {
+    this.targets = targets;
     this.intervalNanos = intervalNanos;
     this.refreshNanos = refreshNanos;
-    this.pending = others;
+    this.pending = targets;
   }
 
   /** The state has changed: everyone is to hear it. */
   public void changed() {
-    pending = others;
+    pending = targets;
   }
 
   /** The replica to tell now, or -1. */
@@ -39,24 +39,24 @@ public final class AckPacer {
       started = true;
       nextNanos = nowNanos;
     }
-    if (others == 0 || nowNanos - nextNanos < 0) {
+    if (targets == 0 || nowNanos - nextNanos < 0) {
       return -1;
     }
     if (pending == 0) {
       if (!missing || nowNanos - nextNanos < refreshNanos) {
         return -1;
       }
-      pending = others;
+      pending = targets;
     }
     pending--;
     nextNanos = nowNanos + intervalNanos;
-    next = (next + 1) % others;
+    next = (next + 1) % targets;
     return next;
   }
 
   /** When {@link #poll} may have an answer again. */
   public long deadlineNanos(long nowNanos, boolean missing) {
-    if (others == 0 || (pending == 0 && !missing)) {
+    if (targets == 0 || (pending == 0 && !missing)) {
       return Long.MAX_VALUE;
     }
     if (!started) {

@@ -17,10 +17,10 @@ import java.util.function.Consumer;
  */
 public final class Backfill {
   /** How long a receiver stays stuck before a sender helps: its peers come first. */
-  public static final long PATIENCE_NANOS = 3_000_000_000L;
+  public static final long START_DELAY_NANOS = 3_000_000_000L;
 
   /** The pause between two messages to a receiver that what it lacks is gone. */
-  private static final long REPEAT_NANOS = 1_000_000_000L;
+  private static final long REPORT_INTERVAL_NANOS = 1_000_000_000L;
 
   /** The most that one receiver is given at a time; less if its window has no room for so much. */
   static final int MAX_CHUNK_BYTES = 4 << 20;
@@ -29,10 +29,10 @@ public final class Backfill {
    * How many times a receiver is given the same entries at full speed. An honest one needs them
    * again each time that it rolls back.
    */
-  static final int REPEATS = 8;
+  static final int MAX_FULL_SPEED_COPIES = 8;
 
   /** No log has so many entries: what lies so far apart has a gap between. */
-  private static final long FAR = 1L << 40;
+  private static final long MIN_JUMP = 1L << 40;
 
   private final SentLog log;
   private final LogGaps gaps;
@@ -62,18 +62,19 @@ public final class Backfill {
    * @param arrived everything up to here is at a quorum
    * @return whether to tell the receiver that what it lacks is gone
    */
-  public boolean help(
+  public boolean onAck(
       ReceiverProgress receiver, int self, int senders, long arrived, long nowNanos) {
     long held = receiver.ack().held();
-    if (gaps.have(held + 1)) {
-      return receiver.stuckFor(REPEAT_NANOS) >= 0;
+    if (gaps.isUnavailable(held + 1)) {
+      return receiver.stalledPeriods(REPORT_INTERVAL_NANOS) >= 0;
     }
-    receiver.digests.acknowledged(held);
-    boolean goesOn = receiver.entries.acknowledged(held) && !receiver.entries.repeats(nowNanos);
-    long round = receiver.stuckFor(PATIENCE_NANOS);
-    boolean isMyTurn = round > 0 && (held + round) % senders == self;
+    receiver.digests.onAcknowledged(held);
+    boolean continues =
+        receiver.entries.onAcknowledged(held) && !receiver.entries.isThrottled(nowNanos);
+    long round = receiver.stalledPeriods(START_DELAY_NANOS);
+    boolean isResponsible = round > 0 && (held + round) % senders == self;
     long end = round > senders ? log.offered() : Math.min(arrived, log.offered());
-    if ((goesOn || isMyTurn) && held < end) {
+    if ((continues || isResponsible) && held < end) {
       receiver.entries.send(held + 1, end, nowNanos);
     }
     return false;
@@ -86,17 +87,17 @@ public final class Backfill {
    *     same
    */
   public void searchStarts(ReceiverProgress receiver, boolean all) {
-    long lacked = receiver.ack().held() + 1;
-    boolean known = !all && gaps.startsBehind(lacked).length > 0;
-    if (!known && receiver.stuckFor(PATIENCE_NANOS) > 0) {
-      receiver.entries.await(lacked, lacked);
+    long firstMissing = receiver.ack().held() + 1;
+    boolean known = !all && gaps.startsAfter(firstMissing).length > 0;
+    if (!known && receiver.stalledPeriods(START_DELAY_NANOS) > 0) {
+      receiver.entries.awaitHistory(firstMissing, firstMissing);
     }
   }
 
   /** A receiver asks for digests of entries, be they old or new. */
-  public void tell(ReceiverProgress receiver, long first, long last, long nowNanos) {
-    boolean has = first >= 1 && first <= log.offered() && !gaps.have(first);
-    if (has && !receiver.digests.repeats(nowNanos)) {
+  public void onDoubt(ReceiverProgress receiver, long first, long last, long nowNanos) {
+    boolean available = first >= 1 && first <= log.offered() && !gaps.isUnavailable(first);
+    if (available && !receiver.digests.isThrottled(nowNanos)) {
       receiver.digests.send(first, Math.min(last, log.offered()), nowNanos);
     }
   }
@@ -113,17 +114,17 @@ public final class Backfill {
 
   /** Takes in history and passes it on to whom it is for. */
   public void history(Frame run) {
-    gaps.read(run);
+    gaps.learnStarts(run);
     List.copyOf(waiting).forEach(stream -> stream.history(run));
   }
 
   /**
    * The log no longer has an entry that was wanted: nobody waits for it any more.
    *
-   * @param starts as {@link LogGaps#gone} has them
+   * @param starts as {@link LogGaps#onUnavailable} has them
    */
-  public void gone(long sequence, long[] starts) {
-    gaps.gone(sequence, starts);
+  public void onUnavailable(long sequence, long[] starts) {
+    gaps.onUnavailable(sequence, starts);
     waiting.removeIf(stream -> stream.from == sequence);
   }
 
@@ -145,10 +146,10 @@ public final class Backfill {
     private int historyBytes;
 
     /** How many entries it was given in all, the first and last of them, and gaps between. */
-    private long given;
+    private long sentEntries;
 
-    private long firstGiven;
-    private long lastGiven;
+    private long lowestSent;
+    private long highestSent;
     private long gaps;
 
     /**
@@ -167,7 +168,7 @@ public final class Backfill {
     public int send(long first, long last, long nowNanos) {
       sentAtNanos = nowNanos;
       if (first < log.first()) {
-        await(first, Math.min(last, log.first() - 1));
+        awaitHistory(first, Math.min(last, log.first() - 1));
         return 0;
       }
       List<Frame> chunk = new ArrayList<>();
@@ -178,11 +179,11 @@ public final class Backfill {
         bytes += piece.sizeBytes();
         next = piece.last() + 1;
       }
-      give(chunk);
+      emit(chunk);
       return bytes;
     }
 
-    private void await(long first, long last) {
+    private void awaitHistory(long first, long last) {
       if (waiting.add(this) || first < start) {
         start = first;
         from = first;
@@ -196,7 +197,7 @@ public final class Backfill {
         return;
       }
       Frame part = run.slice(from, Math.min(run.last(), to));
-      give(List.of(part));
+      emit(List.of(part));
       historyBytes += part.sizeBytes();
       from = part.last() + 1;
       if (from > to || historyBytes >= chunkBytes) {
@@ -204,19 +205,19 @@ public final class Backfill {
       }
     }
 
-    private void give(List<Frame> frames) {
+    private void emit(List<Frame> frames) {
       output.accept(frames);
       long first = frames.get(0).first();
       sentUpTo = frames.get(frames.size() - 1).last();
-      if (given == 0) {
-        firstGiven = first;
-        lastGiven = sentUpTo;
+      if (sentEntries == 0) {
+        lowestSent = first;
+        highestSent = sentUpTo;
       }
-      given += sentUpTo - first + 1;
-      long gap = Math.max(first - lastGiven, firstGiven - sentUpTo);
-      gaps += gap > FAR ? gap - 1 : 0;
-      firstGiven = Math.min(firstGiven, first);
-      lastGiven = Math.max(lastGiven, sentUpTo);
+      sentEntries += sentUpTo - first + 1;
+      long gap = Math.max(first - highestSent, lowestSent - sentUpTo);
+      gaps += gap > MIN_JUMP ? gap - 1 : 0;
+      lowestSent = Math.min(lowestSent, first);
+      highestSent = Math.max(highestSent, sentUpTo);
     }
 
     /**
@@ -224,7 +225,7 @@ public final class Backfill {
      *
      * @return whether that is the first to show that all that was sent has arrived
      */
-    public boolean acknowledged(long held) {
+    public boolean onAcknowledged(long held) {
       if (held >= from) {
         waiting.remove(this);
       }
@@ -235,12 +236,13 @@ public final class Backfill {
 
     /**
      * Whether the next chunk has to wait: something was sent lately, and the same entries more than
-     * {@link #REPEATS} times on average. A liar could have the whole log sent again for ever.
+     * {@link #MAX_FULL_SPEED_COPIES} times on average. A liar could have the whole log sent again
+     * for ever.
      */
-    public boolean repeats(long nowNanos) {
-      long distinct = lastGiven - firstGiven + 1 - gaps;
-      boolean often = given > 0 && given / REPEATS >= distinct;
-      return often && nowNanos - sentAtNanos < PATIENCE_NANOS;
+    public boolean isThrottled(long nowNanos) {
+      long distinct = highestSent - lowestSent + 1 - gaps;
+      boolean overLimit = sentEntries > 0 && sentEntries / MAX_FULL_SPEED_COPIES >= distinct;
+      return overLimit && nowNanos - sentAtNanos < START_DELAY_NANOS;
     }
   }
 }

@@ -14,30 +14,30 @@ import io.picsou.core.schedule.Schedule;
  */
 public final class DeadPathDetector {
   /** So many turns have to have arrived without being heard. */
-  static final int TURNS = 2;
+  static final int MIN_UNHEARD_STRIPES = 2;
 
   /**
    * And so much time to have passed, with what {@link io.picsou.core.pace.SenderActivityTracker}
    * remembers.
    */
-  static final long PATIENCE_NANOS = 200_000_000;
+  static final long TIMEOUT_NANOS = 200_000_000;
 
   /** Where all that is heard is late, living paths look dead again and again; up to so late. */
-  static final long MAX_PATIENCE_NANOS = 64 * PATIENCE_NANOS;
+  static final long MAX_TIMEOUT_NANOS = 64 * TIMEOUT_NANOS;
 
   private final Schedule schedule;
   private final QuackTracker quacks;
   private final ReceiverProgress[] receivers;
-  private final AdaptiveTimeout patience = new AdaptiveTimeout(PATIENCE_NANOS, MAX_PATIENCE_NANOS);
+  private final AdaptiveTimeout timeout = new AdaptiveTimeout(TIMEOUT_NANOS, MAX_TIMEOUT_NANOS);
 
   /** Everything up to here has arrived, and was looked at. */
-  private long arrived;
+  private long countedUpTo;
 
   public DeadPathDetector(Schedule schedule, QuackTracker quacks) {
     this.schedule = schedule;
     this.quacks = quacks;
     this.receivers = quacks.receivers;
-    this.arrived = quacks.arrived();
+    this.countedUpTo = quacks.arrived();
   }
 
   /**
@@ -47,9 +47,9 @@ public final class DeadPathDetector {
    * <p>The next living sender always stands in for a dead one. If stand-ins took turns, each would
    * have to learn the losses alone, and some paths would stay unknown for thousands of turns.
    */
-  public int firstAlive(long turn, int from, long nowNanos) {
+  public int firstAlive(long stripe, int from, long nowNanos) {
     for (int attempt = from; attempt < receivers[0].paths.length + receivers.length; attempt++) {
-      if (!isDead(schedule.sender(turn, attempt), schedule.receiver(turn, attempt), nowNanos)) {
+      if (!isDead(schedule.sender(stripe, attempt), schedule.receiver(stripe, attempt), nowNanos)) {
         return attempt;
       }
     }
@@ -71,14 +71,15 @@ public final class DeadPathDetector {
   }
 
   /** Turns have arrived since the last time, so their senders should have been heard. */
-  void arrived(long nowNanos) {
-    for (Run run : quacks.log.runs(arrived + 1, quacks.arrived())) {
-      Path path = receivers[schedule.receiver(run.turn(), 0)].paths[schedule.sender(run.turn(), 0)];
-      if (run.frame().last() <= quacks.arrived() && !path.heard && path.turns++ == 0) {
+  void countUnheardStripes(long nowNanos) {
+    for (Run run : quacks.log.runs(countedUpTo + 1, quacks.arrived())) {
+      Path path =
+          receivers[schedule.receiver(run.stripe(), 0)].paths[schedule.sender(run.stripe(), 0)];
+      if (run.frame().last() <= quacks.arrived() && !path.heard && path.unheardStripes++ == 0) {
         path.sinceNanos = nowNanos;
       }
     }
-    arrived = Math.max(arrived, quacks.arrived());
+    countedUpTo = Math.max(countedUpTo, quacks.arrived());
   }
 
   /**
@@ -88,23 +89,24 @@ public final class DeadPathDetector {
    *
    * @param heard one bit for each sender
    */
-  public void told(int receiver, long[] heard, long nowNanos) {
-    patience.settle(nowNanos);
+  public void onActivityReport(int receiver, long[] heard, long nowNanos) {
+    timeout.decay(nowNanos);
     for (int sender = 0; sender < receivers[receiver].paths.length; sender++) {
       Path path = receivers[receiver].paths[sender];
       int word = sender / Long.SIZE;
       path.heard = word < heard.length && (heard[word] >> sender & 1) != 0;
       if (path.heard) {
-        path.turns = 0;
-        boolean was = path.dead && isDead(sender);
+        path.unheardStripes = 0;
+        boolean wasDead = path.dead && isDead(sender);
         path.dead = false;
-        if (was && !isDead(sender)) {
-          patience.needless(nowNanos); // it was late
+        if (wasDead && !isDead(sender)) {
+          timeout.onSpurious(nowNanos); // it was late
         }
-      } else if (path.turns >= TURNS && nowNanos - path.sinceNanos >= patience.nanos()) {
+      } else if (path.unheardStripes >= MIN_UNHEARD_STRIPES
+          && nowNanos - path.sinceNanos >= timeout.nanos()) {
         path.dead = true;
       }
     }
-    arrived(nowNanos);
+    countUnheardStripes(nowNanos);
   }
 }

@@ -26,7 +26,7 @@ public final class LossDetector {
      * @param part what no quorum has of it
      * @return the later attempt that is due now
      */
-    int lost(Run run, Frame part, int attempt);
+    int onLost(Run run, Frame part, int attempt);
   }
 
   /** The latest attempt of a run, if it is not the first or somebody complains about it. */
@@ -43,7 +43,7 @@ public final class LossDetector {
   }
 
   /** How often per shortest window a receiver's acknowledgments are searched for gaps, at most. */
-  static final int SEARCHES = 8;
+  static final int SCANS_PER_WINDOW = 8;
 
   private final int phi;
   private final QuackTracker quacks;
@@ -67,15 +67,15 @@ public final class LossDetector {
   public void onAck(int id, long nowNanos) {
     ReceiverProgress receiver = quacks.receivers[id];
     Ack ack = receiver.ack();
-    receiver.highest.reached(Math.min(ack.highest(), quacks.log.offered()), nowNanos);
+    receiver.highest.record(Math.min(ack.highest(), quacks.log.offered()), nowNanos);
     for (Attempt attempt : attempts.headMap(ack.highest(), true).values()) {
       if (attempt.number > 0 && ack.shows(attempt.run.frame().last())) {
-        receiver.resent.reached(attempt.sentAtNanos, nowNanos);
+        receiver.resent.record(attempt.sentAtNanos, nowNanos);
       }
     }
-    if (nowNanos - receiver.searchedAtNanos >= windows.shortestNanos() / SEARCHES) {
-      receiver.searchedAtNanos = nowNanos;
-      search(id, nowNanos);
+    if (nowNanos - receiver.scannedAtNanos >= windows.shortestNanos() / SCANS_PER_WINDOW) {
+      receiver.scannedAtNanos = nowNanos;
+      scan(id, nowNanos);
     }
     attempts
         .headMap(quacks.arrived() + 1)
@@ -84,7 +84,7 @@ public final class LossDetector {
   }
 
   /** Considers every run that the receiver lacks and could have. */
-  private void search(int id, long nowNanos) {
+  private void scan(int id, long nowNanos) {
     ReceiverProgress receiver = quacks.receivers[id];
     Ack ack = receiver.ack();
     long known = Math.max(ack.held(), quacks.arrived());
@@ -111,10 +111,10 @@ public final class LossDetector {
         number == 0
             ? receiver.highest.sinceNanos(run.frame().last() + 1)
             : receiver.resent.sinceNanos(sentAt);
-    long window = windows.nanos(schedule.sender(run.turn(), number));
+    long window = windows.nanos(schedule.sender(run.stripe(), number));
     boolean passed = overtaken != ProgressTimeline.NEVER && nowNanos - overtaken >= window;
     boolean late = nowNanos - sentAt >= Math.max(window, windows.timeoutNanos());
-    return (passed || late) && receiver.reportedBeforeNanos - sentAt >= 0;
+    return (passed || late) && receiver.previousReportAtNanos - sentAt >= 0;
   }
 
   private void complain(int id, Run run, long nowNanos) {
@@ -124,7 +124,7 @@ public final class LossDetector {
       attempt.complaining.clear();
       long first = Math.max(run.frame().first(), quacks.arrived() + 1);
       Frame part = run.frame().slice(first, run.frame().last());
-      attempt.number = output.lost(run, part, attempt.number);
+      attempt.number = output.onLost(run, part, attempt.number);
       attempt.sentAtNanos = nowNanos;
     }
   }
@@ -144,7 +144,7 @@ public final class LossDetector {
   /** The attempt that an entry is at; 0 if nobody took it for lost, or it has arrived. */
   int attempt(long sequence) {
     Map.Entry<Long, Attempt> attempt = attempts.floorEntry(sequence);
-    boolean its = attempt != null && attempt.getValue().run.frame().last() >= sequence;
-    return its ? attempt.getValue().number : 0;
+    boolean matches = attempt != null && attempt.getValue().run.frame().last() >= sequence;
+    return matches ? attempt.getValue().number : 0;
   }
 }

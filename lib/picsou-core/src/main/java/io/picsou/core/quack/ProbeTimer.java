@@ -17,37 +17,37 @@ public final class ProbeTimer {
   }
 
   /** Something was offered. */
-  public void offered(long nowNanos, long timeoutNanos) {
+  public void onOffered(long nowNanos, long timeoutNanos) {
     if (idle) {
       idle = false;
-      pause(timeoutNanos, nowNanos);
+      schedule(timeoutNanos, nowNanos);
     }
   }
 
   /** Acknowledgments have made progress; idle if nothing is left to acknowledge. */
-  public void progress(long nowNanos, long timeoutNanos, boolean nowIdle) {
+  public void onProgress(long nowNanos, long timeoutNanos, boolean nowIdle) {
     idle = nowIdle;
-    pause(idle ? maxPauseNanos : timeoutNanos, nowNanos);
+    schedule(idle ? maxPauseNanos : timeoutNanos, nowNanos);
   }
 
   /** The first call starts the heartbeat: receivers may have lost what was QUACKed before. */
-  public boolean due(long nowNanos) {
+  public boolean isDue(long nowNanos) {
     if (!armed) {
-      pause(maxPauseNanos, nowNanos);
+      schedule(maxPauseNanos, nowNanos);
     }
     return nowNanos - nextNanos >= 0;
   }
 
   /** Probes went out; the next pause is twice as long. */
-  public void sent(long nowNanos) {
-    pause(2 * pauseNanos, nowNanos);
+  public void onSent(long nowNanos) {
+    schedule(2 * pauseNanos, nowNanos);
   }
 
   public long nextNanos() {
     return armed ? nextNanos : Long.MAX_VALUE;
   }
 
-  private void pause(long nanos, long nowNanos) {
+  private void schedule(long nanos, long nowNanos) {
     armed = true;
     pauseNanos = Math.min(maxPauseNanos, nanos);
     nextNanos = nowNanos + pauseNanos;

@@ -26,7 +26,7 @@ public final class QuackTracker {
   /** What a quorum has at present; less than the QUACK after receivers have rolled back. */
   private long held;
 
-  private long vouched;
+  private long highestConfirmed;
 
   /**
    * @param fromMemory whether an entry counts as acknowledged once it has arrived
@@ -58,21 +58,21 @@ public final class QuackTracker {
    */
   public boolean onAck(int id, Ack ack, long nowNanos) {
     Ack before = receivers[id].ack();
-    boolean believed = receivers[id].onAck(ack, nowNanos);
-    if (believed) {
-      arrived = arrivedBehind(ack.keeps(before, arrived) ? arrived : quacked);
-      held = fromLists ? arrived : quorum.reached(this::safe, cluster.quackStake());
+    boolean accepted = receivers[id].onAck(ack, nowNanos);
+    if (accepted) {
+      arrived = contiguousArrivals(ack.keeps(before, arrived) ? arrived : quacked);
+      held = fromLists ? arrived : quorum.reached(this::acknowledged, cluster.quackStake());
       quacked = Math.max(quacked, held);
       long honest = quorum.reached(each -> receivers[each].ack().highest(), cluster.honestStake());
-      vouched = Math.max(vouched, honest);
+      highestConfirmed = Math.max(highestConfirmed, honest);
     }
     for (ReceiverProgress receiver : receivers) {
-      receiver.expect(arrived, nowNanos);
+      receiver.expectAck(arrived, nowNanos);
     }
-    return believed;
+    return accepted;
   }
 
-  private long safe(int receiver) {
+  private long acknowledged(int receiver) {
     Ack ack = receivers[receiver].ack();
     return fromMemory ? ack.held() : ack.durable();
   }
@@ -105,8 +105,8 @@ public final class QuackTracker {
    * What receivers with a stake of r + 1, one of them honest, have said they have, gaps or not. It
    * exists, even if they have rolled back since.
    */
-  public long vouched() {
-    return vouched;
+  public long highestConfirmed() {
+    return highestConfirmed;
   }
 
   /** Whether a quorum shows all entries of a range. */
@@ -119,7 +119,7 @@ public final class QuackTracker {
    *
    * @param known everything up to here has arrived for certain
    */
-  private long arrivedBehind(long known) {
+  private long contiguousArrivals(long known) {
     long held = quorum.reached(id -> receivers[id].ack().held(), cluster.quackStake());
     long end = Math.max(held, known);
     for (Run run = log.run(end + 1); run != null; run = log.run(end + 1)) {

@@ -21,7 +21,7 @@ public final class ReceiverProgress {
     /** It has not reported yet, or lacks so much that its peers may soon have let it go. */
     LAGGING,
     /** It was caught lying. */
-    LYING,
+    BYZANTINE,
     /** It has owed a report for {@link #SILENCE_NANOS}, and may be down. */
     SILENT
   }
@@ -37,7 +37,7 @@ public final class ReceiverProgress {
     boolean heard;
 
     /** How many of the sender's turns have arrived without being heard, and since when. */
-    int turns;
+    int unheardStripes;
 
     long sinceNanos;
 
@@ -47,26 +47,26 @@ public final class ReceiverProgress {
 
   private final LinkOptions options;
   private Ack ack;
-  private Ack last;
+  private Ack lastReceived;
   private boolean reported;
   private long reportedAtNanos;
 
   /** When it reported before the last time; the first report counts as that, too. */
-  long reportedBeforeNanos;
+  long previousReportAtNanos;
 
   /** When it was first seen to have as much as now. */
   long progressAtNanos;
 
   /** Whether and since when it owes a report. */
-  private boolean owes;
+  private boolean ackExpected;
 
-  private long owesSinceNanos;
+  private long ackExpectedSinceNanos;
 
   /** That it still has what it has acknowledged, and that this exists. */
-  private final UnconfirmedClaimTimer durable = new UnconfirmedClaimTimer(ROLLBACK_NANOS);
+  private final UnconfirmedClaimTimer rollbackTimer = new UnconfirmedClaimTimer(ROLLBACK_NANOS);
 
-  private final UnconfirmedClaimTimer existing;
-  private boolean lying;
+  private final UnconfirmedClaimTimer impossibleAckTimer;
+  private boolean byzantine;
 
   /** Old entries that a sender gives it, and digests of those that it doubts; null for a peer. */
   final Backfill.Stream entries;
@@ -77,15 +77,15 @@ public final class ReceiverProgress {
   ProgressTimeline highest;
 
   ProgressTimeline resent;
-  long searchedAtNanos;
+  long scannedAtNanos;
 
   /** What the asking sender's own entries need, queues included. */
   final RetransmissionTimeout timeout;
 
   /** How many entries it has had twice, and how many of them were not reacted to yet. */
-  long needless;
+  long spuriousResends;
 
-  long newNeedless;
+  long newSpuriousResends;
 
   /** By sender. */
   final Path[] paths;
@@ -102,7 +102,7 @@ public final class ReceiverProgress {
   public ReceiverProgress(LinkOptions options, long durable) {
     this(0, options, null, null);
     this.ack = new Ack(durable, durable, ack.phi());
-    this.last = ack;
+    this.lastReceived = ack;
   }
 
   /** One of a link with so many senders, as one of these sees it. */
@@ -112,7 +112,7 @@ public final class ReceiverProgress {
     this.ack = new Ack(0, 0, new long[0]);
     this.entries = entries;
     this.digests = digests;
-    this.existing = new UnconfirmedClaimTimer(2 * options.maxReorderWindow().toNanos());
+    this.impossibleAckTimer = new UnconfirmedClaimTimer(2 * options.maxReorderWindow().toNanos());
     this.timeout = new RetransmissionTimeout(ReorderWindows.initialNanos(options));
     this.paths = new Path[senders];
     Arrays.setAll(paths, sender -> new Path());
@@ -126,34 +126,34 @@ public final class ReceiverProgress {
    * @return whether it is believed
    */
   public boolean onAck(Ack next, long nowNanos) {
-    owes = false;
-    last = next;
-    boolean rolledBack = durable.check(ack.durable(), next.durable(), nowNanos);
+    ackExpected = false;
+    lastReceived = next;
+    boolean rolledBack = rollbackTimer.check(ack.durable(), next.durable(), nowNanos);
     if (reported && next.durable() < ack.durable() && !rolledBack) {
       return false;
     }
-    boolean anew = !reported || rolledBack;
-    if (anew) {
+    boolean restarted = !reported || rolledBack;
+    if (restarted) {
       reported = true;
       reportedAtNanos = nowNanos;
-      searchedAtNanos = nowNanos;
+      scannedAtNanos = nowNanos;
       highest = new ProgressTimeline(options.minReorderWindow().toNanos() / 4);
       resent = new ProgressTimeline(options.minReorderWindow().toNanos() / 4);
     }
-    if (anew || next.held() != ack.held()) {
+    if (restarted || next.held() != ack.held()) {
       progressAtNanos = nowNanos;
     }
-    reportedBeforeNanos = reportedAtNanos;
+    previousReportAtNanos = reportedAtNanos;
     reportedAtNanos = nowNanos;
     ack = next;
     return true;
   }
 
   /** Everything up to here has arrived elsewhere, so a receiver that lacks some of it reports. */
-  public void expect(long upTo, long nowNanos) {
-    if (!owes && ack.held() < upTo) {
-      owes = true;
-      owesSinceNanos = nowNanos;
+  public void expectAck(long upTo, long nowNanos) {
+    if (!ackExpected && ack.held() < upTo) {
+      ackExpected = true;
+      ackExpectedSinceNanos = nowNanos;
     }
   }
 
@@ -162,23 +162,23 @@ public final class ReceiverProgress {
    *
    * @return whether it goes on lying; true once in a while
    */
-  public boolean catchLying(long known, long nowNanos) {
-    boolean caught = existing.check(ack.highest(), known, nowNanos);
-    lying |= caught;
+  public boolean checkForImpossibleAck(long highestPossible, long nowNanos) {
+    boolean caught = impossibleAckTimer.check(ack.highest(), highestPossible, nowNanos);
+    byzantine |= caught;
     return caught;
   }
 
   State state(long nowNanos) {
     if (isSilent(nowNanos)) {
       return State.SILENT;
-    } else if (lying) {
-      return State.LYING;
+    } else if (byzantine) {
+      return State.BYZANTINE;
     }
     return lags ? State.LAGGING : State.CURRENT;
   }
 
   public boolean isSilent(long nowNanos) {
-    return owes && nowNanos - owesSinceNanos >= SILENCE_NANOS;
+    return ackExpected && nowNanos - ackExpectedSinceNanos >= SILENCE_NANOS;
   }
 
   /** What it reported last, as far as that is believed. */
@@ -187,21 +187,21 @@ public final class ReceiverProgress {
   }
 
   /** What it reported last, believed or not: peers ask and help by it at once. */
-  public Ack last() {
-    return last;
+  public Ack lastReceived() {
+    return lastReceived;
   }
 
   /** Whether it lacks an entry, as it has reported lately. */
   public boolean lacks(long sequence, long nowNanos) {
-    return hasReported(nowNanos) && !last.shows(sequence);
+    return hasReportedRecently(nowNanos) && !lastReceived.shows(sequence);
   }
 
   /** Whether it goes no further than an entry, as it has reported lately. */
-  public boolean waitsBehind(long sequence, long nowNanos) {
-    return hasReported(nowNanos) && last.held() <= sequence;
+  public boolean isStalledAtOrBefore(long sequence, long nowNanos) {
+    return hasReportedRecently(nowNanos) && lastReceived.held() <= sequence;
   }
 
-  private boolean hasReported(long nowNanos) {
+  private boolean hasReportedRecently(long nowNanos) {
     return reported && nowNanos - reportedAtNanos < SILENCE_NANOS;
   }
 
@@ -210,9 +210,9 @@ public final class ReceiverProgress {
    *
    * @return how many have passed if the last report is the first since then; otherwise -1
    */
-  public long stuckFor(long periodNanos) {
+  public long stalledPeriods(long periodNanos) {
     long periods = (reportedAtNanos - progressAtNanos) / periodNanos;
-    boolean first = periods > (reportedBeforeNanos - progressAtNanos) / periodNanos;
+    boolean first = periods > (previousReportAtNanos - progressAtNanos) / periodNanos;
     return first || reportedAtNanos == progressAtNanos ? periods : -1;
   }
 }

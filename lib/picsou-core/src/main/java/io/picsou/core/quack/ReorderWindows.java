@@ -27,10 +27,10 @@ public final class ReorderWindows {
     final RetransmissionTimeout window;
 
     /** The entry of it that is being timed, 0 for none. */
-    long timed;
+    long sampledSequence;
 
-    int timedTo;
-    long timedAtNanos;
+    int sampledReceiver;
+    long sampledAtNanos;
     boolean halved;
     long halvedAtNanos;
 
@@ -100,11 +100,11 @@ public final class ReorderWindows {
   }
 
   /** An entry was offered to the stream, to be sent by one of the senders to a receiver. */
-  public void offered(int sender, int receiver, long sequence, long nowNanos) {
-    if (senders[sender].timed == 0) {
-      senders[sender].timed = sequence;
-      senders[sender].timedTo = receiver;
-      senders[sender].timedAtNanos = nowNanos;
+  public void onOffered(int sender, int receiver, long sequence, long nowNanos) {
+    if (senders[sender].sampledSequence == 0) {
+      senders[sender].sampledSequence = sequence;
+      senders[sender].sampledReceiver = receiver;
+      senders[sender].sampledAtNanos = nowNanos;
     }
   }
 
@@ -116,21 +116,22 @@ public final class ReorderWindows {
    * @param arrived everything up to here is at a quorum
    */
   public void onAck(int id, LossDetector losses, long arrived, long nowNanos) {
-    floor.settle(nowNanos);
+    floor.decay(nowNanos);
     for (Sender sender : senders) {
-      if (sender.timed == 0) {
+      if (sender.sampledSequence == 0) {
         continue;
       }
-      long took = nowNanos - sender.timedAtNanos;
-      boolean late = sender.timed <= arrived && took > timeoutNanos();
-      if (late || losses.attempt(sender.timed) > 0) {
-        sender.timed = 0;
-      } else if (id == sender.timedTo && receivers[id].ack().shows(sender.timed)) {
-        long overtaken = receivers[id].highest.sinceNanos(sender.timed + 1);
-        sender.timed = 0;
+      long delayNanos = nowNanos - sender.sampledAtNanos;
+      boolean late = sender.sampledSequence <= arrived && delayNanos > timeoutNanos();
+      if (late || losses.attempt(sender.sampledSequence) > 0) {
+        sender.sampledSequence = 0;
+      } else if (id == sender.sampledReceiver
+          && receivers[id].ack().shows(sender.sampledSequence)) {
+        long overtaken = receivers[id].highest.sinceNanos(sender.sampledSequence + 1);
+        sender.sampledSequence = 0;
         sender.window.sample(overtaken == ProgressTimeline.NEVER ? 0 : nowNanos - overtaken);
         if (sender == self) {
-          receivers[id].timeout.sample(took);
+          receivers[id].timeout.sample(delayNanos);
           timeoutNanos = honestTimeoutNanos();
         }
       }
@@ -141,22 +142,22 @@ public final class ReorderWindows {
    * A receiver reports how many entries it has had twice, since it started, because they were only
    * late. Every window grows if an honest receiver has had more; liars alone change nothing.
    */
-  public void onNeedless(int id, long count, long nowNanos) {
-    receivers[id].newNeedless += Math.max(0, count - receivers[id].needless);
-    receivers[id].needless = count;
-    if (quorum.reached(each -> receivers[each].newNeedless, honestStake) > 0) {
+  public void onSpuriousResends(int id, long count, long nowNanos) {
+    receivers[id].newSpuriousResends += Math.max(0, count - receivers[id].spuriousResends);
+    receivers[id].spuriousResends = count;
+    if (quorum.reached(each -> receivers[each].newSpuriousResends, honestStake) > 0) {
       for (ReceiverProgress receiver : receivers) {
-        receiver.newNeedless = 0;
+        receiver.newSpuriousResends = 0;
       }
-      floor.needless(nowNanos);
+      floor.onSpurious(nowNanos);
     }
   }
 
   /** An entry of a sender was lost. */
-  public void lost(int sender, long nowNanos) {
+  public void onLost(int sender, long nowNanos) {
     Sender lossy = senders[sender];
-    boolean again = lossy.halved && nowNanos - lossy.halvedAtNanos < nanos(sender);
-    if (lossy != self && !again) {
+    boolean halvedRecently = lossy.halved && nowNanos - lossy.halvedAtNanos < nanos(sender);
+    if (lossy != self && !halvedRecently) {
       lossy.halved = true;
       lossy.halvedAtNanos = nowNanos;
       lossy.window.halve();

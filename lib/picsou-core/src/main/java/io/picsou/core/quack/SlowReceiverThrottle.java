@@ -13,13 +13,13 @@ import io.picsou.core.pace.Congestion;
  */
 public final class SlowReceiverThrottle {
   /** The pause for a receiver that makes progress while more than u lag. */
-  static final long LONG_PATIENCE_NANOS = 30 * Congestion.PATIENCE_NANOS;
+  static final long LONG_PAUSE_NANOS = 30 * Congestion.PATIENCE_NANOS;
 
   /** The most that a receiver may lack, as a part of the retention, before it lags. */
-  static final int MOST_PART = 2;
+  static final int MAX_LAG_DIVISOR = 2;
 
   /** The least: some receivers always lack a little. */
-  static final int LEAST_PART = 8;
+  static final int MIN_LAG_DIVISOR = 8;
 
   private final QuackTracker quacks;
   private final long retentionBytes;
@@ -47,8 +47,8 @@ public final class SlowReceiverThrottle {
 
   /** Bytes in flight will be QUACKed during a pause too, and peers must still retain the rest. */
   private long limitBytes(long inFlightBytes) {
-    long most = Math.min(retentionBytes / MOST_PART, retentionBytes - inFlightBytes);
-    return Math.max(retentionBytes / LEAST_PART, most);
+    long max = Math.min(retentionBytes / MAX_LAG_DIVISOR, retentionBytes - inFlightBytes);
+    return Math.max(retentionBytes / MIN_LAG_DIVISOR, max);
   }
 
   /** Until when to pause, if no receiver reports before; {@link Long#MAX_VALUE} for no pause. */
@@ -66,7 +66,7 @@ public final class SlowReceiverThrottle {
       if (state == ReceiverProgress.State.LAGGING && receiver.lag.lasts()) {
         lagging.add(id);
         long start = receiver.lag.sinceNanos();
-        long progress = Math.min(receiver.progressAtNanos, start + LONG_PATIENCE_NANOS);
+        long progress = Math.min(receiver.progressAtNanos, start + LONG_PAUSE_NANOS);
         end = Math.max(end, start + Congestion.PATIENCE_NANOS);
         longEnd = Math.max(longEnd, Math.max(start, progress) + Congestion.PATIENCE_NANOS);
       }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  */
 final class Quantum {
   /** Below this, products of two counts fit a long. */
-  static final int MAX_TURNS = 1 << 30;
+  static final int MAX_STRIPES = 1 << 30;
 
   private final int length;
 
@@ -21,7 +21,7 @@ final class Quantum {
   final long[] counts;
 
   /**
-   * @param length how many turns the quantum has, at most {@link #MAX_TURNS}
+   * @param length how many turns the quantum has, at most {@link #MAX_STRIPES}
    */
   Quantum(Cluster cluster, int length) {
     this.length = length;
@@ -29,27 +29,27 @@ final class Quantum {
   }
 
   /** The replica whose turn it is: the one that has a place with as many places in front. */
-  int owner(int turn) {
+  int owner(int stripe) {
     for (int replica = 0; replica < counts.length; replica++) {
       // Places lie at most half of the number of replicas off the even spread.
-      long place = Math.max(0, (turn - counts.length) * counts[replica] / length);
-      while (place < counts[replica] && inFrontOf(replica, place) < turn) {
-        place++;
+      long slot = Math.max(0, (stripe - counts.length) * counts[replica] / length);
+      while (slot < counts[replica] && slotsBefore(replica, slot) < stripe) {
+        slot++;
       }
-      if (place < counts[replica] && inFrontOf(replica, place) == turn) {
+      if (slot < counts[replica] && slotsBefore(replica, slot) == stripe) {
         return replica;
       }
     }
-    throw new IllegalStateException("no replica owns stripe " + turn + " of " + length);
+    throw new IllegalStateException("no replica owns stripe " + stripe + " of " + length);
   }
 
   /** How many places are in front of a replica's place, of which the first has number 0. */
-  private long inFrontOf(int replica, long place) {
+  private long slotsBefore(int replica, long slot) {
     long count = counts[replica];
     long sum = 0;
     for (int other = 0; other < counts.length; other++) {
       int tie = other < replica ? 0 : 1;
-      sum += ((2 * place + 1) * counts[other] + count - tie) / (2 * count);
+      sum += ((2 * slot + 1) * counts[other] + count - tie) / (2 * count);
     }
     return sum;
   }

@@ -14,7 +14,7 @@ import io.picsou.core.cluster.Link;
  */
 final class ResendWalk {
   /** One attempt. */
-  record Meeting(int sender, int receiver) {}
+  record Pair(int sender, int receiver) {}
 
   private final Cluster sending;
   private final Cluster receiving;
@@ -29,7 +29,7 @@ final class ResendWalk {
   }
 
   /** The sender and the receiver of an attempt, given those of attempt 0. */
-  Meeting at(int firstSender, int firstReceiver, int attempt) {
+  Pair at(int firstSender, int firstReceiver, int attempt) {
     int sender = firstSender;
     int receiver = firstReceiver;
     // Where their parts end, in stake from where the walk started.
@@ -53,7 +53,7 @@ final class ResendWalk {
         receiverEnd += receiving.stake(receiver);
       }
     }
-    return new Meeting(sender, receiver);
+    return new Pair(sender, receiver);
   }
 
   /** Compares a·b with c·d, none of them negative, whatever their size. */

@@ -31,21 +31,21 @@ public final class Schedule {
   /**
    * The replica of the sending cluster whose duty an attempt is.
    *
-   * @param turn of {@link Stripes}
+   * @param stripe of {@link Stripes}
    * @param attempt 0 for the first transmission, then 1, 2, 3 …
    */
-  public int sender(long turn, int attempt) {
-    int sender = shares == null ? (int) (turn % senders) : shares.sender(turn);
-    return attempt == 0 ? sender : resends.at(sender, receiver(turn, 0), attempt).sender();
+  public int sender(long stripe, int attempt) {
+    int sender = shares == null ? (int) (stripe % senders) : shares.sender(stripe);
+    return attempt == 0 ? sender : resends.at(sender, receiver(stripe, 0), attempt).sender();
   }
 
   /** The replica of the receiving cluster that an attempt goes to. */
-  public int receiver(long turn, int attempt) {
+  public int receiver(long stripe, int attempt) {
     int receiver =
         shares == null
-            ? (int) ((turn % senders + turn / senders) % receivers)
-            : shares.receiver(turn);
-    return attempt == 0 ? receiver : resends.at(sender(turn, 0), receiver, attempt).receiver();
+            ? (int) ((stripe % senders + stripe / senders) % receivers)
+            : shares.receiver(stripe);
+    return attempt == 0 ? receiver : resends.at(sender(stripe, 0), receiver, attempt).receiver();
   }
 
   private static boolean hasEqualStakes(Cluster cluster) {

@@ -28,7 +28,7 @@ final class SharewiseDispatch {
   }
 
   /**
-   * @param quantum the length of a quantum in turns, at most {@link Quantum#MAX_TURNS}
+   * @param quantum the length of a quantum in turns, at most {@link Quantum#MAX_STRIPES}
    */
   SharewiseDispatch(Link link, int quantum) {
     this.length = quantum;
@@ -37,17 +37,17 @@ final class SharewiseDispatch {
     this.receivers = new Quantum(link.receiving(), quantum);
   }
 
-  int sender(long turn) {
-    return senders.owner((int) (turn % length));
+  int sender(long stripe) {
+    return senders.owner((int) (stripe % length));
   }
 
-  int receiver(long turn) {
-    int place = (int) ((turn % length + turn / length) % length);
-    int number = place / block;
+  int receiver(long stripe) {
+    int position = (int) ((stripe % length + stripe / length) % length);
+    int number = position / block;
     int start = number * block;
     int size = Math.min(block, length - start);
     long shift = (number * GOLDEN_RATIO >>> Integer.SIZE) % size;
-    return receivers.owner(start + (int) ((place - start + shift) % size));
+    return receivers.owner(start + (int) ((position - start + shift) % size));
   }
 
   /** The shortest quantum in which both clusters' shares are whole, if that is short enough. */

@@ -10,7 +10,7 @@ package io.picsou.core.schedule;
  */
 public final class Stripes {
   /** The most that the turns of all senders have together, unless single entries are larger. */
-  private static final int ALL_BYTES = 4 << 20;
+  private static final int MAX_ROUND_BYTES = 4 << 20;
 
   private final int maxLengthLog;
   private final int bytesLog;
@@ -18,11 +18,11 @@ public final class Stripes {
   /**
    * Rounds both bounds down to powers of two.
    *
-   * @param stripe the most entries of a turn; with 1 every entry is a turn, as in the paper
+   * @param maxEntries the most entries of a turn; with 1 every entry is a turn, as in the paper
    * @param stripeBytes the most bytes of a turn of more than one entry
    */
-  public Stripes(int stripe, int stripeBytes) {
-    this.maxLengthLog = floorLog(stripe);
+  public Stripes(int maxEntries, int stripeBytes) {
+    this.maxLengthLog = floorLog(maxEntries);
     this.bytesLog = floorLog(stripeBytes);
   }
 
@@ -30,10 +30,10 @@ public final class Stripes {
    * Turns that fit each other. The φ-list must reach over a turn of every sender, or the gaps of a
    * dead one fill it. And long turns of many senders take longer than reordering windows last.
    */
-  public static Stripes of(int senders, int stripe, int stripeBytes, int phi) {
+  public static Stripes of(int senders, int maxEntries, int stripeBytes, int phi) {
     return new Stripes(
-        Math.max(1, Math.min(stripe, phi / senders)),
-        Math.max(1, Math.min(stripeBytes, ALL_BYTES / senders)));
+        Math.max(1, Math.min(maxEntries, phi / senders)),
+        Math.max(1, Math.min(stripeBytes, MAX_ROUND_BYTES / senders)));
   }
 
   /**
@@ -41,17 +41,17 @@ public final class Stripes {
    *
    * @param bytes the encoded size of the entry
    */
-  public long turn(long sequence, int bytes) {
+  public long stripe(long sequence, int bytes) {
     return (sequence - 1) >>> lengthLog(bytes);
   }
 
   /** Whether an entry of that size is the first one of its turn. */
-  public boolean begins(long sequence, int bytes) {
+  public boolean isFirstOfStripe(long sequence, int bytes) {
     return ((sequence - 1) & ((1L << lengthLog(bytes)) - 1)) == 0;
   }
 
   /** How many entries of that size the turn has from this one on. */
-  public long left(long sequence, int bytes) {
+  public long remainingInStripe(long sequence, int bytes) {
     long length = 1L << lengthLog(bytes);
     return length - ((sequence - 1) & (length - 1));
   }

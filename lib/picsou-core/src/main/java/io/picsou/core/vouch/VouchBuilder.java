@@ -15,21 +15,21 @@ import java.util.function.Consumer;
  */
 public final class VouchBuilder {
   /** The most entries of a run. */
-  public static final int LONGEST = 1 << 8;
+  public static final int MAX_RUN_ENTRIES = 1 << 8;
 
   /** The most runs of a message. */
   private static final int MAX_RUNS = 1 << 10;
 
-  private static final Stripes RUNS = new Stripes(LONGEST, 1 << 18);
+  private static final Stripes RUNS = new Stripes(MAX_RUN_ENTRIES, 1 << 18);
   private static final Stripes ENTRIES = new Stripes(1, 1);
 
   private final Stripes runs;
 
   /** Null if it vouches for all that it is given. */
-  private final VouchingSchedule duty;
+  private final VouchingSchedule schedule;
 
   private final Consumer<Message.Vouch> out;
-  private List<Message.Run> untold = new ArrayList<>();
+  private List<Message.Run> pending = new ArrayList<>();
 
   /** Where the run of the last entry begins, as the next one is cut off; 0 at first. */
   private long start;
@@ -39,11 +39,11 @@ public final class VouchBuilder {
 
   private long first;
   private long next;
-  private boolean grown;
+  private boolean digestChanged;
 
-  private VouchBuilder(Stripes runs, VouchingSchedule duty, Consumer<Message.Vouch> out) {
+  private VouchBuilder(Stripes runs, VouchingSchedule schedule, Consumer<Message.Vouch> out) {
     this.runs = runs;
-    this.duty = duty;
+    this.schedule = schedule;
     this.out = out;
   }
 
@@ -61,27 +61,29 @@ public final class VouchBuilder {
    * others may know only a part of them.
    */
   public static VouchBuilder answering(Message.Doubt doubt, Consumer<Message.Vouch> out) {
-    return new VouchBuilder(doubt.last() - doubt.first() < LONGEST ? ENTRIES : RUNS, null, out);
+    return new VouchBuilder(
+        doubt.last() - doubt.first() < MAX_RUN_ENTRIES ? ENTRIES : RUNS, null, out);
   }
 
   /** Receivers had to ask: this replica vouches for more from the next run on. */
-  public void asked(long nowNanos) {
-    duty.asked(nowNanos);
+  public void onRequest(long nowNanos) {
+    schedule.onRequest(nowNanos);
   }
 
   /** Takes in the next entries of the log. */
   public void add(Frame entries, long nowNanos) {
     if (next != entries.first()) {
-      tell();
+      flush();
       start = 0;
     }
     next = entries.last() + 1;
-    entries.cut(this::start, runs::left, (piece, begin) -> add(piece, begin, nowNanos));
+    entries.cut(
+        this::runStart, runs::remainingInStripe, (piece, begin) -> add(piece, begin, nowNanos));
   }
 
   /** Where the run of an entry begins, given that of the entry before. */
-  private long start(long sequence, int bytes) {
-    if (start == 0 || runs.begins(sequence, bytes)) {
+  private long runStart(long sequence, int bytes) {
+    if (start == 0 || runs.isFirstOfStripe(sequence, bytes)) {
       start = sequence;
     }
     return start;
@@ -89,39 +91,39 @@ public final class VouchBuilder {
 
   private void add(Frame piece, long begin, long nowNanos) {
     if (begin != first) {
-      note();
+      queueDigest();
       first = begin;
-      long number = runs.turn(begin, piece.sizeAt(0));
-      run = duty == null || duty.has(number, nowNanos) ? new RunDigest(begin) : null;
+      long number = runs.stripe(begin, piece.sizeAt(0));
+      run = schedule == null || schedule.vouchesFor(number, nowNanos) ? new RunDigest(begin) : null;
     }
     if (run != null) {
       run.add(piece);
-      grown = true;
+      digestChanged = true;
     }
   }
 
-  private void note() {
-    if (grown) {
-      grown = false;
-      untold.add(new Message.Run(first, run.next() - 1, run.value()));
-      if (untold.size() == MAX_RUNS) {
-        tell();
+  private void queueDigest() {
+    if (digestChanged) {
+      digestChanged = false;
+      pending.add(new Message.Run(first, run.next() - 1, run.value()));
+      if (pending.size() == MAX_RUNS) {
+        flush();
       }
     }
   }
 
-  /** Whether {@link #tell} has something to tell. */
-  public boolean hasNews() {
-    return grown || !untold.isEmpty();
+  /** Whether {@link #flush} has something to tell. */
+  public boolean hasPending() {
+    return digestChanged || !pending.isEmpty();
   }
 
   /** Vouches for all that was taken in since the last time. */
-  public void tell() {
-    note();
-    if (!untold.isEmpty()) {
-      List<Message.Run> told = untold;
-      untold = new ArrayList<>();
-      out.accept(new Message.Vouch(told));
+  public void flush() {
+    queueDigest();
+    if (!pending.isEmpty()) {
+      List<Message.Run> batch = pending;
+      pending = new ArrayList<>();
+      out.accept(new Message.Vouch(batch));
     }
   }
 }

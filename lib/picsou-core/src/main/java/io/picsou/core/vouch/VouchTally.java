@@ -26,12 +26,12 @@ public final class VouchTally {
 
   /** Takes runs that have a forged entry, both ends included; it may be one that was dropped. */
   @FunctionalInterface
-  public interface Forged {
-    void found(long first, long last);
+  public interface ForgeryListener {
+    void onForged(long first, long last);
   }
 
   /** A digest of some entries, and the replicas that vouch for it. */
-  private record Claim(Message.Run told, BitSet voters) {}
+  private record Claim(Message.Run vouched, BitSet voters) {}
 
   /** The entries from one on. */
   private static final class Run {
@@ -41,22 +41,22 @@ public final class VouchTally {
     final List<Claim> claims = new ArrayList<>(1);
 
     /** By its last entry: each part that enough others know, and that was not found here. */
-    final TreeMap<Long, Message.Run> known = new TreeMap<>();
+    final TreeMap<Long, Message.Run> agreed = new TreeMap<>();
 
     /** The digest of the entries here that are as others know them; null if none are. */
-    RunDigest right;
+    RunDigest verified;
 
     Run(long first) {
       this.first = first;
     }
 
-    long right() {
-      return right == null ? first - 1 : right.next() - 1;
+    long verifiedUpTo() {
+      return verified == null ? first - 1 : verified.next() - 1;
     }
 
     /** The claims about the entries from the first one up to this one. */
     List<Claim> claims(long last) {
-      return claims.stream().filter(each -> each.told.last() == last).toList();
+      return claims.stream().filter(each -> each.vouched.last() == last).toList();
     }
   }
 
@@ -64,7 +64,7 @@ public final class VouchTally {
   private final Cluster sending;
   private final Cluster receiving;
   private final EntryStore store;
-  private final Forged forged;
+  private final ForgeryListener listener;
   private final TreeMap<Long, Run> runs = new TreeMap<>();
 
   /** By voter, senders first: how many claims are kept. */
@@ -75,12 +75,12 @@ public final class VouchTally {
   /**
    * @param upTo everything up to here needs nobody to vouch for it
    */
-  public VouchTally(Link link, EntryStore store, long upTo, Forged forged) {
+  public VouchTally(Link link, EntryStore store, long upTo, ForgeryListener listener) {
     this.sending = link.sending();
     this.receiving = link.receiving();
     this.senders = sending.size();
     this.store = store;
-    this.forged = forged;
+    this.listener = listener;
     this.claims = new int[senders + receiving.size()];
     this.upTo = upTo;
   }
@@ -91,7 +91,7 @@ public final class VouchTally {
   }
 
   /** Everything up to here needs nobody to vouch for it any more. */
-  public void settled(long sequence) {
+  public void advanceTo(long sequence) {
     if (sequence > upTo) {
       upTo = sequence;
       advance();
@@ -101,110 +101,111 @@ public final class VouchTally {
   /** Somebody vouches for entries. */
   public void onVouch(Peer peer, Message.Vouch vouch) {
     int voter = peer.side() == Side.SENDING ? peer.replica() : senders + peer.replica();
-    for (Message.Run told : vouch.runs()) {
-      boolean possible = told.last() - told.first() < VouchBuilder.LONGEST;
-      if (possible && told.last() > upTo && claims[voter] < MAX_CLAIMS) {
-        onClaim(voter, told);
+    for (Message.Run vouched : vouch.runs()) {
+      boolean possible = vouched.last() - vouched.first() < VouchBuilder.MAX_RUN_ENTRIES;
+      if (possible && vouched.last() > upTo && claims[voter] < MAX_CLAIMS) {
+        onClaim(voter, vouched);
       }
     }
   }
 
-  private void onClaim(int voter, Message.Run told) {
-    Run run = runs.computeIfAbsent(told.first(), Run::new);
-    List<Claim> claimed = run.claims(told.last());
-    boolean isOld = told.last() <= run.right() || run.known.containsKey(told.last());
+  private void onClaim(int voter, Message.Run vouched) {
+    Run run = runs.computeIfAbsent(vouched.first(), Run::new);
+    List<Claim> claimed = run.claims(vouched.last());
+    boolean isOld = vouched.last() <= run.verifiedUpTo() || run.agreed.containsKey(vouched.last());
     if (isOld || claimed.stream().anyMatch(each -> each.voters.get(voter))) {
       return;
     }
     Claim claim =
         claimed.stream()
-            .filter(each -> Arrays.equals(each.told.digest(), told.digest()))
+            .filter(each -> Arrays.equals(each.vouched.digest(), vouched.digest()))
             .findFirst()
-            .orElseGet(() -> new Claim(told, new BitSet()));
+            .orElseGet(() -> new Claim(vouched, new BitSet()));
     if (claim.voters.isEmpty()) {
       run.claims.add(claim);
     }
     claim.voters.set(voter);
     claims[voter]++;
     if (isEnough(claim.voters)) {
-      run.known.put(told.last(), told);
+      run.agreed.put(vouched.last(), vouched);
       check(run);
     }
   }
 
   private boolean isEnough(BitSet voters) {
-    return sending.stakeOf(voters::get) >= enoughSenders()
-        || receiving.stakeOf(id -> voters.get(senders + id)) >= enoughPeers();
+    return sending.stakeOf(voters::get) >= requiredSenderStake()
+        || receiving.stakeOf(id -> voters.get(senders + id)) >= requiredPeerStake();
   }
 
-  private long enoughSenders() {
+  private long requiredSenderStake() {
     return sending.honestStake();
   }
 
-  private long enoughPeers() {
+  private long requiredPeerStake() {
     return receiving.honestStake();
   }
 
   /** Whether a sender vouches for an entry, but not enough others do. */
-  public boolean isInVain(int sender, long sequence) {
+  public boolean isUnconfirmedVoucher(int sender, long sequence) {
     return sequence > upTo
-        && around(sequence).stream()
+        && runsCovering(sequence).stream()
             .flatMap(run -> run.claims.stream())
-            .anyMatch(each -> each.told.last() >= sequence && each.voters.get(sender));
+            .anyMatch(each -> each.vouched.last() >= sequence && each.voters.get(sender));
   }
 
   /** Whether an entry is here as enough others know it. */
-  public boolean isRight(long sequence) {
-    return sequence <= upTo || around(sequence).stream().anyMatch(run -> run.right() >= sequence);
+  public boolean isVerified(long sequence) {
+    return sequence <= upTo
+        || runsCovering(sequence).stream().anyMatch(run -> run.verifiedUpTo() >= sequence);
   }
 
   /** The runs that may have an entry. */
-  private Collection<Run> around(long sequence) {
-    return runs.subMap(sequence - VouchBuilder.LONGEST, false, sequence, true).values();
+  private Collection<Run> runsCovering(long sequence) {
+    return runs.subMap(sequence - VouchBuilder.MAX_RUN_ENTRIES, false, sequence, true).values();
   }
 
   /** Entries have arrived. */
-  public void arrived(Frame part) {
-    long from = part.first() - VouchBuilder.LONGEST;
+  public void onStored(Frame part) {
+    long from = part.first() - VouchBuilder.MAX_RUN_ENTRIES;
     for (Run run : List.copyOf(runs.subMap(from, false, part.last(), true).values())) {
-      if (run.known.ceilingKey(part.first()) != null) {
+      if (run.agreed.ceilingKey(part.first()) != null) {
         check(run);
       }
     }
   }
 
   /** Entries are gone; both ends included. Those that come in their place may be others. */
-  public void dropped(long first, long last) {
-    long from = first - VouchBuilder.LONGEST;
+  public void onDropped(long first, long last) {
+    long from = first - VouchBuilder.MAX_RUN_ENTRIES;
     for (Run run : runs.subMap(from, false, last, true).values()) {
-      run.right = run.right() >= first ? null : run.right;
+      run.verified = run.verifiedUpTo() >= first ? null : run.verified;
     }
   }
 
   /** Compares the known parts of a run with what is here as soon as they are complete. */
   private void check(Run run) {
-    long before = run.right();
-    for (Message.Run next = next(run); next != null; next = next(run)) {
-      RunDigest digest = run.right == null ? new RunDigest(run.first) : run.right.copy();
+    long before = run.verifiedUpTo();
+    for (Message.Run next = nextCompletePart(run); next != null; next = nextCompletePart(run)) {
+      RunDigest digest = run.verified == null ? new RunDigest(run.first) : run.verified.copy();
       if (!add(digest, next.last())) {
         break;
       }
       if (!Arrays.equals(digest.value(), next.digest())) {
-        forged.found(Math.max(run.right(), upTo) + 1, next.last());
+        listener.onForged(Math.max(run.verifiedUpTo(), upTo) + 1, next.last());
         break;
       }
-      run.right = digest;
+      run.verified = digest;
     }
-    if (run.right() > before) {
-      forget(run, run.right());
+    if (run.verifiedUpTo() > before) {
+      forget(run, run.verifiedUpTo());
       advance();
     }
   }
 
   /** The next known part, if all of it is here. */
-  private Message.Run next(Run run) {
-    Map.Entry<Long, Message.Run> next = run.known.higherEntry(run.right());
-    boolean here = next != null && store.nextMissing(run.right() + 1) > next.getKey();
+  private Message.Run nextCompletePart(Run run) {
+    Map.Entry<Long, Message.Run> next = run.agreed.higherEntry(run.verifiedUpTo());
+    boolean here = next != null && store.nextMissing(run.verifiedUpTo() + 1) > next.getKey();
     return here ? next.getValue() : null;
   }
 
@@ -217,27 +218,27 @@ public final class VouchTally {
   /** Forgets the claims about entries up to one at most. */
   private void forget(Run run, long last) {
     run.claims.stream()
-        .filter(each -> each.told.last() <= last)
+        .filter(each -> each.vouched.last() <= last)
         .flatMapToInt(each -> each.voters.stream())
         .forEach(voter -> claims[voter]--);
-    run.claims.removeIf(each -> each.told.last() <= last);
+    run.claims.removeIf(each -> each.vouched.last() <= last);
   }
 
   private void advance() {
-    for (long next = rightFrom(upTo + 1); next > upTo; next = rightFrom(upTo + 1)) {
+    for (long next = verifiedEndFrom(upTo + 1); next > upTo; next = verifiedEndFrom(upTo + 1)) {
       upTo = next;
     }
     // A run may go on behind its known part, so it is kept until it cannot.
-    while (!runs.isEmpty() && runs.firstKey() + VouchBuilder.LONGEST <= upTo + 1) {
+    while (!runs.isEmpty() && runs.firstKey() + VouchBuilder.MAX_RUN_ENTRIES <= upTo + 1) {
       forget(runs.pollFirstEntry().getValue(), Long.MAX_VALUE);
     }
   }
 
   /** The end of what is right from an entry on, or less than it. */
-  private long rightFrom(long sequence) {
+  private long verifiedEndFrom(long sequence) {
     long end = 0;
-    for (Run run : around(sequence)) {
-      end = Math.max(end, run.right());
+    for (Run run : runsCovering(sequence)) {
+      end = Math.max(end, run.verifiedUpTo());
     }
     return end;
   }

@@ -9,47 +9,47 @@ import io.picsou.core.cluster.Cluster;
  */
 final class VouchingSchedule {
   /** So many questions show that another sender has failed, and was not only late. */
-  static final int QUESTIONS = 5;
+  static final int REQUEST_THRESHOLD = 5;
 
   /** Questions that come closer together, as from several receivers, count as one. */
-  static final long AT_ONCE_NANOS = 50_000_000;
+  static final long COALESCE_NANOS = 50_000_000;
 
   /** Those that are further apart have nothing to do with each other. */
-  static final long APART_NANOS = 10_000_000_000L;
+  static final long RESET_NANOS = 10_000_000_000L;
 
   /** For how long a sender then vouches for all runs. */
-  static final long HELP_NANOS = 600_000_000_000L;
+  static final long VOUCH_ALL_NANOS = 600_000_000_000L;
 
   private final Cluster senders;
   private final int self;
-  private int questions;
-  private long askedAtNanos;
+  private int requests;
+  private long lastRequestAtNanos;
 
   VouchingSchedule(Cluster senders, int self) {
     this.senders = senders;
     this.self = self;
   }
 
-  void asked(long nowNanos) {
-    long pause = nowNanos - askedAtNanos;
-    if (questions > 0 && pause < AT_ONCE_NANOS) {
+  void onRequest(long nowNanos) {
+    long pause = nowNanos - lastRequestAtNanos;
+    if (requests > 0 && pause < COALESCE_NANOS) {
       return;
     }
-    boolean apart = pause >= (helps(nowNanos) ? HELP_NANOS : APART_NANOS);
-    questions = apart ? 1 : questions + 1;
-    askedAtNanos = nowNanos;
+    boolean expired = pause >= (vouchesForAll(nowNanos) ? VOUCH_ALL_NANOS : RESET_NANOS);
+    requests = expired ? 1 : requests + 1;
+    lastRequestAtNanos = nowNanos;
   }
 
-  private boolean helps(long nowNanos) {
-    return questions >= QUESTIONS && nowNanos - askedAtNanos < HELP_NANOS;
+  private boolean vouchesForAll(long nowNanos) {
+    return requests >= REQUEST_THRESHOLD && nowNanos - lastRequestAtNanos < VOUCH_ALL_NANOS;
   }
 
   /** Whether this sender vouches for the run of a number. */
-  boolean has(long run, long nowNanos) {
-    boolean mine = helps(nowNanos);
+  boolean vouchesFor(long run, long nowNanos) {
+    boolean mine = vouchesForAll(nowNanos);
     long stake = 0;
-    for (long turn = run; !mine && stake < senders.honestStake(); turn++) {
-      int sender = (int) (turn % senders.size());
+    for (long position = run; !mine && stake < senders.honestStake(); position++) {
+      int sender = (int) (position % senders.size());
       mine = sender == self;
       stake += senders.stake(sender);
     }

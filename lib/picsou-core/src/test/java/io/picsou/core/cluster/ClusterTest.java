@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterTest {
   @Test
-  void presetsTolerateAsManyAsTheyCan() {
+  void presetsTolerateTheMostFaultsPossible() {
     assertThat(Thresholds.crash(5)).isEqualTo(new Thresholds(2, 0));
     assertThat(Thresholds.crash(4)).isEqualTo(new Thresholds(1, 0));
     assertThat(Thresholds.byzantine(4)).isEqualTo(new Thresholds(1, 1));
@@ -16,7 +16,7 @@ class ClusterTest {
   }
 
   @Test
-  void knowsWhatPartOfTheStakeOneReplicaHasAtMost() {
+  void computesTheLargestShareOfStake() {
     Cluster skewed = cluster(new Thresholds(1, 1), replica(0, 1), replica(1, 6), replica(2, 1));
     assertThat(skewed.largestShare()).isEqualTo(0.75);
   }

@@ -32,7 +32,7 @@ class TallyTest {
   }
 
   @Test
-  void soIsHalfOfTheClusterWhateverItsStake() {
+  void halfOfTheClusterIsWorthAPauseWhateverItsStake() {
     Cluster cluster = cluster(new Thresholds(33, 33), 97, 1, 1, 1);
     assertThat(tally(cluster).isWorthAPause()).isFalse();
     assertThat(tally(cluster, 1).isWorthAPause()).isFalse();
@@ -41,7 +41,8 @@ class TallyTest {
   }
 
   @Property
-  void withEqualStakesLiarsAloneAreNever(@ForAll @IntRange(min = 1, max = 100) int size) {
+  void byzantineReplicasAloneCauseNoPauseWithEqualStakes(
+      @ForAll @IntRange(min = 1, max = 100) int size) {
     long[] stakes = IntStream.range(0, size).mapToLong(i -> 1).toArray();
     Thresholds byzantine = Thresholds.byzantine(size);
     Tally liars =

@@ -69,7 +69,7 @@ class EntryCodecTest {
   }
 
   @Property
-  void garbageIsCorruptAndNothingElse(@ForAll @Size(max = 200) byte[] garbage) {
+  void garbageThrowsOnlyCorruptEntryException(@ForAll @Size(max = 200) byte[] garbage) {
     assertThatExceptionOfType(CorruptEntryException.class)
         .isThrownBy(() -> EntryCodec.decodeAt(ByteBuffer.wrap(garbage), 0));
   }
@@ -87,7 +87,7 @@ class EntryCodecTest {
   }
 
   @Property
-  void keyAndPayloadLengthsOfALiarAllocateNothing(@ForAll int key, @ForAll int payload) {
+  void forgedLengthsAllocateNothing(@ForAll int key, @ForAll int payload) {
     ByteBuffer body = ByteBuffer.allocate(SEQUENCE_AND_LENGTHS);
     body.putLong(1).putInt(key).putInt(payload);
     if (Math.max(key, payload) > 0 || Math.min(key, payload) < -1) {
@@ -114,7 +114,7 @@ class EntryCodecTest {
   }
 
   @Property
-  void renumberedEntriesAreOthersInTheirPlace(
+  void renumberingReplacesAnEntryInPlace(
       @ForAll @Size(max = 80) byte[] payload, @ForAll @LongRange(min = 1) long sequence) {
     byte[] wanted = EntryCodec.encode(Entry.of(sequence, payload));
     byte[] bytes =
@@ -130,7 +130,7 @@ class EntryCodecTest {
 
   /** The bytes are on disks: they must not change. */
   @Example
-  void theFormIsFixed() {
+  void theEncodingIsStable() {
     Entry entry =
         new Entry(
             258, new byte[] {'k'}, new byte[] {1, 2}, List.of(new Header("h", new byte[] {9})));
@@ -142,7 +142,7 @@ class EntryCodecTest {
   }
 
   @Example
-  void impossibleLengthsAreTold() {
+  void impossibleLengthsAreReported() {
     for (int length : new int[] {Integer.MIN_VALUE, -1, 0, 15, EntryCodec.MAX_ENTRY_BYTES}) {
       ByteBuffer bytes = ByteBuffer.allocate(64).putInt(0, length);
       assertThat(EntryCodec.claimedSizeAt(bytes, 0)).isEqualTo(-1);

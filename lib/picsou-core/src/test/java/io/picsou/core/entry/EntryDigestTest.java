@@ -27,7 +27,7 @@ class EntryDigestTest {
   }
 
   @Property(tries = 300)
-  void differsIfAnEntryIsMissingOrAnotherOrElsewhere(
+  void differsIfAnEntryIsMissingChangedOrMoved(
       @ForAll @Size(min = 2, max = 40) List<@Size(max = 9) byte[]> payloads,
       @ForAll @IntRange(max = 38) int place) {
     Frame whole = frame(payloads);

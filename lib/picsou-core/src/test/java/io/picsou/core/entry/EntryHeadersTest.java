@@ -16,7 +16,7 @@ class EntryHeadersTest {
   }
 
   @Property
-  void otherTextIsRefusedAndNothingElse(@ForAll String text) {
+  void invalidTextThrowsOnlyIllegalArgumentException(@ForAll String text) {
     if (text.matches("x([0-9a-fA-F]{2})*|x-")) {
       EntryHeaders.fromText(text);
     } else {
@@ -26,7 +26,7 @@ class EntryHeadersTest {
 
   /** What every reader knows stays as it is; ids that look like other types come twice. */
   @Example
-  void idsAreToldPlainlyAndEncodedWhereNeeded() {
+  void idsAreWrittenPlainlyAndEncodedWhereNeeded() {
     assertThat(EntryHeaders.rsm("eu-west.1")).isEqualTo(Map.of("picsou.rsm", "eu-west.1"));
     assertThat(EntryHeaders.rsm("01"))
         .isEqualTo(Map.of("picsou.rsm", "01", "picsou.rsm.encoded", "x3031"));

@@ -33,7 +33,7 @@ class FrameTest {
   }
 
   @Example
-  void checksumsAreVerifiedWhereBytesComeInAndNotAgain() {
+  void checksumsAreVerifiedOnlyOnReceipt() {
     ByteBuffer bytes = ByteBuffer.wrap(EntryCodec.encode(Entry.of(1, new byte[] {7})));
     EntryCodec.renumber(bytes, 0, 1, ~EntryCodec.checksumAt(bytes, 0));
 
@@ -104,7 +104,7 @@ class FrameTest {
   }
 
   @Property(tries = 100)
-  void entriesOfOneSizeAreFoundWithoutALookAtOthers(
+  void entriesOfOneSizeAreFoundWithoutAScan(
       @ForAll @IntRange(min = 1, max = 30) int count,
       @ForAll @IntRange(max = 50) int bytes,
       @ForAll @IntRange(min = 1, max = 9) int n) {
@@ -173,7 +173,7 @@ class FrameTest {
   }
 
   @Property
-  void garbageIsCorruptAndNothingElse(@ForAll @Size(max = 300) byte[] garbage) {
+  void garbageThrowsOnlyCorruptEntryException(@ForAll @Size(max = 300) byte[] garbage) {
     assertThatExceptionOfType(CorruptEntryException.class)
         .isThrownBy(() -> Frame.verified(ByteBuffer.wrap(garbage)));
   }

@@ -23,7 +23,7 @@ class EntryStoreTest {
    * Whoever lags gets what is new and what it lacks at once; the one must not crowd out the other.
    */
   @Test
-  void whatIsFarAheadLeavesRoomForWhatIsMissing() {
+  void entriesFarAheadLeaveRoomForMissingOnes() {
     for (int i = 0; i < ENTRIES / 2; i++) {
       assertThat(add(1_000 + i)).isTrue();
     }
@@ -37,7 +37,7 @@ class EntryStoreTest {
 
   /** Who is a little behind the others must not drop what senders have under way. */
   @Test
-  void whatLiesWithinTheWindowFitsBehindAGap() {
+  void entriesWithinTheWindowFitAfterAGap() {
     for (int sequence = 2; sequence <= ENTRIES; sequence++) {
       assertThat(add(sequence)).isTrue();
     }
@@ -54,22 +54,22 @@ class EntryStoreTest {
   }
 
   @Test
-  void deliversWhatOthersVouchFor() {
-    store.vouched(0);
+  void deliversOnlyVouchedEntries() {
+    store.setVouchedUpTo(0);
     store.add(run(1, 8), null);
     assertThat(store.deliver()).isNull();
     assertThat(store.held()).isZero();
     assertThat(store.phiList(64)).containsExactly(0xff);
 
-    store.vouched(3);
+    store.setVouchedUpTo(3);
     assertThat(store.deliver().last()).isEqualTo(3);
     assertThat(store.deliver()).isNull();
-    store.vouched(8);
+    store.setVouchedUpTo(8);
     assertThat(store.deliver().first()).isEqualTo(4);
   }
 
   @Test
-  void whatIsDroppedIsMissingAgain() {
+  void droppedEntriesAreMissingAgain() {
     store.add(run(1, 8), null);
     store.add(run(11, 14), null);
     store.drop(4, 12);

@@ -45,35 +45,35 @@ class SentLogTest {
   }
 
   @Test
-  void behindALossOnlyWhatFollowsItCounts() {
+  void afterALossOnlyLaterBytesCount() {
     int window = offerAll(LARGE / 64);
-    log.lost(log.run(window / 2));
+    log.onLost(log.run(window / 2));
     assertThat(offerAll(LARGE / 64)).isEqualTo(window / 2);
     log.release(window / 2, 0, 1);
     assertThat(offerAll(LARGE / 64)).as("after the repair").isLessThan(window / 4);
   }
 
   @Test
-  void behindALossItGoesAsFarAsOthersWent() {
+  void afterALossItAdvancesAsFarAsOtherSenders() {
     int window = offerAll(LARGE / 8);
-    log.shown(2 * window);
+    log.setOthersSentUpTo(2 * window);
     assertThat(offer(LARGE / 8)).as("without a loss").isFalse();
-    log.lost(log.run(1));
+    log.onLost(log.run(1));
     assertThat(offerAll(LARGE / 8)).isEqualTo(window);
   }
 
   @Test
-  void allThatIsUnquackedIsBounded() {
+  void unquackedBytesAreBounded() {
     offer(LARGE / 8);
     do {
-      log.lost(log.run(log.offered()));
+      log.onLost(log.run(log.offered()));
     } while (offer(LARGE / 8));
     assertThat(log.bytesBefore(log.offered() + 1))
         .isBetween(OPTIONS.sendWindowBytes() - LARGE, OPTIONS.sendWindowBytes());
   }
 
   @Test
-  void whoLacksWhatIsNotHeldAnyMoreNeedsHistory() {
+  void aReceiverThatLacksDiscardedEntriesNeedsHistory() {
     offer(LARGE);
     assertThat(log.needsHistory(0)).isFalse();
     log.release(1, 1, SECOND);

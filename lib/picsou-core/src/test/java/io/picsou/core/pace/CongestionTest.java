@@ -13,7 +13,7 @@ class CongestionTest {
   private final Congestion congestion = new Congestion(ENOUGH * Congestion.STEPS);
 
   @Test
-  void whoIsNotCongestedIsNotWaitedFor() {
+  void anUncongestedPeerCausesNoPause() {
     congestion.observe(false, 0, START);
     assertThat(congestion.lasts()).isFalse();
     assertThat(congestion.isWorthAPause(false, START)).isFalse();
@@ -21,7 +21,7 @@ class CongestionTest {
   }
 
   @Test
-  void patienceBeginsWithTheFirstLookAndEnds() {
+  void thePauseStartsWithTheFirstObservationAndTimesOut() {
     assertThat(congestion.isWorthAPause(true, START)).as("before the first look").isTrue();
     assertThat(congestion.deadlineNanos(true, START)).isEqualTo(Long.MAX_VALUE);
     congestion.observe(true, 0, START);
@@ -32,7 +32,7 @@ class CongestionTest {
   }
 
   @Test
-  void thereIsNewPatienceWithWhoHasTakenEnough() {
+  void theTimerResetsOnceThePeerHasDrainedEnough() {
     congestion.observe(true, 0, START);
     congestion.observe(false, ENOUGH - 1, START + 1);
     assertThat(congestion.lasts()).isTrue();
@@ -45,7 +45,7 @@ class CongestionTest {
   }
 
   @Test
-  void whatWasTakenBeforeDoesNotCount() {
+  void bytesDrainedBeforeTheCongestionDoNotCount() {
     congestion.observe(true, 100 * ENOUGH, START);
     congestion.observe(false, 0, START + 1);
     assertThat(congestion.lasts()).isTrue();

@@ -10,7 +10,7 @@ class CongestionWindowTest {
   private static final int SENDERS = 4;
   private static final long MAX = 32L << 20;
   private static final long ROUND = 8_000_000;
-  private static final long QUICK = CongestionWindow.ROOM * ROUND;
+  private static final long QUICK = CongestionWindow.DELAY_FACTOR * ROUND;
   private static final long REORDER = 3 * QUICK;
   private static final long RUN = 80_000;
 
@@ -40,34 +40,34 @@ class CongestionWindowTest {
   }
 
   private void quack(long bytes, long delay) {
-    window.quacked(bytes, START, START + delay);
+    window.onQuacked(bytes, START, START + delay);
   }
 
   @Test
   void growsWithEntriesInTimeUpToItsLimit() {
     assertThat(grown()).isZero();
-    quack(CongestionWindow.PART * 100, QUICK);
+    quack(CongestionWindow.CHANGE_DIVISOR * 100, QUICK);
     assertThat(grown()).isEqualTo(100);
-    quack(CongestionWindow.PART * MAX, QUICK);
+    quack(CongestionWindow.CHANGE_DIVISOR * MAX, QUICK);
     assertThat(window.bytes()).isEqualTo(MAX);
   }
 
   @Test
   void shrinksWithLateEntriesDownToItsFloor() {
-    quack(CongestionWindow.PART * 1_000, 1);
-    quack(CongestionWindow.PART * 100, QUICK + 1);
+    quack(CongestionWindow.CHANGE_DIVISOR * 1_000, 1);
+    quack(CongestionWindow.CHANGE_DIVISOR * 100, QUICK + 1);
     assertThat(grown()).isEqualTo(900);
-    quack(CongestionWindow.PART * MAX, QUICK + 1);
+    quack(CongestionWindow.CHANGE_DIVISOR * MAX, QUICK + 1);
     assertThat(grown()).isZero();
   }
 
   @Test
-  void onALongPathMoreIsInTime() {
+  void allowsMoreDelayOnALongPath() {
     long path = 5 * REORDER;
-    quack(CongestionWindow.PART * 100, ROUND + path);
-    quack(CongestionWindow.PART * 100, QUICK + CongestionWindow.ROOM * path);
+    quack(CongestionWindow.CHANGE_DIVISOR * 100, ROUND + path);
+    quack(CongestionWindow.CHANGE_DIVISOR * 100, QUICK + CongestionWindow.DELAY_FACTOR * path);
     assertThat(grown()).isEqualTo(200);
-    quack(CongestionWindow.PART * 100, QUICK + CongestionWindow.ROOM * path + 1);
+    quack(CongestionWindow.CHANGE_DIVISOR * 100, QUICK + CongestionWindow.DELAY_FACTOR * path + 1);
     assertThat(grown()).isEqualTo(100);
   }
 
@@ -75,12 +75,12 @@ class CongestionWindowTest {
   void roundsCountUpToTheReorderingWindowButAtLeastTwo() {
     assertThat(window(MAX, REORDER / 3, REORDER).allowedNanos()).isEqualTo(REORDER);
     assertThat(window(MAX, REORDER, REORDER).allowedNanos())
-        .isEqualTo(CongestionWindow.LEAST_ROUNDS * REORDER);
+        .isEqualTo(CongestionWindow.MIN_ROUNDS * REORDER);
   }
 
   @Test
   void shortRunsDoNotMeasureThePath() {
-    window.offered(RUN);
+    window.onOffered(RUN);
     quack(RUN, 3 * QUICK);
     long allowed = window.allowedNanos();
     quack(RUN / 4, 1);
@@ -90,32 +90,32 @@ class CongestionWindowTest {
   }
 
   @Test
-  void measuresThePathAnewNowAndThen() {
-    quack(CongestionWindow.PART * 100, 1);
+  void measuresThePathDelayPeriodically() {
+    quack(CongestionWindow.CHANGE_DIVISOR * 100, 1);
     long now = START;
     for (int period = 0; period < 2; period++) {
       now += CongestionWindow.PERIOD_NANOS + QUICK;
       assertThat(window.allowedNanos()).isEqualTo(QUICK);
-      window.quacked(CongestionWindow.PART, now - 3 * QUICK, now);
+      window.onQuacked(CongestionWindow.CHANGE_DIVISOR, now - 3 * QUICK, now);
     }
     assertThat(window.allowedNanos()).isGreaterThan(3 * QUICK);
   }
 
   @Test
   void hasRoomForRunsOfEverySenderWithinHalfOfItsLimit() {
-    window.offered(MAX / 64);
-    assertThat(window.bytes()).isEqualTo(CongestionWindow.RUNS * SENDERS * MAX / 64);
-    for (int run = 0; run < 10 * CongestionWindow.USUAL_OF; run++) {
-      window.offered(MAX);
+    window.onOffered(MAX / 64);
+    assertThat(window.bytes()).isEqualTo(CongestionWindow.RUNS_PER_SENDER * SENDERS * MAX / 64);
+    for (int run = 0; run < 10 * CongestionWindow.AVERAGED_RUNS; run++) {
+      window.onOffered(MAX);
     }
-    assertThat(window.bytes()).isEqualTo(MAX / CongestionWindow.RUNS_PART);
+    assertThat(window.bytes()).isEqualTo(MAX / CongestionWindow.RUNS_DIVISOR);
   }
 
   @Test
   void aSmallLimitIsUsedAsItIs() {
     CongestionWindow small = window(5_000, ROUND, REORDER);
     assertThat(small.bytes()).isEqualTo(5_000);
-    small.quacked(1_000_000, START, START + 1);
+    small.onQuacked(1_000_000, START, START + 1);
     assertThat(small.bytes()).isEqualTo(5_000);
   }
 }

@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 
 class ProgressTimelineTest {
   @Test
-  void remembersSinceWhen() {
+  void recordsWhenAValueWasFirstReached() {
     ProgressTimeline timeline = new ProgressTimeline(1);
-    timeline.reached(5, 100);
-    timeline.reached(9, 200);
-    timeline.reached(7, 300);
+    timeline.record(5, 100);
+    timeline.record(9, 200);
+    timeline.record(7, 300);
 
     assertThat(timeline.sinceNanos(5)).isEqualTo(100);
     assertThat(timeline.sinceNanos(6)).isEqualTo(200);
@@ -36,7 +36,7 @@ class ProgressTimelineTest {
         seenAt[v] = now;
       }
       value = next;
-      timeline.reached(value, now);
+      timeline.record(value, now);
     }
 
     for (int v = 1; v <= value; v++) {

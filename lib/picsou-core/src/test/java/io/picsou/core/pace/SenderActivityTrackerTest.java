@@ -9,31 +9,31 @@ class SenderActivityTrackerTest {
   private final SenderActivityTracker heard = new SenderActivityTracker();
 
   @Test
-  void nobodyWasHeardAtTheStart() {
-    assertThat(heard.senders(-5)).isEmpty();
+  void noSenderIsActiveAtTheStart() {
+    assertThat(heard.activeSenders(-5)).isEmpty();
   }
 
   @Test
-  void eachIsRememberedForAWhile() {
-    heard.from(3, -50);
-    heard.from(69, 0);
+  void activityExpires() {
+    heard.onData(3, -50);
+    heard.onData(69, 0);
 
-    assertThat(at(SenderActivityTracker.MEMORY_NANOS - 51)).containsExactly(3, 69);
-    assertThat(at(SenderActivityTracker.MEMORY_NANOS - 50)).containsExactly(69);
-    assertThat(at(SenderActivityTracker.MEMORY_NANOS)).isEmpty();
+    assertThat(at(SenderActivityTracker.EXPIRY_NANOS - 51)).containsExactly(3, 69);
+    assertThat(at(SenderActivityTracker.EXPIRY_NANOS - 50)).containsExactly(69);
+    assertThat(at(SenderActivityTracker.EXPIRY_NANOS)).isEmpty();
   }
 
   @Test
-  void whoIsHeardAgainIsRememberedAnew() {
-    heard.from(3, 0);
-    assertThat(at(SenderActivityTracker.MEMORY_NANOS)).isEmpty();
+  void newDataRenewsTheActivity() {
+    heard.onData(3, 0);
+    assertThat(at(SenderActivityTracker.EXPIRY_NANOS)).isEmpty();
 
-    heard.from(3, SenderActivityTracker.MEMORY_NANOS + 50);
+    heard.onData(3, SenderActivityTracker.EXPIRY_NANOS + 50);
 
-    assertThat(at(2 * SenderActivityTracker.MEMORY_NANOS)).containsExactly(3);
+    assertThat(at(2 * SenderActivityTracker.EXPIRY_NANOS)).containsExactly(3);
   }
 
   private int[] at(long nowNanos) {
-    return BitSet.valueOf(heard.senders(nowNanos)).stream().toArray();
+    return BitSet.valueOf(heard.activeSenders(nowNanos)).stream().toArray();
   }
 }

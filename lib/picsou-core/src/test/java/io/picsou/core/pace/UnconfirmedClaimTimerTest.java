@@ -11,7 +11,7 @@ class UnconfirmedClaimTimerTest {
   private final UnconfirmedClaimTimer claim = new UnconfirmedClaimTimer(PATIENCE);
 
   @Test
-  void isWrongOnceItWasMadeForLongAndOften() {
+  void firesForAClaimThatIsRepeatedPastTheTimeout() {
     assertThat(claim.check(9, 5, START)).isFalse();
     assertThat(claim.check(9, 5, START + PATIENCE)).as("a clock may jump").isFalse();
     assertThat(claim.check(8, 5, START + PATIENCE)).isTrue();
@@ -20,7 +20,7 @@ class UnconfirmedClaimTimerTest {
   }
 
   @Test
-  void isNewsIfItIsBorneOutLater() {
+  void doesNotFireForAClaimThatIsConfirmedLater() {
     for (int made = 0; made < 10; made++) {
       assertThat(claim.check(made + 1, made, START + made * PATIENCE)).isFalse();
     }

@@ -23,13 +23,15 @@ class CrashBeforeDurableTest {
       new PicsouSender(Fixtures.link(1, 3), 0, Fixtures.options(1, 64), 0);
 
   @Test
-  void theSenderHelpsTheReceiverThatLacksIt() {
+  void theSenderBackfillsTheReceiverThatLacksTheEntry() {
     sender.offer(Frame.of(List.of(Fixtures.entry(1))), 0);
     acknowledge(0, new Ack(1, 1, NONE), 1);
     acknowledge(1, new Ack(0, 1, NONE), 1);
     Fixtures.sentTo(sender, Message.Data.class);
 
-    for (long now = 0; now <= 2 * Backfill.PATIENCE_NANOS; now += Backfill.PATIENCE_NANOS / 10) {
+    for (long now = 0;
+        now <= 2 * Backfill.START_DELAY_NANOS;
+        now += Backfill.START_DELAY_NANOS / 10) {
       acknowledge(2, new Ack(0, 0, NONE), now);
     }
 

@@ -30,7 +30,7 @@ class GapTest {
       new PicsouReceiver(Fixtures.link(2, 2), 0, Fixtures.options(1, 64), 0);
 
   @Test
-  void aSenderStandsBeforeAGapUntilReceiversHaveWhatOthersHadThere() {
+  void aSenderWaitsAtAGapUntilTheQuackPassesIt() {
     assertThat(sender.offer(run(1), 0)).isTrue();
     has(0, 1, 0);
     has(1, 1, 0);
@@ -49,7 +49,7 @@ class GapTest {
   }
 
   @Test
-  void aSenderTellsWhereToGoOn() {
+  void aSenderReportsWhereToResume() {
     sender.offer(run(1), 0);
     sender.offer(run(START), 0);
     messages(sender, Message.class);
@@ -68,9 +68,10 @@ class GapTest {
 
   /** Each of them may stand before another start, and receivers need one that several name. */
   @Test
-  void whereSendersMayLieTheyHaveTheirLogsReadOnForStarts() {
-    Thresholds liar = new Thresholds(1, 1);
-    Link link = new Link("link", Fixtures.cluster("A", 4, liar), Fixtures.cluster("B", 4, liar));
+  void byzantineLinksSearchTheLogForSnapshotStarts() {
+    Thresholds byzantine = new Thresholds(1, 1);
+    Link link =
+        new Link("link", Fixtures.cluster("A", 4, byzantine), Fixtures.cluster("B", 4, byzantine));
     PicsouSender one = new PicsouSender(link, 0, Fixtures.options(1, 64), 0);
     one.offer(run(START), 0);
     for (int seconds = 0; seconds < 4; seconds++) {
@@ -109,14 +110,14 @@ class GapTest {
   }
 
   @Test
-  void aGapInFrontOfAnythingElseIsRefused() {
+  void aGapIsRefusedUnlessASnapshotStartFollows() {
     Frame run = Frame.of(List.of(Fixtures.entry(3)));
 
     assertThatThrownBy(() -> sender.offer(run, 0)).hasMessageContaining("where entry 1 belongs");
   }
 
   @Test
-  void aReceiverGoesOnAtTheStart() {
+  void aReceiverResumesAtTheSnapshotStart() {
     receiver.tick(0);
     data(1, 0);
     data(START + 1, 0);
@@ -145,15 +146,15 @@ class GapTest {
     }
     gone(0, 3, 0);
     gone(1, 3, 0);
-    receiver.tick(SkipRule.PATIENCE_NANOS);
+    receiver.tick(SkipRule.MIN_WAIT_NANOS);
     assertThat(receiver.delivered()).isEqualTo(2);
-    receiver.tick(2 * SkipRule.PATIENCE_NANOS);
+    receiver.tick(2 * SkipRule.MIN_WAIT_NANOS);
 
     assertThat(receiver.delivered()).isEqualTo(START - 1);
   }
 
   @Test
-  void nothingIsGivenUpThatWaitsForTheApplication() {
+  void entriesThatWaitForDeliveryAreNotSkipped() {
     receiver.tick(0);
     data(1, 0);
     gone(0, 2, 0);

@@ -23,7 +23,7 @@ class LostPeerAckTest {
       new PicsouReceiver(Fixtures.link(3, 3), 0, Fixtures.options(4, 64), 0);
 
   @Test
-  void aPeerThatLagsIsToldAgain() {
+  void aLaggingPeerIsAcknowledgedAgain() {
     everyoneIsTold();
 
     acknowledge(1, 0);
@@ -32,7 +32,7 @@ class LostPeerAckTest {
   }
 
   @Test
-  void aPeerThatHasEverythingIsNot() {
+  void anUpToDatePeerIsNotAcknowledgedAgain() {
     everyoneIsTold();
 
     acknowledge(1, 1);

@@ -1,6 +1,6 @@
 package io.picsou.core.picsou;
 
-import static io.picsou.core.picsou.PeerRepair.PATIENCE_NANOS;
+import static io.picsou.core.picsou.PeerRepair.FETCH_DELAY_NANOS;
 import static io.picsou.core.picsou.PeerRepair.TIMEOUT_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class PeerRepairTest {
   private static final int RECEIVERS = 4;
   private static final long START = -1_000;
-  private static final long DUE = START + PATIENCE_NANOS;
+  private static final long DUE = START + FETCH_DELAY_NANOS;
 
   private static final int RETENTION_BYTES = 1 << 20;
 
@@ -57,19 +57,19 @@ class PeerRepairTest {
   }
 
   @Test
-  void whatIsNewIsOnItsWay() {
+  void doesNotFetchEntriesThatMayBeInFlight() {
     repair.onPeerAck(2, upTo(10), 0);
     run(START);
     repair.onPeerAck(2, upTo(20), 0);
-    run(START + PATIENCE_NANOS / 2);
+    run(START + FETCH_DELAY_NANOS / 2);
     assertThat(run(DUE)).containsExactly("2:1-10");
     arrives(1, 10);
     assertThat(run(DUE + 1)).isEmpty();
-    assertThat(run(DUE + PATIENCE_NANOS / 2)).containsExactly("2:11-20");
+    assertThat(run(DUE + FETCH_DELAY_NANOS / 2)).containsExactly("2:11-20");
   }
 
   @Test
-  void goesOnAtOnceWhenARequestIsAnswered() {
+  void sendsTheNextRequestRightAfterAResponse() {
     repair.onPeerAck(1, upTo(1_000_000), 0);
     arrives(1, 10);
     run(START);
@@ -82,7 +82,7 @@ class PeerRepairTest {
   }
 
   @Test
-  void asksSomebodyElseIfThereIsNoAnswer() {
+  void asksTheNextPeerAfterATimeout() {
     repair.onPeerAck(1, upTo(5), 0);
     repair.onPeerAck(3, upTo(5), 0);
     run(START);
@@ -95,26 +95,26 @@ class PeerRepairTest {
   }
 
   @Test
-  void hasMorePatienceWhereEntriesComeLate() {
+  void increasesTheDelayWhenEntriesArriveLate() {
     repair.onPeerAck(1, upTo(5), 0);
     run(START);
     assertThat(run(DUE)).isNotEmpty();
     arrives(1, 5);
-    repair.onRepeated(6, 7, DUE + 1);
-    repair.onRepeated(1, 5, DUE + 1);
+    repair.onDuplicate(6, 7, DUE + 1);
+    repair.onDuplicate(1, 5, DUE + 1);
     repair.onPeerAck(1, upTo(9), 0);
     run(DUE + 1);
-    assertThat(run(DUE + PATIENCE_NANOS + 1)).isEmpty();
-    assertThat(run(DUE + 2 * PATIENCE_NANOS + 1)).containsExactly("1:6-9");
+    assertThat(run(DUE + FETCH_DELAY_NANOS + 1)).isEmpty();
+    assertThat(run(DUE + 2 * FETCH_DELAY_NANOS + 1)).containsExactly("1:6-9");
   }
 
   @Test
-  void oneLiarMakesNothingExist() {
+  void oneByzantineReportCausesNoFetch() {
     PeerRepair wary = repair(4, new Thresholds(1, 1));
     wary.onPeerAck(1, upTo(Long.MAX_VALUE), 0);
-    assertThat(wary.missing()).isFalse();
+    assertThat(wary.hasMissingEntries()).isFalse();
     wary.onPeerAck(2, upTo(7), 0);
-    assertThat(wary.known()).isEqualTo(7);
+    assertThat(wary.reportedByQuorum()).isEqualTo(7);
   }
 
   @Test
@@ -140,53 +140,53 @@ class PeerRepairTest {
   }
 
   @Test
-  void peersNeedWhatTheyLack() {
+  void retainsEntriesThatPeersLack() {
     delivered(100);
     everyoneElseHas(100);
     repair.onPeerAck(3, upTo(40), 0);
 
-    assertThat(repair.needed()).isEqualTo(40);
+    assertThat(repair.retainAfter()).isEqualTo(40);
   }
 
   @Test
-  void whoLacksMoreThanIsRetainedNeedsWhatIsNotQuacked() {
+  void retainsOnlyUnquackedEntriesForAPeerThatIsFarBehind() {
     delivered(60);
     delivered(100);
     everyoneElseHas(100);
     repair.onPeerAck(3, upTo(40), 0);
     store.release(60);
-    assertThat(repair.needed()).isEqualTo(40);
+    assertThat(repair.retainAfter()).isEqualTo(40);
 
     repair.onWatermark(1, 80);
-    assertThat(repair.needed()).isEqualTo(80);
+    assertThat(repair.retainAfter()).isEqualTo(80);
 
     repair.onPeerAck(3, upTo(60), 0);
-    assertThat(repair.needed()).as("it has come close").isEqualTo(60);
+    assertThat(repair.retainAfter()).as("it has come close").isEqualTo(60);
   }
 
   @Test
-  void anOvertakenAcknowledgmentDoesNotMakeAPeerNeedLess() {
+  void aReorderedAcknowledgmentDoesNotChangeWhatIsRetained() {
     delivered(60);
     delivered(100);
     everyoneElseHas(100);
     repair.onPeerAck(3, upTo(70), 0);
-    store.release(repair.needed());
+    store.release(repair.retainAfter());
     repair.onWatermark(1, 100);
 
     repair.onPeerAck(3, upTo(40), 0);
 
-    assertThat(repair.needed()).isEqualTo(70);
+    assertThat(repair.retainAfter()).isEqualTo(70);
   }
 
   @Test
-  void whoWasNotHeardOfYetNeedsAllThatIsRetained() {
+  void retainsEverythingForAPeerThatHasNotReported() {
     delivered(60);
     delivered(100);
     store.release(60);
     PeerRepair restarted = repair(4, new Thresholds(1, 0));
     restarted.onWatermark(1, 100);
 
-    assertThat(restarted.needed()).isEqualTo(60);
+    assertThat(restarted.retainAfter()).isEqualTo(60);
   }
 
   private void delivered(long last) {

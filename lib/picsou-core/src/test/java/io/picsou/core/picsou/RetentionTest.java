@@ -27,7 +27,7 @@ class RetentionTest {
       new PicsouSender(Fixtures.link(1, 3), 0, Fixtures.options(4, 64), 0);
 
   @Test
-  void whoIsCloseIsHelpedFromMemory() {
+  void aReceiverThatLagsALittleIsBackfilledFromMemory() {
     send(RETAINED);
 
     isStuckAt(0);
@@ -37,7 +37,7 @@ class RetentionTest {
   }
 
   @Test
-  void nothingIsKeptForWhoLacksMore() {
+  void nothingIsRetainedForAReceiverThatIsFarBehind() {
     send(RETAINED + 2);
 
     isStuckAt(RETAINED);
@@ -46,7 +46,7 @@ class RetentionTest {
   }
 
   @Test
-  void whoHasCaughtUpIsKeptFor() {
+  void entriesAreRetainedAgainOnceTheReceiverCatchesUp() {
     send(RETAINED + 1);
     has(LAGGARD, RETAINED + 1, 0);
     send(RETAINED);
@@ -58,7 +58,7 @@ class RetentionTest {
   }
 
   @Test
-  void whoLacksMoreIsStillWaitedFor() {
+  void aReceiverThatIsFarBehindStillCausesAPause() {
     send(RETAINED + 1);
     has(LAGGARD, 0, 0);
     assertThat(offerNext()).isFalse();
@@ -81,7 +81,7 @@ class RetentionTest {
 
   private void isStuckAt(long sequence) {
     has(LAGGARD, sequence, 0);
-    has(LAGGARD, sequence, Backfill.PATIENCE_NANOS);
+    has(LAGGARD, sequence, Backfill.START_DELAY_NANOS);
   }
 
   private void has(int receiver, long upTo, long nowNanos) {

@@ -22,7 +22,7 @@ class RollbackTest {
 
   /** By when a receiver that has rolled back is helped. */
   private static final long SOON =
-      ReceiverProgress.ROLLBACK_NANOS + Backfill.PATIENCE_NANOS + 4 * STEP;
+      ReceiverProgress.ROLLBACK_NANOS + Backfill.START_DELAY_NANOS + 4 * STEP;
 
   private final PicsouSender sender =
       new PicsouSender(Fixtures.link(1, 3), 0, Fixtures.options(4, 64), 0);
@@ -46,7 +46,7 @@ class RollbackTest {
 
   /** On an idle link a receiver reports once after its start, and then only when it is asked. */
   @Test
-  void aSilentLinkAsksAReceiverThatReportsLess() {
+  void anIdleLinkProbesAReceiverThatReportsLess() {
     everybodyHasEverything();
     has(2, 0);
 

@@ -11,35 +11,35 @@ import org.junit.jupiter.api.Test;
 class SkipRuleTest {
   private static final Cluster SENDERS = Fixtures.cluster("A", 4, new Thresholds(1, 1));
   private static final long LACKED = 11;
-  private static final long PATIENCE = SkipRule.PATIENCE_NANOS;
+  private static final long PATIENCE = SkipRule.MIN_WAIT_NANOS;
   private static final long UNDER_WAY = 2_000_000_000;
 
   private SkipRule rule = new SkipRule(link(SENDERS), 0, UNDER_WAY);
 
   @Test
-  void itSkipsOnceOthersHadTimeToBringTheEntry() {
+  void skipsAfterOthersHadTimeToSupplyTheEntry() {
     gone(0, 0, 20, 30);
     gone(1, 0, 20, 30);
-    assertThat(rule.isGone(LACKED)).as("with two of four").isFalse();
+    assertThat(rule.isUnavailable(LACKED)).as("with two of four").isFalse();
     gone(2, 5, 20, 30);
 
-    assertThat(rule.isGone(LACKED)).isTrue();
+    assertThat(rule.isUnavailable(LACKED)).isTrue();
     assertThat(rule.deadlineNanos(LACKED, 5)).isEqualTo(5 + PATIENCE);
-    assertThat(rule.start(LACKED, 4 + PATIENCE)).isEqualTo(SkipRule.NONE);
-    assertThat(rule.start(LACKED, 5 + PATIENCE)).isEqualTo(20);
+    assertThat(rule.dueSkipTarget(LACKED, 4 + PATIENCE)).isEqualTo(SkipRule.NONE);
+    assertThat(rule.dueSkipTarget(LACKED, 5 + PATIENCE)).isEqualTo(20);
   }
 
   @Test
-  void itSkipsSoonIfNobodyIsLeftToBringTheEntry() {
+  void skipsSoonIfNoReplicaHasTheEntry() {
     goneEverywhere();
     assertThat(rule.deadlineNanos(LACKED, 4)).isEqualTo(3 + UNDER_WAY);
-    assertThat(rule.start(LACKED, 2 + UNDER_WAY)).isEqualTo(SkipRule.NONE);
-    assertThat(rule.start(LACKED, 3 + UNDER_WAY)).isEqualTo(20);
+    assertThat(rule.dueSkipTarget(LACKED, 2 + UNDER_WAY)).isEqualTo(SkipRule.NONE);
+    assertThat(rule.dueSkipTarget(LACKED, 3 + UNDER_WAY)).isEqualTo(20);
   }
 
   /** It has given the entry up, or others have just vouched for what it had all the time. */
   @Test
-  void aPeerThatSeemsToHaveTheEntryAfterAllGetsTimeOnceToHandItOn() {
+  void extendsTheWaitOnceIfAPeerAppearsToHaveTheEntry() {
     goneEverywhere();
     gone(0, 100, 20);
     gone(1, 200, 20);
@@ -48,7 +48,7 @@ class SkipRuleTest {
   }
 
   @Test
-  void whereNobodyLiesNothingTurnsUpLate() {
+  void doesNotExtendTheWaitWithoutByzantineFaults() {
     rule = new SkipRule(link(Fixtures.cluster("A", 4)), 0, UNDER_WAY);
     goneEverywhere();
     gone(0, 100, 20);
@@ -68,7 +68,7 @@ class SkipRuleTest {
   @Test
   void itWaitsLongerForSendersThatSlowerReceiversHoldBack() {
     for (int sender = 0; sender < SENDERS.size(); sender++) {
-      rule.onGone(sender, new long[] {20}, LACKED, false, true, 0);
+      rule.onUnavailable(sender, new long[] {20}, LACKED, false, true, 0);
     }
 
     assertThat(rule.deadlineNanos(LACKED, 0)).isEqualTo(2 * PATIENCE);
@@ -80,7 +80,7 @@ class SkipRuleTest {
     gone(1, 0, 20);
     gone(2, 0, 20);
 
-    assertThat(rule.start(LACKED, PATIENCE)).isEqualTo(20);
+    assertThat(rule.dueSkipTarget(LACKED, PATIENCE)).isEqualTo(20);
   }
 
   @Test
@@ -89,20 +89,22 @@ class SkipRuleTest {
     gone(1, 0, 30, 40);
     gone(2, 0);
 
-    assertThat(rule.start(LACKED, PATIENCE)).isEqualTo(40);
+    assertThat(rule.dueSkipTarget(LACKED, PATIENCE)).isEqualTo(40);
   }
 
   @Test
-  void whatWasSaidOfAnotherEntryDoesNotCount() {
+  void ignoresReportsAboutAnotherEntry() {
     for (int sender = 0; sender < SENDERS.size(); sender++) {
-      rule.onGone(sender, new long[] {20}, LACKED - 1, false, false, 0);
+      rule.onUnavailable(sender, new long[] {20}, LACKED - 1, false, false, 0);
     }
     gone(0, 0, 20);
     gone(1, 0, 20);
-    assertThat(rule.isGone(LACKED)).isFalse();
+    assertThat(rule.isUnavailable(LACKED)).isFalse();
 
     gone(2, 0, 20);
-    assertThat(rule.start(LACKED + 1, PATIENCE)).as("with the entry").isEqualTo(SkipRule.NONE);
+    assertThat(rule.dueSkipTarget(LACKED + 1, PATIENCE))
+        .as("with the entry")
+        .isEqualTo(SkipRule.NONE);
   }
 
   private static Link link(Cluster senders) {
@@ -111,11 +113,11 @@ class SkipRuleTest {
 
   private void goneEverywhere() {
     for (int sender = 0; sender < SENDERS.size(); sender++) {
-      rule.onGone(sender, new long[] {20}, LACKED, true, false, sender);
+      rule.onUnavailable(sender, new long[] {20}, LACKED, true, false, sender);
     }
   }
 
   private void gone(int sender, long nowNanos, long... starts) {
-    rule.onGone(sender, starts, LACKED, false, false, nowNanos);
+    rule.onUnavailable(sender, starts, LACKED, false, false, nowNanos);
   }
 }

@@ -26,7 +26,7 @@ class StripeLengthTest {
   }
 
   @Test
-  void itHasABoundInEntriesAndOneInBytes() {
+  void aStripeIsBoundedInEntriesAndBytes() {
     assertThat(firstTurn(4, 0, 3_000)).isEqualTo(2_048);
     assertThat(firstTurn(4, 100, 3_000)).isEqualTo(2_048);
     assertThat(firstTurn(4, 10_000, 20)).isEqualTo(16);
@@ -34,7 +34,7 @@ class StripeLengthTest {
   }
 
   @Test
-  void allSendersTurnsTogetherHaveOneToo() {
+  void aRoundOfStripesIsBoundedToo() {
     assertThat(firstTurn(16, 10_000, 20)).isEqualTo(16);
     assertThat(firstTurn(17, 10_000, 20)).isEqualTo(8);
     assertThat(firstTurn(19, 100, 1_500)).isEqualTo(1_024);

@@ -32,14 +32,14 @@ class MerkleTreeTest {
   }
 
   @Example
-  void aPathIsAsLongAsItsPlaceDemands() {
+  void aPathMustHaveTheLengthForItsLeaf() {
     MerkleTree tree = new MerkleTree(leaves(5), sha);
     byte[] leaf = leaves(5).get(4);
     byte[] path = tree.path(4);
     assertThat(path).hasSize(MerkleTree.HASH_BYTES);
     for (int bytes : new int[] {0, path.length - 1, path.length + 1}) {
       ByteBuffer other = ByteBuffer.wrap(Arrays.copyOf(path, bytes));
-      assertThat(MerkleTree.climb(leaf, 4, 5, other, sha)).as("%d bytes", bytes).isNull();
+      assertThat(MerkleTree.rootFromPath(leaf, 4, 5, other, sha)).as("%d bytes", bytes).isNull();
     }
   }
 
@@ -60,7 +60,7 @@ class MerkleTreeTest {
   }
 
   private byte[] climb(MerkleTree tree, byte[] leaf, int index, int count) {
-    return MerkleTree.climb(leaf, index, count, ByteBuffer.wrap(tree.path(index)), sha);
+    return MerkleTree.rootFromPath(leaf, index, count, ByteBuffer.wrap(tree.path(index)), sha);
   }
 
   private List<byte[]> leaves(int count) {

@@ -27,7 +27,7 @@ class ProofVerifierTest {
   private final ProofVerifier verifier = verifier(SIGNERS.cluster(7, 3));
 
   @Property(tries = 30)
-  void everySliceOfABlockIsSoundByItself(
+  void everySliceOfABlockIsValidByItself(
       @ForAll @IntRange(min = 1, max = 40) int count,
       @ForAll @IntRange(min = 0, max = 39) int from,
       @ForAll @IntRange(min = 1, max = 40) int length) {
@@ -40,7 +40,7 @@ class ProofVerifierTest {
   }
 
   @Example
-  void anEntryKeepsWhatItHad() {
+  void addingAProofPreservesTheEntry() {
     Entry entry = new Entry(5, new byte[] {1}, null, List.of(new Header("trace", null), header(9)));
     Entry proven = prover().prove(List.of(entry)).get(0);
 
@@ -88,7 +88,7 @@ class ProofVerifierTest {
   }
 
   @Example
-  void countsStakeAndNotHeads() {
+  void countsStakeAndNotReplicas() {
     List<Long> stakes = List.of(5L, 1L, 1L, 1L);
     SigningCluster weighted = new SigningCluster(7, SIGNERS.cluster(7, 3).keys(), stakes, 6);
     ProofVerifier byStake = verifier(weighted);
@@ -155,7 +155,7 @@ class ProofVerifierTest {
   }
 
   @Example
-  void theRestOfAFrameGoesOn() {
+  void theValidEntriesOfAFrameAreAccepted() {
     Frame frame = frame(entry -> entry.sequence() % 4 == 0 ? forged(entry) : entry, 1, 10);
     ProofVerifier.Result<Frame> result = verifier.verify(frame);
     assertThat(result.sound()).extracting(Frame::first).containsExactly(1L, 5L, 9L);
@@ -182,7 +182,7 @@ class ProofVerifierTest {
   }
 
   @Example
-  void saysWhatIsWrongWithKeys() {
+  void explainsInvalidKeys() {
     List<java.security.PublicKey> keys = SIGNERS.cluster(0, 3).keys();
     assertThatThrownBy(() -> new SigningCluster(0, keys, ones(3), 3))
         .hasMessageContaining("4 keys for 3 replicas");

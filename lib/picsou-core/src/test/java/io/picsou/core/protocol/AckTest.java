@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class AckTest {
   @Property
-  void saysTheSameInWordsAndRangesAsEntryByEntry(
+  void wordAndRangeQueriesAgreeWithSingleEntries(
       @ForAll long seed, @ForAll @IntRange(max = 4) int words) {
     Random random = new Random(seed);
     long held = random.nextInt(200);
@@ -32,7 +32,7 @@ class AckTest {
   }
 
   @Property
-  void keepsWhatItHasShownBeforeOrNot(@ForAll long seed, @ForAll @IntRange(max = 3) int words) {
+  void detectsWithdrawnEntries(@ForAll long seed, @ForAll @IntRange(max = 3) int words) {
     Random random = new Random(seed);
     long held = random.nextInt(200);
     Ack before = new Ack(held, held, random.longs(words).toArray());

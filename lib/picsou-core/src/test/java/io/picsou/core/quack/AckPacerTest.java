@@ -13,7 +13,7 @@ class AckPacerTest {
   private static final int NOBODY = -1;
 
   @Test
-  void tellsOneAfterTheOther() {
+  void acknowledgesInRotation() {
     AckPacer pacer = new AckPacer(3, INTERVAL, REFRESH);
 
     assertThat(round(pacer, 3)).containsExactlyInAnyOrder(0, 1, 2);
@@ -22,7 +22,7 @@ class AckPacerTest {
   }
 
   @Test
-  void aChangeIsToldToEveryone() {
+  void aChangeIsSentToAllTargets() {
     AckPacer pacer = new AckPacer(3, INTERVAL, REFRESH);
     assertThat(pacer.poll(START, false)).isNotEqualTo(NOBODY);
     pacer.changed();
@@ -36,7 +36,7 @@ class AckPacerTest {
   }
 
   @Test
-  void whatIsMissingIsToldAgainAfterAWhile() {
+  void acknowledgesAgainWhileEntriesAreMissing() {
     AckPacer pacer = new AckPacer(3, INTERVAL, REFRESH);
     round(pacer, 3);
     long again = START + 3 * INTERVAL + REFRESH;

@@ -31,7 +31,7 @@ class BackfillTest {
 
   /** The others were quicker, which is no reason to send anything again. */
   @Test
-  void doesNotHelpAReceiverWhoseFirstAcknowledgmentIsBehind() {
+  void doesNotBackfillAfterTheFirstAcknowledgment() {
     append(1);
 
     acknowledge(0, 1, 0);
@@ -40,38 +40,38 @@ class BackfillTest {
   }
 
   @Test
-  void helpsAReceiverThatStaysBehind() {
+  void backfillsAReceiverThatKeepsLagging() {
     append(1);
 
     acknowledge(0, 1, 0);
-    acknowledge(0, 1, Backfill.PATIENCE_NANOS);
+    acknowledge(0, 1, Backfill.START_DELAY_NANOS);
 
     assertThat(sent).containsExactly("0:1");
   }
 
   /** A chunk may close a gap in front of entries that are there already. */
   @Test
-  void goesOnWithOneThatHasComeBeyondWhatItWasGiven() {
+  void continuesIfTheReceiverAcknowledgesMoreThanTheChunk() {
     append(3);
     acknowledge(0, 1, 0);
-    acknowledge(0, 1, Backfill.PATIENCE_NANOS);
-    acknowledge(2, 3, Backfill.PATIENCE_NANOS + 1);
+    acknowledge(0, 1, Backfill.START_DELAY_NANOS);
+    acknowledge(2, 3, Backfill.START_DELAY_NANOS + 1);
 
     assertThat(sent).containsExactly("0:1", "0:3");
   }
 
   @Test
-  void helpsAtFullSpeedAFewTimes() {
+  void repeatsABackfillAtFullSpeedAFewTimes() {
     append(MANY);
 
-    for (int times = 1; times < Backfill.REPEATS; times++) {
-      assertThat(nanosToCatchUp()).as("time %d", times).isLessThan(2 * Backfill.PATIENCE_NANOS);
+    for (int times = 1; times < Backfill.MAX_FULL_SPEED_COPIES; times++) {
+      assertThat(nanosToCatchUp()).as("time %d", times).isLessThan(2 * Backfill.START_DELAY_NANOS);
     }
   }
 
   /** A liar that acknowledges all that it is given costs no more than one chunk at a time. */
   @Test
-  void helpsAReceiverSlowlyThatRollsBackForEver() {
+  void throttlesAReceiverThatKeepsRollingBack() {
     append(MANY);
     for (int times = 0; times < 20; times++) {
       nanosToCatchUp();
@@ -79,22 +79,22 @@ class BackfillTest {
 
     long chunks = log.bytesBefore(MANY + 1) / backfill.chunkBytes();
     assertThat(chunks).isGreaterThan(2);
-    assertThat(nanosToCatchUp()).isGreaterThan(chunks * Backfill.PATIENCE_NANOS);
+    assertThat(nanosToCatchUp()).isGreaterThan(chunks * Backfill.START_DELAY_NANOS);
   }
 
   @Test
-  void whoHasWaitedForLongestComesFirst() {
+  void servesTheLongestWaitingReceiverFirst() {
     startBehind(FIRST - 1);
-    ReceiverProgress liar = receiver(1);
-    want(liar, 10, 12);
+    ReceiverProgress byzantine = receiver(1);
+    want(byzantine, 10, 12);
     want(receiver, 40, 50);
     read();
     assertThat(backfill.historyWanted()).isEqualTo(11);
-    want(liar, 10, 12);
+    want(byzantine, 10, 12);
     assertThat(backfill.historyWanted()).as("asking again starts nothing anew").isEqualTo(11);
     read();
     read();
-    want(liar, 10, 12);
+    want(byzantine, 10, 12);
 
     assertThat(backfill.historyWanted()).isEqualTo(40);
     read();
@@ -102,7 +102,7 @@ class BackfillTest {
   }
 
   @Test
-  void oneReadIsForAllWhoWantIt() {
+  void oneReadServesAllWaitingReceivers() {
     startBehind(FIRST - 1);
     want(receiver, 10, 12);
     want(receiver(1), 10, 20);
@@ -112,17 +112,17 @@ class BackfillTest {
   }
 
   @Test
-  void whatHasComeOtherwiseIsNotWanted() {
+  void stopsWaitingForEntriesThatArrivedOtherwise() {
     startBehind(FIRST - 1);
     want(receiver, 40, 50);
-    receiver.entries.acknowledged(39);
+    receiver.entries.onAcknowledged(39);
     assertThat(backfill.historyWanted()).isEqualTo(40);
-    receiver.entries.acknowledged(40);
+    receiver.entries.onAcknowledged(40);
     assertThat(backfill.historyWanted()).isZero();
   }
 
   @Test
-  void whoHasRolledBackWantsTheOlderOnes() {
+  void aRollbackRequestsOlderEntries() {
     startBehind(FIRST - 1);
     want(receiver, 40, 50);
     want(receiver, 10, 50);
@@ -134,15 +134,15 @@ class BackfillTest {
   void aGapDoesNotHideThatEntriesRepeat() {
     long behindGap = 1_766_000_000_000_000L;
     startBehind(2 * behindGap);
-    for (int given = 0; given < 2 * Backfill.REPEATS; given++) {
-      assertThat(receiver.entries.repeats(0)).as("after %d entries", given).isFalse();
+    for (int given = 0; given < 2 * Backfill.MAX_FULL_SPEED_COPIES; given++) {
+      assertThat(receiver.entries.isThrottled(0)).as("after %d entries", given).isFalse();
       long next = given % 2 == 0 ? 10 : behindGap;
       want(receiver, next, next);
       read();
     }
 
-    assertThat(receiver.entries.repeats(0)).isTrue();
-    assertThat(receiver.entries.repeats(Backfill.PATIENCE_NANOS)).as("later").isFalse();
+    assertThat(receiver.entries.isThrottled(0)).isTrue();
+    assertThat(receiver.entries.isThrottled(Backfill.START_DELAY_NANOS)).as("later").isFalse();
   }
 
   /** A sender that restarted has read none of them yet, and receivers ask for their names. */
@@ -154,7 +154,7 @@ class BackfillTest {
 
     new Backfill(log, gaps, OPTIONS).history(run);
 
-    assertThat(gaps.startsBehind(9)).containsExactly(11);
+    assertThat(gaps.startsAfter(9)).containsExactly(11);
   }
 
   private void startBehind(long after) {
@@ -199,6 +199,6 @@ class BackfillTest {
 
   private void acknowledge(long held, long arrived, long nowNanos) {
     receiver.onAck(new Ack(0, held, new long[0]), nowNanos);
-    assertThat(backfill.help(receiver, 0, 1, arrived, nowNanos)).isFalse();
+    assertThat(backfill.onAck(receiver, 0, 1, arrived, nowNanos)).isFalse();
   }
 }

@@ -22,9 +22,10 @@ class DeadPathDetectorTest {
   private static final int ROUND = 16;
 
   /** So many rounds tell that a sender is not heard. */
-  private static final int ENOUGH = DeadPathDetector.TURNS + 1;
+  private static final int ENOUGH = DeadPathDetector.MIN_UNHEARD_STRIPES + 1;
 
-  private static final long ROUND_NANOS = DeadPathDetector.PATIENCE_NANOS / DeadPathDetector.TURNS;
+  private static final long ROUND_NANOS =
+      DeadPathDetector.TIMEOUT_NANOS / DeadPathDetector.MIN_UNHEARD_STRIPES;
 
   /** So many tell that a receiver tells nothing. */
   private static final int LONG = (int) (ReceiverProgress.SILENCE_NANOS / ROUND_NANOS) + 1;
@@ -42,125 +43,125 @@ class DeadPathDetectorTest {
   private final Set<Path> down = new HashSet<>();
 
   /** Who tells nothing. */
-  private final Set<Integer> mute = new HashSet<>();
+  private final Set<Integer> silent = new HashSet<>();
 
   private long now = -5;
 
   @Test
-  void nobodyStandsInWhileAllIsHeard() {
+  void noSenderTakesOverWhileAllAreHeard() {
     rounds(ENOUGH);
 
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
   }
 
   @Test
-  void whatIsNotHeardForLongEnoughIsDueOnTheNextPath() {
+  void aPathThatStaysUnheardIsReplacedByTheNext() {
     down.add(first);
     rounds(ENOUGH - 1);
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
 
     rounds(1);
 
     assertThat(due(next)).isEqualTo(1);
     assertThat(due(third)).isZero();
-    assertThat(allThatIsDue()).containsOnlyOnce(1);
+    assertThat(dueAttempts()).containsOnlyOnce(1);
   }
 
   /** Nothing was sent that could be heard. */
   @Test
-  void silenceWithoutTurnsTellsNothing() {
+  void silenceWithoutStripesProvesNothing() {
     down.add(first);
-    rounds(DeadPathDetector.TURNS - 1);
+    rounds(DeadPathDetector.MIN_UNHEARD_STRIPES - 1);
     now += 2 * ReceiverProgress.SILENCE_NANOS;
-    tell();
+    report();
 
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
   }
 
   /** Everybody is idle, and then one is the first to tell what came. */
   @Test
-  void whoHadNothingToTellForLongIsNotMute() {
+  void anIdleReceiverIsNotSilent() {
     rounds(ENOUGH);
     now += 2 * ReceiverProgress.SILENCE_NANOS;
     offerRound();
     arrive();
 
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
   }
 
   /** What had to be told was, before a quorum had told it. */
   @Test
-  void whoWasTheFirstToTellIsNotMute() {
+  void aReceiverThatReportedFirstIsNotSilent() {
     offerRound();
     offerRound();
-    tell();
+    report();
     arrive();
     now += 2 * ReceiverProgress.SILENCE_NANOS;
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
 
     down.add(first);
-    tell();
+    report();
 
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
   }
 
   @Test
-  void onlyTheReceiverItselfTellsThatNothingIsHeard() {
+  void onlyTheReceiversOwnReportMarksAPathDead() {
     down.add(first);
     rounds(ENOUGH - 1);
     now += ROUND_NANOS;
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
 
-    tell();
+    report();
 
     assertThat(due(next)).isEqualTo(1);
   }
 
   @Test
-  void whatIsHeardInBetweenTellsThatThePathWorks() {
+  void activityRevivesAPath() {
     down.add(first);
     rounds(ENOUGH - 1);
-    paths.told(first.receiver, senders(first.sender), now);
+    paths.onActivityReport(first.receiver, senders(first.sender), now);
     rounds(1);
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
 
     rounds(ENOUGH);
     assertThat(due(next)).isEqualTo(1);
-    paths.told(next.receiver, senders(first.sender), now);
-    paths.told(first.receiver, senders(next.sender), now);
+    paths.onActivityReport(next.receiver, senders(first.sender), now);
+    paths.onActivityReport(first.receiver, senders(next.sender), now);
     assertThat(due(next)).isEqualTo(1);
 
-    paths.told(first.receiver, senders(next.sender, first.sender), now);
+    paths.onActivityReport(first.receiver, senders(next.sender, first.sender), now);
     assertThat(due(next)).isZero();
   }
 
   /** What one receiver tells may be a lie. */
   @Test
-  void whereOneMayLieTwoHaveToTellThatTheyDoNotHear() {
+  void twoReportsAreNeededIfOneReceiverMayBeByzantine() {
     Cluster liars = Fixtures.cluster("B", 4, Thresholds.byzantine(4));
     view =
         new SenderState(new Link("link", Fixtures.cluster("A", 4), liars), LinkOptions.defaults());
     paths = new DeadPathDetector(schedule, view.quacks);
     down.add(first);
     rounds(LONG);
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
 
     down.add(new Path(first.sender, next.receiver));
     rounds(ENOUGH + 1); // it is told no more after the first
 
     assertThat(due(next)).isEqualTo(1);
-    assertThat(IntStream.of(allThatIsDue()).sum()).as("next attempts on 2 paths").isEqualTo(2);
+    assertThat(IntStream.of(dueAttempts()).sum()).as("next attempts on 2 paths").isEqualTo(2);
   }
 
   /** Where that happens again and again, all that is heard is late. */
   @Test
-  void whoIsHeardAfterAllIsGivenMoreTime() {
+  void aFalseAlarmIncreasesTheTimeout() {
     down.add(first);
     rounds(ENOUGH);
-    paths.told(first.receiver, senders(first.sender), now);
-    tell();
+    paths.onActivityReport(first.receiver, senders(first.sender), now);
+    report();
     rounds(ENOUGH);
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
 
     rounds(ENOUGH - 1);
 
@@ -168,7 +169,7 @@ class DeadPathDetectorTest {
   }
 
   @Test
-  void whereTheNextPathIsDeadTooTheOneBehindItIsDue() {
+  void skipsSeveralDeadPaths() {
     down.addAll(Set.of(first, next));
     rounds(ENOUGH);
 
@@ -177,38 +178,38 @@ class DeadPathDetectorTest {
   }
 
   @Test
-  void allPathsOfAMuteReceiverAreDead() {
-    mute.add(first.receiver);
+  void allPathsToASilentReceiverAreDead() {
+    silent.add(first.receiver);
     rounds(LONG - 1);
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
 
     rounds(1);
     assertThat(due(next)).isEqualTo(1);
-    assertThat(IntStream.of(allThatIsDue()).sum()).as("next attempts on 4 paths").isEqualTo(4);
+    assertThat(IntStream.of(dueAttempts()).sum()).as("next attempts on 4 paths").isEqualTo(4);
 
     view.has(first.receiver, view.log.offered(), now);
 
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
   }
 
   /** Its other paths have had no turn yet, or not enough of them. */
   @Test
-  void whomAnHonestReceiverDoesNotHearIsDeadForThoseWhoDoNotEither() {
+  void aDeadSenderIsDeadOnAllUnheardPaths() {
     IntStream.range(0, 4).forEach(receiver -> down.add(new Path(first.sender, receiver)));
     offerRound();
     arrive();
     IntStream.range(0, 4)
         .filter(receiver -> receiver != first.receiver)
-        .forEach(receiver -> paths.told(receiver, senders(first.sender), now));
-    tell();
+        .forEach(receiver -> paths.onActivityReport(receiver, senders(first.sender), now));
+    report();
     rounds(1);
-    assertThat(allThatIsDue()).containsOnly(0);
-    now += DeadPathDetector.PATIENCE_NANOS;
+    assertThat(dueAttempts()).containsOnly(0);
+    now += DeadPathDetector.TIMEOUT_NANOS;
 
-    paths.told(first.receiver, senders(), now);
+    paths.onActivityReport(first.receiver, senders(), now);
 
     assertThat(due(next)).isEqualTo(1);
-    assertThat(IntStream.of(allThatIsDue()).sum()).as("next attempts on 4 paths").isEqualTo(4);
+    assertThat(IntStream.of(dueAttempts()).sum()).as("next attempts on 4 paths").isEqualTo(4);
   }
 
   @Test
@@ -224,7 +225,7 @@ class DeadPathDetectorTest {
 
   /** Nothing may be sent that would tell that a path works again. */
   @Test
-  void whatWasLostOnAllPathsIsTriedOnDeadOnesToo() {
+  void deadPathsAreTriedAfterAFullRound() {
     down.add(next);
     rounds(ENOUGH);
 
@@ -233,7 +234,7 @@ class DeadPathDetectorTest {
   }
 
   @Test
-  void whereAllPathsAreDeadNothingIsLeftOut() {
+  void noAttemptIsSkippedIfAllPathsAreDead() {
     for (int sender = 0; sender < 4; sender++) {
       for (int receiver = 0; receiver < 4; receiver++) {
         down.add(new Path(sender, receiver));
@@ -241,7 +242,7 @@ class DeadPathDetectorTest {
     }
     rounds(ENOUGH);
 
-    assertThat(allThatIsDue()).containsOnly(0);
+    assertThat(dueAttempts()).containsOnly(0);
     assertThat(paths.firstAlive(TURN, 1, now)).isEqualTo(1);
   }
 
@@ -250,13 +251,13 @@ class DeadPathDetectorTest {
     down.add(first);
     rounds(ENOUGH);
 
-    paths.told(first.receiver, new long[] {1L << 4, -1, -1}, now);
+    paths.onActivityReport(first.receiver, new long[] {1L << 4, -1, -1}, now);
 
     assertThat(due(next)).isEqualTo(1);
   }
 
-  private Path path(long ofTurn, int attempt) {
-    return new Path(schedule.sender(ofTurn, attempt), schedule.receiver(ofTurn, attempt));
+  private Path path(long ofStripe, int attempt) {
+    return new Path(schedule.sender(ofStripe, attempt), schedule.receiver(ofStripe, attempt));
   }
 
   /** Turns of all paths are offered and arrive in the end, and receivers tell whom they hear. */
@@ -265,7 +266,7 @@ class DeadPathDetectorTest {
       now += ROUND_NANOS;
       offerRound();
       arrive();
-      tell();
+      report();
     }
   }
 
@@ -276,20 +277,20 @@ class DeadPathDetectorTest {
   /** A quorum has everything. */
   private void arrive() {
     IntStream.range(0, 4)
-        .filter(receiver -> !mute.contains(receiver))
+        .filter(receiver -> !silent.contains(receiver))
         .limit(2)
         .forEach(receiver -> view.has(receiver, view.log.offered(), now));
-    paths.arrived(now);
+    paths.countUnheardStripes(now);
   }
 
-  private void tell() {
+  private void report() {
     for (int id = 0; id < 4; id++) {
       int receiver = id;
       IntStream heard =
           IntStream.range(0, 4).filter(sender -> !down.contains(new Path(sender, receiver)));
-      if (!mute.contains(id)) {
+      if (!silent.contains(id)) {
         view.has(id, view.log.offered(), now);
-        paths.told(id, senders(heard.toArray()), now);
+        paths.onActivityReport(id, senders(heard.toArray()), now);
       }
     }
   }
@@ -299,13 +300,13 @@ class DeadPathDetectorTest {
     return due(asking.sender, TURN);
   }
 
-  private int due(int sender, long ofTurn) {
-    int attempt = paths.firstAlive(ofTurn, 0, now);
-    return schedule.sender(ofTurn, attempt) == sender ? attempt : 0;
+  private int due(int sender, long ofStripe) {
+    int attempt = paths.firstAlive(ofStripe, 0, now);
+    return schedule.sender(ofStripe, attempt) == sender ? attempt : 0;
   }
 
   /** The same of the next turn of every path, whoever asks. */
-  private int[] allThatIsDue() {
+  private int[] dueAttempts() {
     return IntStream.range(0, ROUND * 4).map(i -> due(i % 4, i / 4)).toArray();
   }
 

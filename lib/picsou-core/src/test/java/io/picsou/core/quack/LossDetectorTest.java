@@ -42,7 +42,7 @@ class LossDetectorTest {
 
   LossDetectorTest() {
     for (int receiver = 0; receiver < 3; receiver++) {
-      windows.offered(0, receiver, 1, 0);
+      windows.onOffered(0, receiver, 1, 0);
       view.quacks.onAck(receiver, new Ack(0, 1, SenderState.NONE), 1);
       windows.onAck(receiver, detector, 0, 1);
     }
@@ -52,7 +52,7 @@ class LossDetectorTest {
   }
 
   @Test
-  void needsSomethingLaterForAWindowAtAnHonestStake() {
+  void needsALaterEntryForAWindowAtEnoughReceivers() {
     ack(0, 10, 0, 0b10);
     ack(1, 20, 0, 0b10);
     ack(0, 97, 0, 0b10);
@@ -67,7 +67,7 @@ class LossDetectorTest {
 
   @Test
   void searchesNoMoreOftenThanTheWindowNeeds() {
-    long pause = WINDOW / LossDetector.SEARCHES;
+    long pause = WINDOW / LossDetector.SCANS_PER_WINDOW;
     ack(0, 10, 0, 0b10);
     ack(1, 10, 0, 0b10);
     ack(0, 109, 0, 0b10);
@@ -92,7 +92,7 @@ class LossDetectorTest {
   }
 
   @Test
-  void whoClaimsEverythingComplainsAboutNothing() {
+  void aReceiverThatAcknowledgesEverythingNeverComplains() {
     for (long claim : new long[] {Long.MAX_VALUE, Long.MAX_VALUE - 10, Long.MAX_VALUE / 2}) {
       view.quacks.onAck(3, new Ack(0, claim, SenderState.NONE), 10);
       detector.onAck(3, 10);
@@ -133,7 +133,7 @@ class LossDetectorTest {
   }
 
   @Test
-  void staysCalmAboutWhatAQuorumHas() {
+  void ignoresEntriesThatAQuorumHas() {
     ack(0, 10, 3, 0b10);
     ack(1, 10, 3, 0b10);
     for (int at = 20; at <= 300; at += 10) {

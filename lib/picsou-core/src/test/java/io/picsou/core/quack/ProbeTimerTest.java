@@ -11,33 +11,33 @@ class ProbeTimerTest {
   private final ProbeTimer timer = new ProbeTimer(MAX);
 
   @Test
-  void asksRarelyFromTheStartOn() {
-    assertThat(timer.due(50)).isFalse();
+  void startsWithAHeartbeat() {
+    assertThat(timer.isDue(50)).isFalse();
     assertThat(timer.nextNanos()).isEqualTo(50 + MAX);
-    assertThat(timer.due(50 + MAX)).isTrue();
+    assertThat(timer.isDue(50 + MAX)).isTrue();
   }
 
   @Test
-  void asksATimeoutAfterProgressAndThenMoreRarely() {
-    timer.offered(0, TIMEOUT);
-    timer.progress(100, TIMEOUT, false);
-    timer.offered(200, TIMEOUT);
-    assertThat(timer.due(100 + TIMEOUT - 1)).isFalse();
-    assertThat(timer.due(100 + TIMEOUT)).isTrue();
-    timer.sent(400);
+  void probesAfterATimeoutAndThenBacksOff() {
+    timer.onOffered(0, TIMEOUT);
+    timer.onProgress(100, TIMEOUT, false);
+    timer.onOffered(200, TIMEOUT);
+    assertThat(timer.isDue(100 + TIMEOUT - 1)).isFalse();
+    assertThat(timer.isDue(100 + TIMEOUT)).isTrue();
+    timer.onSent(400);
     assertThat(timer.nextNanos()).isEqualTo(400 + 2 * TIMEOUT);
-    timer.sent(1_000);
+    timer.onSent(1_000);
     assertThat(timer.nextNanos()).isEqualTo(1_000 + MAX);
-    timer.progress(1_200, TIMEOUT, false);
+    timer.onProgress(1_200, TIMEOUT, false);
     assertThat(timer.nextNanos()).isEqualTo(1_200 + TIMEOUT);
   }
 
   @Test
-  void asksRarelyWhenAllIsQuacked() {
-    timer.offered(0, TIMEOUT);
-    timer.progress(100, TIMEOUT, true);
+  void returnsToTheHeartbeatWhenAllIsQuacked() {
+    timer.onOffered(0, TIMEOUT);
+    timer.onProgress(100, TIMEOUT, true);
     assertThat(timer.nextNanos()).isEqualTo(100 + MAX);
-    timer.offered(200, TIMEOUT);
+    timer.onOffered(200, TIMEOUT);
     assertThat(timer.nextNanos()).isEqualTo(200 + TIMEOUT);
   }
 }

@@ -38,7 +38,7 @@ public class QuackTrackerTest {
   }
 
   @Test
-  void countsStakeAndNotHeads() {
+  void countsStakeAndNotReplicas() {
     QuackTracker quacks = tracker(cluster(1, 1, 5));
 
     quacks.onAck(0, ack(10), 0);
@@ -63,7 +63,7 @@ public class QuackTrackerTest {
 
   /** Where replicas may lie, what is listed behind a gap may go again. */
   @Test
-  void countsListsOnlyWhereTheyCanBeBelieved() {
+  void countsPhiListsOnlyIfTheyAreTrusted() {
     assertThat(quackedFromMemory(true)).isEqualTo(6);
     assertThat(quackedFromMemory(false)).isEqualTo(4);
   }
@@ -96,7 +96,7 @@ public class QuackTrackerTest {
   }
 
   @Test
-  void whoLacksWhatAQuorumHasOwesAReport() {
+  void expectsAnAckFromAReceiverThatLacksWhatAQuorumHas() {
     SenderState view = new SenderState(Fixtures.link(1, 3), LinkOptions.defaults());
     view.has(0, 5, 0);
     view.has(1, 5, 0);

@@ -28,14 +28,14 @@ class ReorderWindowsTest {
   private long now;
 
   @Test
-  void arePatientBeforeAnythingWasMeasured() {
+  void areLongBeforeAnythingWasMeasured() {
     assertThat(windows.nanos(0)).isEqualTo(400 * MILLIS);
     assertThat(windows.nanos(1)).isEqualTo(400 * MILLIS);
     assertThat(windows.timeoutNanos()).isEqualTo(400 * MILLIS);
   }
 
   @Test
-  void areShortWhereNothingOvertakes() {
+  void areShortWithoutReordering() {
     arrive(0, 100 * MILLIS, 0);
 
     assertThat(windows.shortestNanos()).isEqualTo(20 * MILLIS);
@@ -89,7 +89,7 @@ class ReorderWindowsTest {
     arrive(0, 10 * MILLIS, 0);
     for (int i = 0; i < 20; i++) {
       now += windows.nanos(2);
-      windows.lost(2, now);
+      windows.onLost(2, now);
     }
 
     assertThat(windows.nanos(2)).isEqualTo(20 * MILLIS);
@@ -99,18 +99,18 @@ class ReorderWindowsTest {
   @Test
   void doNotShrinkTwiceWithinOneWindow() {
     arrive(0, 10 * MILLIS, 0);
-    windows.lost(2, now);
-    windows.lost(2, now + 199 * MILLIS);
+    windows.onLost(2, now);
+    windows.onLost(2, now + 199 * MILLIS);
     assertThat(windows.nanos(2)).isEqualTo(200 * MILLIS);
 
-    windows.lost(2, now + 200 * MILLIS);
+    windows.onLost(2, now + 200 * MILLIS);
 
     assertThat(windows.nanos(2)).isEqualTo(100 * MILLIS);
   }
 
   @Test
   void learnNothingFromWhatOtherReceiversHave() {
-    windows.offered(0, 1, 1, 0);
+    windows.onOffered(0, 1, 1, 0);
     acknowledge(2, 1, 10 * MILLIS);
 
     assertThat(windows.shortestNanos()).isEqualTo(400 * MILLIS);
@@ -125,27 +125,27 @@ class ReorderWindowsTest {
       time(receiver, 1);
     }
     for (long count = 1; count < 100; count++) {
-      windows.onNeedless(2, count, now);
+      windows.onSpuriousResends(2, count, now);
       assertThat(windows.shortestNanos()).as("one may lie").isEqualTo(20 * MILLIS);
     }
-    windows.onNeedless(1, 7, now);
+    windows.onSpuriousResends(1, 7, now);
     assertThat(windows.shortestNanos()).isEqualTo(40 * MILLIS);
 
     now += 100 * MILLIS;
-    windows.onNeedless(1, 7, now);
-    windows.onNeedless(2, 0, now);
-    windows.onNeedless(2, 1, now);
+    windows.onSpuriousResends(1, 7, now);
+    windows.onSpuriousResends(2, 0, now);
+    windows.onSpuriousResends(2, 1, now);
     assertThat(windows.shortestNanos()).as("after a restart of one").isEqualTo(40 * MILLIS);
-    windows.onNeedless(1, 8, now);
+    windows.onSpuriousResends(1, 8, now);
     assertThat(windows.shortestNanos()).isEqualTo(80 * MILLIS);
   }
 
   @Test
   void giveUpOnAReceiverThatDoesNotAnswer() {
-    windows.offered(0, 1, 1, 0);
+    windows.onOffered(0, 1, 1, 0);
     acknowledge(2, 1, 10 * MILLIS);
     acknowledge(0, 1, 401 * MILLIS);
-    windows.offered(0, 2, 2, 402 * MILLIS);
+    windows.onOffered(0, 2, 2, 402 * MILLIS);
     acknowledge(2, 2, 412 * MILLIS);
 
     assertThat(windows.shortestNanos()).isEqualTo(20 * MILLIS);
@@ -154,7 +154,7 @@ class ReorderWindowsTest {
   /** Receiver 3 of four says at once that it has everything, or that it has it very late. */
   @ParameterizedTest
   @ValueSource(longs = {1, 3_000 * MILLIS})
-  void areNotSetByOneLiarAndOneHonestReceiver(long lie) {
+  void areNotSetByOneByzantineAndOneCorrectReceiver(long lie) {
     link = FOUR;
     view = new SenderState(link, OPTIONS);
     windows = new ReorderWindows(link, 0, OPTIONS, view.receivers);
@@ -170,18 +170,18 @@ class ReorderWindowsTest {
   }
 
   private void time(int receiver, long delay) {
-    windows.offered(0, receiver, ++sequence, now);
+    windows.onOffered(0, receiver, ++sequence, now);
     now += delay;
     acknowledge(receiver, sequence, now);
   }
 
   /** An entry arrives that long after it was offered, or after a later one has arrived. */
   private void arrive(int sender, long delay, long lag) {
-    windows.offered(sender, 1, ++sequence, now);
+    windows.onOffered(sender, 1, ++sequence, now);
     now += delay;
     if (lag > 0) {
       acknowledge(1, sequence - 1, now);
-      view.receivers[1].highest.reached(sequence + 1, now);
+      view.receivers[1].highest.record(sequence + 1, now);
       sequence++;
       now += lag;
     }
@@ -192,6 +192,6 @@ class ReorderWindowsTest {
     view.quacks.onAck(receiver, new Ack(0, held, SenderState.NONE), at);
     LossDetector calm = new LossDetector(64, view.quacks, windows, new Schedule(link), null);
     windows.onAck(receiver, calm, view.quacks.arrived(), at);
-    view.receivers[receiver].highest.reached(held, at);
+    view.receivers[receiver].highest.record(held, at);
   }
 }

@@ -27,7 +27,7 @@ class SlowReceiverThrottleTest {
   private static final int MUCH = 2 * LIMIT;
 
   private SenderState view;
-  private SlowReceiverThrottle laggards;
+  private SlowReceiverThrottle throttle;
 
   SlowReceiverThrottleTest() {
     receivers(new Thresholds(1, 1), 1, 1, 1, 1);
@@ -42,7 +42,9 @@ class SlowReceiverThrottleTest {
     List<Replica> replicas =
         IntStream.range(0, stakes.length).mapToObj(i -> new Replica(i, "", stakes[i])).toList();
     int retention =
-        SlowReceiverThrottle.MOST_PART * LIMIT * Frame.of(List.of(Fixtures.entry(1))).sizeBytes();
+        SlowReceiverThrottle.MAX_LAG_DIVISOR
+            * LIMIT
+            * Frame.of(List.of(Fixtures.entry(1))).sizeBytes();
     LinkOptions options =
         new LinkOptions(
             1,
@@ -58,7 +60,7 @@ class SlowReceiverThrottleTest {
     Link link =
         new Link("link", Fixtures.cluster("A", 1), new Cluster("B", 0, replicas, thresholds));
     view = new SenderState(link, options).offer(ENTRIES, START);
-    laggards = new SlowReceiverThrottle(view.quacks, retention);
+    throttle = new SlowReceiverThrottle(view.quacks, retention);
     IntStream.range(0, stakes.length).forEach(id -> holds(id, quacked, START));
   }
 
@@ -68,11 +70,11 @@ class SlowReceiverThrottleTest {
 
   private void holds(int id, long entries, long nowNanos) {
     view.quacks.onAck(id, new Ack(0, entries, SenderState.NONE), nowNanos);
-    laggards.onAck(id, nowNanos);
+    throttle.onAck(id, nowNanos);
   }
 
   private boolean pauses(long nowNanos) {
-    return laggards.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
+    return throttle.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
   }
 
   /** How long senders pause while receivers report again and again that they lack as much. */
@@ -95,7 +97,7 @@ class SlowReceiverThrottleTest {
   }
 
   @Test
-  void doesNotPauseWhereOnlyLiarsMayLag() {
+  void doesNotPauseIfAllLaggingReceiversMayBeByzantine() {
     assertThat(pausedFor(PATIENCE_NANOS, 0, 2)).isZero();
   }
 
@@ -114,16 +116,16 @@ class SlowReceiverThrottleTest {
 
   @Test
   void pausesLongerWhereMoreThanULagAndOneMakesProgress() {
-    assertThat(pausedFor(2 * SlowReceiverThrottle.LONG_PATIENCE_NANOS, 1, 1, 2))
-        .isEqualTo(SlowReceiverThrottle.LONG_PATIENCE_NANOS + PATIENCE_NANOS);
+    assertThat(pausedFor(2 * SlowReceiverThrottle.LONG_PAUSE_NANOS, 1, 1, 2))
+        .isEqualTo(SlowReceiverThrottle.LONG_PAUSE_NANOS + PATIENCE_NANOS);
     receivers(new Thresholds(1, 1), 1, 1, 1, 1);
     assertThat(pausedFor(10 * PATIENCE_NANOS, 0, 1, 2)).isEqualTo(PATIENCE_NANOS);
   }
 
   @Test
-  void aCaughtLiarCountsAsOneThatLags() {
+  void aProvenByzantineReceiverCountsAsLagging() {
     for (int claims = 0; claims < 3; claims++) {
-      view.receivers[0].catchLying(0, START + claims * 10 * PATIENCE_NANOS);
+      view.receivers[0].checkForImpossibleAck(0, START + claims * 10 * PATIENCE_NANOS);
     }
     assertThat(pausedFor(10 * PATIENCE_NANOS, 1, 2)).isEqualTo(10 * PATIENCE_NANOS);
   }
@@ -169,9 +171,9 @@ class SlowReceiverThrottleTest {
   @Test
   void knowsWhenAPauseEnds() {
     receivers(new Thresholds(1, 0), 1, 1, 1);
-    assertThat(laggards.pauseEndNanos(START)).isEqualTo(Long.MAX_VALUE);
+    assertThat(throttle.pauseEndNanos(START)).isEqualTo(Long.MAX_VALUE);
     lacks(1, MUCH, START);
-    assertThat(laggards.pauseEndNanos(START + 1)).isEqualTo(START + PATIENCE_NANOS);
-    assertThat(laggards.pauseEndNanos(START + PATIENCE_NANOS)).isEqualTo(Long.MAX_VALUE);
+    assertThat(throttle.pauseEndNanos(START + 1)).isEqualTo(START + PATIENCE_NANOS);
+    assertThat(throttle.pauseEndNanos(START + PATIENCE_NANOS)).isEqualTo(Long.MAX_VALUE);
   }
 }

@@ -17,33 +17,35 @@ import org.junit.jupiter.api.Test;
 
 class QuantumTest {
   /** A replica's ideal place in the quantum. */
-  private record Place(BigDecimal at, int replica) {}
+  private record Slot(BigDecimal at, int replica) {}
 
   @Property(tries = 300)
-  void agreesWithSortingAllPlaces(
+  void agreesWithSortingAllSlots(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 400) int length) {
     Cluster cluster = Links.cluster("A", Links.stakes(new Random(seed), 9));
     Quantum quantum = new Quantum(cluster, length);
-    List<Place> places = new ArrayList<>();
+    List<Slot> slots = new ArrayList<>();
     long[] counts = literalHamilton(cluster, length);
     for (int replica = 0; replica < counts.length; replica++) {
       for (long j = 0; j < counts[replica]; j++) {
         BigDecimal at =
             BigDecimal.valueOf(2 * j + 1)
                 .divide(BigDecimal.valueOf(counts[replica]), MathContext.DECIMAL128);
-        places.add(new Place(at, replica));
+        slots.add(new Slot(at, replica));
       }
     }
-    places.sort(Comparator.comparing(Place::at).thenComparing(Place::replica));
+    slots.sort(Comparator.comparing(Slot::at).thenComparing(Slot::replica));
 
-    for (int turn = 0; turn < length; turn++) {
-      assertThat(quantum.owner(turn)).as("turn %s", turn).isEqualTo(places.get(turn).replica());
+    for (int stripe = 0; stripe < length; stripe++) {
+      assertThat(quantum.owner(stripe))
+          .as("turn %s", stripe)
+          .isEqualTo(slots.get(stripe).replica());
     }
   }
 
   @Property(tries = 300)
   void givesEachReplicaItsExactShareRoundedUpOrDown(
-      @ForAll long seed, @ForAll @IntRange(min = 1, max = Quantum.MAX_TURNS) int length) {
+      @ForAll long seed, @ForAll @IntRange(min = 1, max = Quantum.MAX_STRIPES) int length) {
     Cluster cluster = Links.cluster("A", Links.stakes(new Random(seed), 20));
     Quantum quantum = new Quantum(cluster, length);
     long sum = 0;
@@ -67,13 +69,13 @@ class QuantumTest {
     Quantum quantum = new Quantum(cluster, length);
     long[] had = new long[cluster.size()];
 
-    for (int turn = 0; turn < length; turn++) {
-      had[quantum.owner(turn)]++;
+    for (int stripe = 0; stripe < length; stripe++) {
+      had[quantum.owner(stripe)]++;
       for (int replica = 0; replica < had.length; replica++) {
         double share = (double) quantum.counts[replica] / length;
-        double due = share * (turn + 1);
+        double due = share * (stripe + 1);
         assertThat(had[replica] - due)
-            .as("replica %s after turn %s", replica, turn)
+            .as("replica %s after turn %s", replica, stripe)
             .isBetween(-1 - share * had.length / 2, 1 + share * had.length / 2);
       }
     }
@@ -83,15 +85,15 @@ class QuantumTest {
   void staysExactInTheLongestQuantum() {
     long large = 4_000_000_000_000_000_000L;
     Quantum quantum =
-        new Quantum(Links.cluster("A", large, 1, large, 3, 123_456_789_123L), Quantum.MAX_TURNS);
+        new Quantum(Links.cluster("A", large, 1, large, 3, 123_456_789_123L), Quantum.MAX_STRIPES);
     long[] had = new long[5];
-    for (int turn = Quantum.MAX_TURNS - 10_000; turn < Quantum.MAX_TURNS; turn++) {
-      had[quantum.owner(turn)]++;
+    for (int stripe = Quantum.MAX_STRIPES - 10_000; stripe < Quantum.MAX_STRIPES; stripe++) {
+      had[quantum.owner(stripe)]++;
     }
 
     assertThat(had).containsExactly(5_000, 0, 5_000, 0, 0);
     assertThat(quantum.counts[0] + quantum.counts[2] + quantum.counts[4])
-        .isEqualTo(Quantum.MAX_TURNS);
+        .isEqualTo(Quantum.MAX_STRIPES);
   }
 
   static long[] literalHamilton(Cluster cluster, int length) {

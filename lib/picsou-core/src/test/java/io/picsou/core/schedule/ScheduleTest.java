@@ -18,9 +18,9 @@ class ScheduleTest {
   void isThePapersRotation() {
     Schedule schedule = new Schedule(Links.equal(4, 4));
 
-    assertThat(IntStream.range(0, 8).map(turn -> schedule.sender(turn, 0)))
+    assertThat(IntStream.range(0, 8).map(stripe -> schedule.sender(stripe, 0)))
         .containsExactly(0, 1, 2, 3, 0, 1, 2, 3);
-    assertThat(IntStream.range(0, 8).map(turn -> schedule.receiver(turn, 0)))
+    assertThat(IntStream.range(0, 8).map(stripe -> schedule.receiver(stripe, 0)))
         .containsExactly(0, 1, 2, 3, 1, 2, 3, 0);
   }
 
@@ -33,9 +33,9 @@ class ScheduleTest {
     int[] received = new int[receivers];
     Set<Integer> pairs = new HashSet<>();
 
-    for (long turn = 0; turn < (long) senders * receivers; turn++) {
-      int sender = schedule.sender(turn, 0);
-      int receiver = schedule.receiver(turn, 0);
+    for (long stripe = 0; stripe < (long) senders * receivers; stripe++) {
+      int sender = schedule.sender(stripe, 0);
+      int receiver = schedule.receiver(stripe, 0);
       sent[sender]++;
       received[receiver]++;
       pairs.add(sender * receivers + receiver);
@@ -49,14 +49,14 @@ class ScheduleTest {
   @Property
   void rotatesResendsWhereEveryoneIsEqual(
       @ForAll @IntRange(min = 1, max = 19) int size,
-      @ForAll @IntRange(max = 9_999) int turn,
+      @ForAll @IntRange(max = 9_999) int stripe,
       @ForAll @IntRange(max = 500) int attempt) {
     Schedule schedule = new Schedule(Links.equal(size, size));
 
-    assertThat(schedule.sender(turn, attempt))
-        .isEqualTo((schedule.sender(turn, 0) + attempt) % size);
-    assertThat(schedule.receiver(turn, attempt))
-        .isEqualTo((schedule.receiver(turn, 0) + attempt) % size);
+    assertThat(schedule.sender(stripe, attempt))
+        .isEqualTo((schedule.sender(stripe, 0) + attempt) % size);
+    assertThat(schedule.receiver(stripe, attempt))
+        .isEqualTo((schedule.receiver(stripe, 0) + attempt) % size);
   }
 
   @Test
@@ -76,15 +76,15 @@ class ScheduleTest {
     int bound = bound(link);
 
     for (int i = 0; i < 50; i++) {
-      long turn = random.nextLong(1L << 40);
+      long stripe = random.nextLong(1L << 40);
       Set<Integer> badSenders = faulty(link.sending(), random);
       Set<Integer> badReceivers = faulty(link.receiving(), random);
       assertThat(IntStream.range(0, bound))
-          .as("turn %s of %s without %s and %s", turn, link, badSenders, badReceivers)
+          .as("turn %s of %s without %s and %s", stripe, link, badSenders, badReceivers)
           .anyMatch(
               attempt ->
-                  !badSenders.contains(schedule.sender(turn, attempt))
-                      && !badReceivers.contains(schedule.receiver(turn, attempt)));
+                  !badSenders.contains(schedule.sender(stripe, attempt))
+                      && !badReceivers.contains(schedule.receiver(stripe, attempt)));
     }
   }
 
@@ -94,13 +94,13 @@ class ScheduleTest {
     Random random = new Random(seed);
     Link link = Links.random(random, 9);
     Schedule schedule = new Schedule(link);
-    long turn = random.nextLong(1L << 40);
+    long stripe = random.nextLong(1L << 40);
     Set<Integer> badSenders = new HashSet<>();
     Set<Integer> badReceivers = new HashSet<>();
     int attempt = 0;
     while (true) {
-      int sender = schedule.sender(turn, attempt);
-      int receiver = schedule.receiver(turn, attempt);
+      int sender = schedule.sender(stripe, attempt);
+      int receiver = schedule.receiver(stripe, attempt);
       boolean correct = !badSenders.contains(sender) && !badReceivers.contains(receiver);
       boolean sendersFirst = random.nextBoolean();
       if (correct
@@ -120,16 +120,16 @@ class ScheduleTest {
     Random random = new Random(seed);
     Link link = Links.random(random, 9);
     Schedule schedule = new Schedule(link);
-    long turn = random.nextLong(1L << 40);
+    long stripe = random.nextLong(1L << 40);
     int round = 1;
-    while (!meeting(schedule, turn, round).equals(meeting(schedule, turn, 0))) {
+    while (!meeting(schedule, stripe, round).equals(meeting(schedule, stripe, 0))) {
       round++;
     }
 
     assertThat(round).isLessThan(link.sending().size() + link.receiving().size());
     for (int attempt = 0; attempt < 3 * round; attempt++) {
-      assertThat(meeting(schedule, turn, attempt))
-          .isEqualTo(meeting(schedule, turn, attempt % round));
+      assertThat(meeting(schedule, stripe, attempt))
+          .isEqualTo(meeting(schedule, stripe, attempt % round));
     }
   }
 
@@ -137,8 +137,8 @@ class ScheduleTest {
     return link.sending().size() + link.receiving().size() - 1;
   }
 
-  private static String meeting(Schedule schedule, long turn, int attempt) {
-    return schedule.sender(turn, attempt) + "-" + schedule.receiver(turn, attempt);
+  private static String meeting(Schedule schedule, long stripe, int attempt) {
+    return schedule.sender(stripe, attempt) + "-" + schedule.receiver(stripe, attempt);
   }
 
   private static Set<Integer> faulty(Cluster cluster, Random random) {

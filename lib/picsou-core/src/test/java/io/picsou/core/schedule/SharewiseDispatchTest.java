@@ -16,13 +16,13 @@ class SharewiseDispatchTest {
 
   @Property
   void isTheRotationWhereEveryoneIsEqual(
-      @ForAll @IntRange(min = 1, max = 19) int size, @ForAll @IntRange(max = 9_999) int turn) {
+      @ForAll @IntRange(min = 1, max = 19) int size, @ForAll @IntRange(max = 9_999) int stripe) {
     Link link = Links.equal(size, size);
     SharewiseDispatch shares = new SharewiseDispatch(link);
     Schedule rotation = new Schedule(link);
 
-    assertThat(shares.sender(turn)).isEqualTo(rotation.sender(turn, 0));
-    assertThat(shares.receiver(turn)).isEqualTo(rotation.receiver(turn, 0));
+    assertThat(shares.sender(stripe)).isEqualTo(rotation.sender(stripe, 0));
+    assertThat(shares.receiver(stripe)).isEqualTo(rotation.receiver(stripe, 0));
   }
 
   @Test
@@ -45,9 +45,9 @@ class SharewiseDispatchTest {
     long[] sent = new long[link.sending().size()];
     long[] received = new long[link.receiving().size()];
 
-    for (long turn = number * length; turn < (number + 1) * length; turn++) {
-      sent[shares.sender(turn)]++;
-      received[shares.receiver(turn)]++;
+    for (long stripe = number * length; stripe < (number + 1) * length; stripe++) {
+      sent[shares.sender(stripe)]++;
+      received[shares.receiver(stripe)]++;
     }
 
     assertThat(sent).isEqualTo(QuantumTest.literalHamilton(link.sending(), length));
@@ -55,14 +55,14 @@ class SharewiseDispatchTest {
   }
 
   @Property(tries = 100)
-  void letsEveryTurnOfASenderFallOnEveryTurnOfAReceiver(
+  void pairsEveryStripeOfASenderWithEveryStripeOfAReceiver(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int length) {
     Link link = Links.random(new Random(seed), 7);
     SharewiseDispatch shares = new SharewiseDispatch(link, length);
     long[][] met = new long[link.sending().size()][link.receiving().size()];
 
-    for (long turn = 0; turn < (long) length * length; turn++) {
-      met[shares.sender(turn)][shares.receiver(turn)]++;
+    for (long stripe = 0; stripe < (long) length * length; stripe++) {
+      met[shares.sender(stripe)][shares.receiver(stripe)]++;
     }
 
     long[] sent = QuantumTest.literalHamilton(link.sending(), length);
@@ -82,14 +82,14 @@ class SharewiseDispatchTest {
     Random random = new Random(seed);
     Link link = Links.of(large(random), large(random));
     SharewiseDispatch shares = new SharewiseDispatch(link);
-    int turns = 100_000;
+    int stripes = 100_000;
     long[] sent = new long[link.sending().size()];
     long[] received = new long[link.receiving().size()];
     long[][] met = new long[sent.length][received.length];
 
-    for (long turn = 0; turn < turns; turn++) {
-      int sender = shares.sender(turn);
-      int receiver = shares.receiver(turn);
+    for (long stripe = 0; stripe < stripes; stripe++) {
+      int sender = shares.sender(stripe);
+      int receiver = shares.receiver(stripe);
       sent[sender]++;
       received[receiver]++;
       met[sender][receiver]++;
@@ -98,17 +98,17 @@ class SharewiseDispatchTest {
     assertThat(SharewiseDispatch.quantum(link)).isEqualTo(SharewiseDispatch.MAX_QUANTUM);
     for (int sender = 0; sender < sent.length; sender++) {
       double share = share(link.sending(), sender);
-      assertThat((double) sent[sender] / turns).isCloseTo(share, within(share / 100));
+      assertThat((double) sent[sender] / stripes).isCloseTo(share, within(share / 100));
       for (int receiver = 0; receiver < received.length; receiver++) {
         double both = share * share(link.receiving(), receiver);
         assertThat(met[sender][receiver])
             .as(link::toString)
-            .isGreaterThan((long) (turns * both / 5));
+            .isGreaterThan((long) (stripes * both / 5));
       }
     }
     for (int receiver = 0; receiver < received.length; receiver++) {
       double share = share(link.receiving(), receiver);
-      assertThat((double) received[receiver] / turns).isCloseTo(share, within(share / 100));
+      assertThat((double) received[receiver] / stripes).isCloseTo(share, within(share / 100));
     }
   }
 

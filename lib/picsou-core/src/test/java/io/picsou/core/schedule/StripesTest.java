@@ -9,7 +9,7 @@ import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
 
 class StripesTest {
-  private final Stripes turns = new Stripes(512, 64 << 10);
+  private final Stripes stripes = new Stripes(512, 64 << 10);
 
   @Test
   void areLongForSmallEntriesAndShortForLargeOnes() {
@@ -26,33 +26,33 @@ class StripesTest {
   void areSingleEntriesWhereOneIsTheMost() {
     Stripes single = new Stripes(1, 64 << 10);
 
-    assertThat(single.turn(1, 24)).isZero();
-    assertThat(single.turn(7, 24)).isEqualTo(6);
+    assertThat(single.stripe(1, 24)).isZero();
+    assertThat(single.stripe(7, 24)).isEqualTo(6);
   }
 
   @Test
   void roundBoundsDown() {
     Stripes rounded = new Stripes(1_000, 3_000);
 
-    assertThat(rounded.turn(2_049, 2)).isEqualTo(4);
-    assertThat(rounded.turn(2_049, 1_000)).isEqualTo(1_024);
+    assertThat(rounded.stripe(2_049, 2)).isEqualTo(4);
+    assertThat(rounded.stripe(2_049, 1_000)).isEqualTo(1_024);
   }
 
   @Property
   void neverExceedTheirBounds(
       @ForAll @LongRange(min = 1, max = 1L << 50) long sequence,
       @ForAll @IntRange(min = 24, max = 1 << 26) int bytes,
-      @ForAll @IntRange(min = 1, max = 4_096) int stripe,
+      @ForAll @IntRange(min = 1, max = 4_096) int maxEntries,
       @ForAll @IntRange(min = 1, max = 1 << 24) int stripeBytes) {
-    Stripes some = new Stripes(stripe, stripeBytes);
-    long turn = some.turn(sequence, bytes);
+    Stripes some = new Stripes(maxEntries, stripeBytes);
+    long stripe = some.stripe(sequence, bytes);
     long length = 1;
-    while (some.turn(sequence + length, bytes) == turn) {
+    while (some.stripe(sequence + length, bytes) == stripe) {
       length++;
     }
 
-    assertThat(some.left(sequence, bytes)).isEqualTo(length);
-    assertThat(length).isLessThanOrEqualTo(stripe);
+    assertThat(some.remainingInStripe(sequence, bytes)).isEqualTo(length);
+    assertThat(length).isLessThanOrEqualTo(maxEntries);
     assertThat(length == 1 || length * bytes <= stripeBytes).isTrue();
   }
 
@@ -60,15 +60,16 @@ class StripesTest {
   void ofOneLengthConsistOfWholeShorterOnes(
       @ForAll @LongRange(min = 1, max = 1L << 50) long sequence,
       @ForAll @IntRange(min = 24, max = 1 << 20) int bytes) {
-    boolean sameShort = turns.turn(sequence, 2 * bytes) == turns.turn(sequence + 1, 2 * bytes);
-    boolean sameLong = turns.turn(sequence, bytes) == turns.turn(sequence + 1, bytes);
+    boolean sameShort =
+        stripes.stripe(sequence, 2 * bytes) == stripes.stripe(sequence + 1, 2 * bytes);
+    boolean sameLong = stripes.stripe(sequence, bytes) == stripes.stripe(sequence + 1, bytes);
 
     assertThat(!sameShort || sameLong).isTrue();
   }
 
   private int length(int bytes) {
     int length = 1;
-    while (turns.turn(1 + length, bytes) == 0) {
+    while (stripes.stripe(1 + length, bytes) == 0) {
       length++;
     }
     return length;

@@ -15,12 +15,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class VouchBuilderTest {
-  private final List<Message.Vouch> told = new ArrayList<>();
-  private final VouchBuilder voucher = voucher();
+  private final List<Message.Vouch> sent = new ArrayList<>();
+  private final VouchBuilder builder = builder();
 
   /** Of a single sender, which vouches for everything. */
-  private VouchBuilder voucher() {
-    return VouchBuilder.of(Fixtures.cluster("A", 1), 0, told::add);
+  private VouchBuilder builder() {
+    return VouchBuilder.of(Fixtures.cluster("A", 1), 0, sent::add);
   }
 
   private static Frame run(long first, long last) {
@@ -28,19 +28,19 @@ class VouchBuilderTest {
   }
 
   private List<Message.Run> runs() {
-    return told.stream().flatMap(vouch -> vouch.runs().stream()).toList();
+    return sent.stream().flatMap(vouch -> vouch.runs().stream()).toList();
   }
 
   @Test
   void vouchesForAllThatItWasGivenAtOnce() {
-    voucher.add(run(1, 300), 0);
-    voucher.add(run(301, 520), 0);
-    assertThat(voucher.hasNews()).isTrue();
-    voucher.tell();
-    voucher.tell();
+    builder.add(run(1, 300), 0);
+    builder.add(run(301, 520), 0);
+    assertThat(builder.hasPending()).isTrue();
+    builder.flush();
+    builder.flush();
 
-    assertThat(voucher.hasNews()).isFalse();
-    assertThat(told).hasSize(1);
+    assertThat(builder.hasPending()).isFalse();
+    assertThat(sent).hasSize(1);
     assertThat(runs()).extracting(Message.Run::first).containsExactly(1L, 257L, 513L);
     assertThat(runs()).extracting(Message.Run::last).containsExactly(256L, 512L, 520L);
   }
@@ -48,14 +48,14 @@ class VouchBuilderTest {
   /** A replica that restarts in the middle of a run agrees with the others from the next one on. */
   @Test
   void allAgreeHoweverTheyReadTheirLogs() {
-    voucher.add(run(1, 600), 0);
-    voucher.tell();
+    builder.add(run(1, 600), 0);
+    builder.flush();
     List<Message.Run> others = runs();
-    told.clear();
-    VouchBuilder restarted = voucher();
+    sent.clear();
+    VouchBuilder restarted = builder();
     for (long next = 100; next < 600; next += 100) {
       restarted.add(run(next + 1, Math.min(600, next + 100)), 0);
-      restarted.tell();
+      restarted.flush();
     }
 
     assertThat(runs().get(0).first()).isEqualTo(101);
@@ -65,49 +65,49 @@ class VouchBuilderTest {
   }
 
   @Test
-  void asManySendersAsAreEnoughVouchForARunUntilReceiversAsk() {
+  void onlyEnoughSendersVouchUntilReceiversAsk() {
     Cluster senders = Fixtures.cluster("A", 4, Thresholds.byzantine(4));
     for (int self = 0; self < 4; self++) {
-      VouchBuilder one = VouchBuilder.of(senders, self, told::add);
+      VouchBuilder one = VouchBuilder.of(senders, self, sent::add);
       one.add(run(1, 1024), 0);
-      one.tell();
+      one.flush();
     }
     assertThat(runs())
         .extracting(Message.Run::first)
         .containsExactlyInAnyOrder(1L, 1L, 257L, 257L, 513L, 513L, 769L, 769L);
 
-    told.clear();
-    VouchBuilder asked = VouchBuilder.of(senders, 0, told::add);
+    sent.clear();
+    VouchBuilder asked = VouchBuilder.of(senders, 0, sent::add);
     long now = 7;
-    for (int question = 1; question < VouchingSchedule.QUESTIONS; question++) {
-      now += VouchingSchedule.AT_ONCE_NANOS;
-      asked.asked(now);
-      asked.asked(now + 1);
+    for (int question = 1; question < VouchingSchedule.REQUEST_THRESHOLD; question++) {
+      now += VouchingSchedule.COALESCE_NANOS;
+      asked.onRequest(now);
+      asked.onRequest(now + 1);
     }
     asked.add(run(1, 1024), now);
-    now += VouchingSchedule.AT_ONCE_NANOS;
-    asked.asked(now);
+    now += VouchingSchedule.COALESCE_NANOS;
+    asked.onRequest(now);
     asked.add(run(1025, 2048), now);
-    asked.add(run(2049, 3072), now + VouchingSchedule.HELP_NANOS);
-    asked.tell();
+    asked.add(run(2049, 3072), now + VouchingSchedule.VOUCH_ALL_NANOS);
+    asked.flush();
     assertThat(runs()).hasSize(2 + 4 + 2);
   }
 
   @Test
-  void goesOnBehindAGapAnew() {
-    voucher.add(run(1, 10), 0);
-    voucher.add(run(21, 30), 0);
-    voucher.tell();
+  void startsANewRunAfterAGap() {
+    builder.add(run(1, 10), 0);
+    builder.add(run(21, 30), 0);
+    builder.flush();
 
-    assertThat(told).extracting(Message.Vouch::first).containsExactly(1L, 21L);
-    assertThat(told).extracting(Message.Vouch::last).containsExactly(10L, 30L);
+    assertThat(sent).extracting(Message.Vouch::first).containsExactly(1L, 21L);
+    assertThat(sent).extracting(Message.Vouch::last).containsExactly(10L, 30L);
   }
 
   @Test
-  void answersAQuestionAboutFewEntriesOneByOne() {
-    VouchBuilder answer = VouchBuilder.answering(new Message.Doubt(5, 7), told::add);
+  void answersAShortRequestEntryByEntry() {
+    VouchBuilder answer = VouchBuilder.answering(new Message.Doubt(5, 7), sent::add);
     answer.add(run(5, 7), 0);
-    answer.tell();
+    answer.flush();
 
     assertThat(runs()).extracting(Message.Run::first).containsExactly(5L, 6L, 7L);
   }

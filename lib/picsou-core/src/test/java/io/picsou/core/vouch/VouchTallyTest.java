@@ -21,7 +21,7 @@ class VouchTallyTest {
   private final EntryStore store = new EntryStore(1 << 20, 1 << 20, 0);
   private final List<String> forged = new ArrayList<>();
   private final Link link = new Link("link", cluster("A"), cluster("B"));
-  private final VouchTally vouched = new VouchTally(link, store, 0, this::found);
+  private final VouchTally tally = new VouchTally(link, store, 0, this::found);
 
   private static Cluster cluster(String id) {
     return Fixtures.cluster(id, 4, Thresholds.byzantine(4));
@@ -40,20 +40,20 @@ class VouchTallyTest {
 
   private void drop(long first, long last) {
     store.drop(first, last);
-    vouched.dropped(first, last);
+    tally.onDropped(first, last);
   }
 
   private void arrives(long first, long last, int content) {
     Frame part = run(first, last, content);
     store.add(part, null);
-    vouched.arrived(part);
+    tally.onStored(part);
   }
 
   private void vouches(Peer peer, long first, long last, int content) {
     RunDigest digest = new RunDigest(first);
     digest.add(run(first, last, content));
     Message.Run told = new Message.Run(first, last, digest.value());
-    vouched.onVouch(peer, new Message.Vouch(List.of(told)));
+    tally.onVouch(peer, new Message.Vouch(List.of(told)));
   }
 
   @Test
@@ -61,11 +61,11 @@ class VouchTallyTest {
     arrives(1, 8, 0);
     vouches(Peer.sender(0), 1, 8, 0);
     vouches(Peer.sender(0), 1, 8, 0);
-    assertThat(vouched.upTo()).isZero();
-    assertThat(vouched.isInVain(0, 8)).isTrue();
+    assertThat(tally.upTo()).isZero();
+    assertThat(tally.isUnconfirmedVoucher(0, 8)).isTrue();
     vouches(Peer.sender(2), 1, 8, 0);
-    assertThat(vouched.upTo()).isEqualTo(8);
-    assertThat(vouched.isInVain(0, 8)).isFalse();
+    assertThat(tally.upTo()).isEqualTo(8);
+    assertThat(tally.isUnconfirmedVoucher(0, 8)).isFalse();
   }
 
   @Test
@@ -73,9 +73,9 @@ class VouchTallyTest {
     arrives(1, 8, 0);
     vouches(Peer.sender(0), 1, 8, 0);
     vouches(Peer.receiver(0), 1, 8, 0);
-    assertThat(vouched.upTo()).isZero();
+    assertThat(tally.upTo()).isZero();
     vouches(Peer.receiver(1), 1, 8, 0);
-    assertThat(vouched.upTo()).isEqualTo(8);
+    assertThat(tally.upTo()).isEqualTo(8);
   }
 
   @Test
@@ -84,29 +84,29 @@ class VouchTallyTest {
     vouches(Peer.sender(1), 1, 4, 0);
     arrives(5, 8, 0);
     vouches(Peer.sender(1), 5, 8, 0);
-    assertThat(vouched.isRight(8)).isTrue();
+    assertThat(tally.isVerified(8)).isTrue();
     vouches(Peer.sender(3), 1, 4, 0);
-    assertThat(vouched.upTo()).isZero();
+    assertThat(tally.upTo()).isZero();
     arrives(1, 4, 0);
-    assertThat(vouched.upTo()).isEqualTo(8);
+    assertThat(tally.upTo()).isEqualTo(8);
   }
 
   /** As at the end of a log that grows slowly; what is delivered may be gone meanwhile. */
   @Test
-  void aRunGoesOn() {
+  void aRunCanGrow() {
     for (long last = 1; last <= 256; last++) {
       arrives(last, last, 0);
       vouches(Peer.sender(0), 1, last, 0);
       vouches(Peer.sender(1), 1, last, 0);
-      assertThat(vouched.upTo()).isEqualTo(last);
-      store.vouched(last);
+      assertThat(tally.upTo()).isEqualTo(last);
+      store.setVouchedUpTo(last);
       store.deliver();
       store.release(last);
     }
   }
 
   @Test
-  void aForgedRunIsFoundWhoeverVouchesForItAndTheRightOneTakesItsPlace() {
+  void aForgedRunIsDetectedAndReplaced() {
     vouches(Peer.sender(3), 1, 8, 1);
     arrives(1, 8, 1);
     vouches(Peer.sender(0), 1, 8, 0);
@@ -116,11 +116,11 @@ class VouchTallyTest {
 
     drop(1, 8);
     arrives(1, 8, 0);
-    assertThat(vouched.upTo()).isEqualTo(8);
+    assertThat(tally.upTo()).isEqualTo(8);
   }
 
   @Test
-  void oneByOneTheForgedEntryIsFound() {
+  void singleEntryDigestsIsolateTheForgedEntry() {
     arrives(1, 4, 0);
     arrives(5, 5, 1);
     arrives(6, 8, 0);
@@ -134,40 +134,41 @@ class VouchTallyTest {
     }
 
     assertThat(forged).containsExactly("1-8", "2-8", "5-5");
-    assertThat(vouched.upTo()).isEqualTo(4);
+    assertThat(tally.upTo()).isEqualTo(4);
     drop(5, 5);
     arrives(5, 5, 0);
-    assertThat(vouched.upTo()).isEqualTo(8);
+    assertThat(tally.upTo()).isEqualTo(8);
   }
 
   @Test
-  void whatIsDroppedIsComparedAnew() {
+  void aDroppedEntryIsVerifiedAgain() {
     arrives(5, 8, 0);
     vouches(Peer.sender(0), 5, 8, 0);
     vouches(Peer.sender(1), 5, 8, 0);
     drop(7, 7);
     arrives(7, 7, 1);
 
-    assertThat(vouched.isRight(7)).isFalse();
+    assertThat(tally.isVerified(7)).isFalse();
     assertThat(forged).containsExactly("5-8");
   }
 
   @Test
-  void whatALiarVouchesForIsBounded() {
+  void theClaimsOfOneReplicaAreBounded() {
     for (long first = 1; first <= VouchTally.MAX_CLAIMS + 1; first++) {
       vouches(Peer.sender(3), first, first, 1);
     }
 
-    assertThat(vouched.isInVain(3, VouchTally.MAX_CLAIMS)).isTrue();
-    assertThat(vouched.isInVain(3, VouchTally.MAX_CLAIMS + 1)).isFalse();
+    assertThat(tally.isUnconfirmedVoucher(3, VouchTally.MAX_CLAIMS)).isTrue();
+    assertThat(tally.isUnconfirmedVoucher(3, VouchTally.MAX_CLAIMS + 1)).isFalse();
   }
 
   @Test
   void noRunIsLongerThanThoseOfHonestReplicas() {
-    vouched.onVouch(
+    tally.onVouch(
         Peer.sender(3),
-        new Message.Vouch(List.of(new Message.Run(1, 1 + VouchBuilder.LONGEST, new byte[32]))));
+        new Message.Vouch(
+            List.of(new Message.Run(1, 1 + VouchBuilder.MAX_RUN_ENTRIES, new byte[32]))));
 
-    assertThat(vouched.isInVain(3, 1)).isFalse();
+    assertThat(tally.isUnconfirmedVoucher(3, 1)).isFalse();
   }
 }

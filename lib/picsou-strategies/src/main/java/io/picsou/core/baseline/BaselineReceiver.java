@@ -26,19 +26,19 @@ public class BaselineReceiver extends AbstractReceiver {
     this.senderAcks = pacer(link.sending().size(), options);
   }
 
-  static AckPacer pacer(int others, LinkOptions options) {
-    return pacer(others, options.ackInterval().toNanos(), options);
+  static AckPacer pacer(int targets, LinkOptions options) {
+    return pacer(targets, options.ackInterval().toNanos(), options);
   }
 
   @Override
-  protected final boolean take(Peer peer, Message message, long nowNanos) {
+  protected final boolean onMessage(Peer peer, Message message, long nowNanos) {
     return peer.side() == Side.SENDING
-        ? fromSender(peer.replica(), message, nowNanos)
-        : fromPeer(peer.replica(), message, nowNanos);
+        ? onSenderMessage(peer.replica(), message, nowNanos)
+        : onPeerMessage(peer.replica(), message, nowNanos);
   }
 
   /** Takes in what a sender sent; false for a message that it does not send. */
-  boolean fromSender(int sender, Message message, long nowNanos) {
+  boolean onSenderMessage(int sender, Message message, long nowNanos) {
     if (message instanceof Message.Data data) {
       entriesReceived += add(data.frame());
     } else if (message instanceof Message.Probe) {
@@ -50,7 +50,7 @@ public class BaselineReceiver extends AbstractReceiver {
   }
 
   /** Takes in what a local peer sent; false for a message that it does not send. */
-  boolean fromPeer(int peer, Message message, long nowNanos) {
+  boolean onPeerMessage(int peer, Message message, long nowNanos) {
     return false;
   }
 
@@ -61,20 +61,20 @@ public class BaselineReceiver extends AbstractReceiver {
 
   /** Stores the new entries of a frame, and returns how many there are. */
   private int add(Frame frame) {
-    int fresh = 0;
+    int added = 0;
     for (Frame part : missingOf(frame)) {
-      fresh += part.count();
+      added += part.count();
       store(part, null);
       onNew(part);
     }
-    return fresh;
+    return added;
   }
 
   /** Is told of every new part, whether or not the window had room for it. */
   void onNew(Frame part) {}
 
   @Override
-  protected final long needed() {
+  protected final long retainAfter() {
     return store.delivered();
   }
 
@@ -83,27 +83,27 @@ public class BaselineReceiver extends AbstractReceiver {
   }
 
   @Override
-  protected void changed() {
+  protected void onStateChanged() {
     senderAcks.changed();
   }
 
   /** Whether it knows of an entry that it lacks. */
-  boolean missing() {
+  boolean hasMissingEntries() {
     return store.highest() > store.held();
   }
 
   /** Does what else is due; returns when something will be again. */
-  long workMore(long nowNanos) {
+  long runExtraTimers(long nowNanos) {
     return Long.MAX_VALUE;
   }
 
   @Override
-  protected final long work(long nowNanos) {
-    int sender = senderAcks.poll(nowNanos, missing());
+  protected final long runTimers(long nowNanos) {
+    int sender = senderAcks.poll(nowNanos, hasMissingEntries());
     if (sender >= 0) {
       acknowledge(Peer.sender(sender));
     }
-    long more = workMore(nowNanos);
-    return Math.min(more, senderAcks.deadlineNanos(nowNanos, missing()));
+    long more = runExtraTimers(nowNanos);
+    return Math.min(more, senderAcks.deadlineNanos(nowNanos, hasMissingEntries()));
   }
 }

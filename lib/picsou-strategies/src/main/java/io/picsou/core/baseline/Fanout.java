@@ -33,14 +33,14 @@ final class Fanout {
   static final long FETCH_PAUSE_NANOS = 100_000_000;
 
   /** What a member got that asks, so that a liar cannot make this replica work for ever. */
-  private static final class Asked {
+  private static final class FetchQuota {
     long held = -1;
     long sinceNanos;
     long bytes;
   }
 
   /** Entries that everyone sends belong to no turn. */
-  private static final long NO_TURN = 0;
+  private static final long NO_STRIPE = 0;
 
   private final Output output;
 
@@ -50,12 +50,12 @@ final class Fanout {
   private final ReceiverProgress[] members;
   private final QuackTracker quacks;
   private final Backfill backfill;
-  private final Backfill.Stream[] old;
-  private final StreamTimeouts patience;
+  private final Backfill.Stream[] backfills;
+  private final StreamTimeouts timeouts;
   private final ProbeTimer probes;
   private final SlowReceiverThrottle laggards;
   private final PeerStream[] streams;
-  private final Asked[] asked;
+  private final FetchQuota[] quotas;
 
   private long nowNanos;
 
@@ -81,26 +81,26 @@ final class Fanout {
     Arrays.setAll(members, id -> new ReceiverProgress(options, 0));
     this.quacks = new QuackTracker(cluster, fromMemory, true, after, members, log);
     this.backfill = new Backfill(log, new LogGaps(), options);
-    this.old = new Backfill.Stream[members.length];
-    this.patience = new StreamTimeouts(options);
+    this.backfills = new Backfill.Stream[members.length];
+    this.timeouts = new StreamTimeouts(options);
     this.probes = new ProbeTimer(options.maxReorderWindow().toNanos());
     this.laggards = new SlowReceiverThrottle(quacks, options.retentionBytes());
     this.streams = new PeerStream[members.length];
-    this.asked = new Asked[members.length];
+    this.quotas = new FetchQuota[members.length];
     for (int id = 0; id < streams.length; id++) {
       int member = id;
-      old[id] =
+      backfills[id] =
           backfill.new Stream(frames -> frames.forEach(frame -> output.send(member, frame, true)));
-      asked[id] = new Asked();
+      quotas[id] = new FetchQuota();
       if (streamed.test(id)) {
         long window = options.sendWindowBytes();
-        streams[id] = new PeerStream(id, window, log, old[id], patience, output);
+        streams[id] = new PeerStream(id, window, log, backfills[id], timeouts, output);
       }
     }
   }
 
   /** Whether to wait for members that have fallen far behind. */
-  boolean pauses(long nowNanos) {
+  boolean isPaused(long nowNanos) {
     this.nowNanos = nowNanos;
     return laggards.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
   }
@@ -110,34 +110,34 @@ final class Fanout {
     if (!log.fits(run)) {
       return false;
     }
-    log.append(run, NO_TURN, nowNanos);
-    patience.offered(run.last(), nowNanos);
+    log.append(run, NO_STRIPE, nowNanos);
+    timeouts.onOffered(run.last(), nowNanos);
     for (PeerStream stream : streams) {
       if (stream != null) {
         stream.pump(nowNanos);
       }
     }
-    log.release(quacked(), everyone(), nowNanos);
-    probes.offered(nowNanos, patience.timeoutNanos());
+    log.release(quacked(), durableAtAll(), nowNanos);
+    probes.onOffered(nowNanos, timeouts.timeoutNanos());
     return true;
   }
 
   /** Takes in what a member has; false if that is older than what it said before. */
   boolean onAck(int member, Ack ack, long nowNanos) {
-    long before = quacks.quacked() + quacks.arrived() + everyone();
+    long before = quacks.quacked() + quacks.arrived() + durableAtAll();
     if (!quacks.onAck(member, ack, nowNanos)) {
-      probes.offered(nowNanos, patience.timeoutNanos()); // soon tell whether it has rolled back
+      probes.onOffered(nowNanos, timeouts.timeoutNanos()); // soon tell whether it has rolled back
       return false;
     }
-    patience.arrived(quacks.arrived(), nowNanos);
-    long everyone = everyone();
-    if (quacks.quacked() + quacks.arrived() + everyone > before) {
-      probes.progress(nowNanos, patience.timeoutNanos(), everyone >= log.offered());
+    timeouts.onArrived(quacks.arrived(), nowNanos);
+    long durableAtAll = durableAtAll();
+    if (quacks.quacked() + quacks.arrived() + durableAtAll > before) {
+      probes.onProgress(nowNanos, timeouts.timeoutNanos(), durableAtAll >= log.offered());
     }
-    log.release(quacked(), everyone, nowNanos);
+    log.release(quacked(), durableAtAll, nowNanos);
     laggards.onAck(member, nowNanos);
     if (streams[member] == null) {
-      old[member].acknowledged(ack.held());
+      backfills[member].onAcknowledged(ack.held());
     } else {
       streams[member].onAck(ack, nowNanos);
     }
@@ -146,16 +146,16 @@ final class Fanout {
 
   /** Answers a request, as far as the member has not had its share of late. */
   void onFetch(int member, Message.Fetch fetch, long nowNanos) {
-    Asked account = asked[member];
-    if (fetch.ack().held() > account.held || nowNanos - account.sinceNanos >= FETCH_PAUSE_NANOS) {
-      account.held = fetch.ack().held();
-      account.sinceNanos = nowNanos;
-      account.bytes = 0;
+    FetchQuota quota = quotas[member];
+    if (fetch.ack().held() > quota.held || nowNanos - quota.sinceNanos >= FETCH_PAUSE_NANOS) {
+      quota.held = fetch.ack().held();
+      quota.sinceNanos = nowNanos;
+      quota.bytes = 0;
     }
     long last = Math.min(fetch.last(), log.offered());
-    if (account.bytes < backfill.chunkBytes() && fetch.first() <= last) {
-      patience.repeated();
-      account.bytes += old[member].send(fetch.first(), last, nowNanos);
+    if (quota.bytes < backfill.chunkBytes() && fetch.first() <= last) {
+      timeouts.onResend();
+      quota.bytes += backfills[member].send(fetch.first(), last, nowNanos);
     }
   }
 
@@ -163,13 +163,13 @@ final class Fanout {
     this.nowNanos = nowNanos;
     if (!started) {
       started = true;
-      probes.offered(nowNanos, patience.timeoutNanos());
+      probes.onOffered(nowNanos, timeouts.timeoutNanos());
     }
-    if (probes.due(nowNanos)) {
+    if (probes.isDue(nowNanos)) {
       for (int member = 0; member < streams.length; member++) {
         output.probe(member);
       }
-      probes.sent(nowNanos);
+      probes.onSent(nowNanos);
     }
   }
 
@@ -192,7 +192,7 @@ final class Fanout {
   }
 
   long timeoutNanos() {
-    return patience.timeoutNanos();
+    return timeouts.timeoutNanos();
   }
 
   /** The longest piece from a sequence on that lies in one run, or null. */
@@ -209,11 +209,11 @@ final class Fanout {
   }
 
   /** What every member has for good. */
-  private long everyone() {
-    long least = Long.MAX_VALUE;
+  private long durableAtAll() {
+    long min = Long.MAX_VALUE;
     for (int member = 0; member < streams.length; member++) {
-      least = Math.min(least, members[member].ack().durable());
+      min = Math.min(min, members[member].ack().durable());
     }
-    return least;
+    return min;
   }
 }

@@ -40,11 +40,11 @@ public class FanoutSender extends AbstractSender {
 
   @Override
   public boolean offer(Frame run, long nowNanos) {
-    return !fanout.pauses(nowNanos) && fanout.append(run, nowNanos);
+    return !fanout.isPaused(nowNanos) && fanout.append(run, nowNanos);
   }
 
   @Override
-  protected final boolean take(Peer peer, Message message, long nowNanos) {
+  protected final boolean onMessage(Peer peer, Message message, long nowNanos) {
     int receiver = peer.replica();
     if (peer.side() != Side.RECEIVING) {
       return false;
@@ -54,13 +54,13 @@ public class FanoutSender extends AbstractSender {
     } else if (message instanceof Message.Fetch fetch) {
       fanout.onFetch(receiver, fetch, nowNanos);
     } else {
-      return dispatchMore(receiver, message);
+      return onOtherMessage(receiver, message);
     }
     return true;
   }
 
   /** Takes in what not every strategy knows; false for a message that a receiver does not send. */
-  boolean dispatchMore(int receiver, Message message) {
+  boolean onOtherMessage(int receiver, Message message) {
     return false;
   }
 

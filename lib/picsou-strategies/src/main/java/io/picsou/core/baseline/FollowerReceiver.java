@@ -19,12 +19,12 @@ final class FollowerReceiver extends BaselineReceiver {
   }
 
   @Override
-  boolean fromSender(int sender, Message message, long nowNanos) {
-    return message instanceof Message.Probe && super.fromSender(sender, message, nowNanos);
+  boolean onSenderMessage(int sender, Message message, long nowNanos) {
+    return message instanceof Message.Probe && super.onSenderMessage(sender, message, nowNanos);
   }
 
   @Override
-  boolean fromPeer(int peer, Message message, long nowNanos) {
+  boolean onPeerMessage(int peer, Message message, long nowNanos) {
     if (peer != FanoutSender.LEADER) {
       return false;
     } else if (message instanceof Message.Forward forward) {
@@ -38,16 +38,16 @@ final class FollowerReceiver extends BaselineReceiver {
   }
 
   @Override
-  protected void changed() {
-    super.changed();
+  protected void onStateChanged() {
+    super.onStateChanged();
     leaderAcks.changed();
   }
 
   @Override
-  long workMore(long nowNanos) {
-    if (leaderAcks.poll(nowNanos, missing()) >= 0) {
+  long runExtraTimers(long nowNanos) {
+    if (leaderAcks.poll(nowNanos, hasMissingEntries()) >= 0) {
       acknowledge(Peer.receiver(FanoutSender.LEADER));
     }
-    return leaderAcks.deadlineNanos(nowNanos, missing());
+    return leaderAcks.deadlineNanos(nowNanos, hasMissingEntries());
   }
 }

@@ -16,8 +16,8 @@ import io.picsou.core.protocol.ReceiverProtocol;
 public final class LeaderReceiver extends BaselineReceiver {
   private final Fanout forwards;
   private final long maxPauseNanos;
-  private long asked;
-  private long askedAtNanos;
+  private long requested;
+  private long requestedAtNanos;
   private long pauseNanos;
 
   private LeaderReceiver(Link link, int self, LinkOptions options, long delivered) {
@@ -42,18 +42,18 @@ public final class LeaderReceiver extends BaselineReceiver {
   }
 
   @Override
-  boolean fromSender(int sender, Message message, long nowNanos) {
+  boolean onSenderMessage(int sender, Message message, long nowNanos) {
     if (message instanceof Message.Data data) {
       if (sender != FanoutSender.LEADER) {
         return false;
       }
       forwards.history(data.frame());
     }
-    return super.fromSender(sender, message, nowNanos);
+    return super.onSenderMessage(sender, message, nowNanos);
   }
 
   @Override
-  boolean fromPeer(int peer, Message message, long nowNanos) {
+  boolean onPeerMessage(int peer, Message message, long nowNanos) {
     if (message instanceof Message.Acknowledge acknowledge) {
       forwards.onAck(peer, acknowledge.ack(), nowNanos);
       return true;
@@ -74,13 +74,13 @@ public final class LeaderReceiver extends BaselineReceiver {
   }
 
   @Override
-  long workMore(long nowNanos) {
+  long runExtraTimers(long nowNanos) {
     boolean room = true;
     for (Frame run = next(); run != null && room; run = next()) {
       room = forwards.append(run.slice(forwards.offered() + 1, run.last()), nowNanos);
     }
     forwards.tick(nowNanos);
-    return Math.min(forwards.nextDeadlineNanos(), askForHistory(nowNanos));
+    return Math.min(forwards.nextDeadlineNanos(), requestHistory(nowNanos));
   }
 
   /** The next frame in order that is not on the stream to the peers, or null. */
@@ -89,19 +89,19 @@ public final class LeaderReceiver extends BaselineReceiver {
   }
 
   /** Asks ever more rarely: answers to the same question fill a slow path, and hold up the next. */
-  private long askForHistory(long nowNanos) {
+  private long requestHistory(long nowNanos) {
     long wanted = forwards.historyWanted();
     if (wanted == 0) {
       return Long.MAX_VALUE;
     }
-    boolean anew = wanted != asked;
-    if (anew || nowNanos - askedAtNanos >= pauseNanos) {
-      pauseNanos = anew ? forwards.timeoutNanos() : Math.min(maxPauseNanos, 2 * pauseNanos);
-      asked = wanted;
-      askedAtNanos = nowNanos;
+    boolean isNewRequest = wanted != requested;
+    if (isNewRequest || nowNanos - requestedAtNanos >= pauseNanos) {
+      pauseNanos = isNewRequest ? forwards.timeoutNanos() : Math.min(maxPauseNanos, 2 * pauseNanos);
+      requested = wanted;
+      requestedAtNanos = nowNanos;
       fetch(Peer.sender(FanoutSender.LEADER), wanted, forwards.offered(), ack());
     }
-    return askedAtNanos + pauseNanos;
+    return requestedAtNanos + pauseNanos;
   }
 
   private final class Output implements Fanout.Output {

@@ -26,7 +26,7 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
   private record Arrival(long last, long atNanos) {}
 
   private final long windowBytes;
-  private final long patienceNanos;
+  private final long reorderWindowNanos;
   private final Map<Integer, PartnerProgress> partners = new TreeMap<>();
   private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
   private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>();
@@ -47,7 +47,7 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
   public OneShotReceiver(Link link, int self, LinkOptions options, long delivered) {
     super(link, Peer.receiver(self));
     this.windowBytes = options.receiveWindowBytes();
-    this.patienceNanos = options.minReorderWindow().toNanos();
+    this.reorderWindowNanos = options.minReorderWindow().toNanos();
     this.delivered = delivered;
     for (int sender = self; sender < link.sending().size(); sender += link.receiving().size()) {
       partners.put(sender, new PartnerProgress(delivered));
@@ -61,26 +61,26 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
   }
 
   @Override
-  protected boolean take(Peer peer, Message message, long nowNanos) {
+  protected boolean onMessage(Peer peer, Message message, long nowNanos) {
     PartnerProgress partner = peer.side() == Side.SENDING ? partners.get(peer.replica()) : null;
     if (partner == null || !(message instanceof Message.Data data)) {
       return false;
     }
-    take(partner, data, nowNanos);
+    onData(partner, data, nowNanos);
     return true;
   }
 
-  private void take(PartnerProgress partner, Message.Data data, long nowNanos) {
+  private void onData(PartnerProgress partner, Message.Data data, long nowNanos) {
     Frame frame = data.frame();
     partner.arrived(data.quacked(), frame.last());
-    Waiting twin = waiting.get(frame.first());
+    Waiting existing = waiting.get(frame.first());
     boolean full = waitingBytes > windowBytes; // nobody takes what is delivered
     if (full || frame.last() <= delivered) {
       dropped += frame.count();
-    } else if (twin != null && twin.frame().last() >= frame.last()) {
+    } else if (existing != null && existing.frame().last() >= frame.last()) {
       duplicates += frame.count();
     } else {
-      waitingBytes += frame.sizeBytes() - (twin == null ? 0 : twin.frame().sizeBytes());
+      waitingBytes += frame.sizeBytes() - (existing == null ? 0 : existing.frame().sizeBytes());
       waiting.put(frame.first(), new Waiting(frame, partner));
       arrivals.add(new Arrival(frame.last(), nowNanos));
     }
@@ -89,7 +89,7 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
   @Override
   public void tick(long nowNanos) {
     for (Arrival oldest = arrivals.peek(); oldest != null; oldest = arrivals.peek()) {
-      boolean late = nowNanos - oldest.atNanos() >= patienceNanos;
+      boolean late = nowNanos - oldest.atNanos() >= reorderWindowNanos;
       if (!late && oldest.last() > delivered) {
         return;
       }
@@ -100,7 +100,7 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
 
   @Override
   public long nextDeadlineNanos() {
-    return arrivals.isEmpty() ? Long.MAX_VALUE : arrivals.peek().atNanos() + patienceNanos;
+    return arrivals.isEmpty() ? Long.MAX_VALUE : arrivals.peek().atNanos() + reorderWindowNanos;
   }
 
   @Override
@@ -127,11 +127,11 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
 
   /** Nothing up to here is still to come, or worth waiting for. */
   private long complete() {
-    long least = Long.MAX_VALUE;
+    long min = Long.MAX_VALUE;
     for (PartnerProgress partner : partners.values()) {
-      least = Math.min(least, partner.complete());
+      min = Math.min(min, partner.complete());
     }
-    return Math.max(overdue, least);
+    return Math.max(overdue, min);
   }
 
   @Override

@@ -17,7 +17,7 @@ import io.picsou.core.schedule.Stripes;
  */
 public final class OneShotSender extends AbstractSender {
   private final int partner;
-  private final Stripes turns;
+  private final Stripes stripes;
   private final Schedule schedule;
   private long offered;
 
@@ -31,7 +31,7 @@ public final class OneShotSender extends AbstractSender {
   public OneShotSender(Link link, int self, LinkOptions options, long after) {
     super(link, self);
     this.partner = self % link.receiving().size();
-    this.turns = new Stripes(options.stripe(), options.stripeBytes());
+    this.stripes = new Stripes(options.stripe(), options.stripeBytes());
     this.schedule = new Schedule(link);
     this.offered = after;
     this.sent = after;
@@ -44,10 +44,10 @@ public final class OneShotSender extends AbstractSender {
           run + " offered where entry " + (offered + 1) + " belongs");
     }
     run.cut(
-        turns::turn,
-        turns::left,
-        (piece, turn) -> {
-          if (schedule.sender(turn, 0) == self) {
+        stripes::stripe,
+        stripes::remainingInStripe,
+        (piece, stripe) -> {
+          if (schedule.sender(stripe, 0) == self) {
             send(partner, piece, false, sent);
             sent = piece.last();
           }
@@ -58,7 +58,7 @@ public final class OneShotSender extends AbstractSender {
 
   /** Receivers have nothing to say to a one-shot sender. */
   @Override
-  protected boolean take(Peer peer, Message message, long nowNanos) {
+  protected boolean onMessage(Peer peer, Message message, long nowNanos) {
     return false;
   }
 

@@ -19,8 +19,8 @@ public final class OtuReceiver extends BaselineReceiver {
   /** Whether what is being taken in is to be forwarded. */
   private boolean forwarding;
 
-  private long correctedAtNanos;
-  private boolean corrected;
+  private long viewSentAtNanos;
+  private boolean viewSent;
 
   /**
    * @param self this replica's id in the receiving cluster
@@ -33,34 +33,34 @@ public final class OtuReceiver extends BaselineReceiver {
   }
 
   @Override
-  boolean fromSender(int sender, Message message, long nowNanos) {
+  boolean onSenderMessage(int sender, Message message, long nowNanos) {
     if (message instanceof Message.Probe probe) {
       requests.onOffered(sender, probe.offered());
     } else if (message instanceof Message.Data data && !data.resend()) {
       forwarding = true;
-      requests.heardLeader(nowNanos);
-      correct(sender, nowNanos);
+      requests.onLeaderActivity(nowNanos);
+      sendViewIfStale(sender, nowNanos);
     }
-    boolean known = super.fromSender(sender, message, nowNanos);
+    boolean known = super.onSenderMessage(sender, message, nowNanos);
     forwarding = false;
     return known;
   }
 
   /** Tells a sender that does not know it, as after a restart, that it does not lead any more. */
-  private void correct(int sender, long nowNanos) {
-    boolean soon = corrected && nowNanos - correctedAtNanos < pauseNanos;
-    if (sender != requests.leader() && !soon) {
-      corrected = true;
-      correctedAtNanos = nowNanos;
+  private void sendViewIfStale(int sender, long nowNanos) {
+    boolean sentRecently = viewSent && nowNanos - viewSentAtNanos < pauseNanos;
+    if (sender != requests.leader() && !sentRecently) {
+      viewSent = true;
+      viewSentAtNanos = nowNanos;
       transmit(Peer.sender(sender), new Message.View(requests.view()));
     }
   }
 
   @Override
-  boolean fromPeer(int peer, Message message, long nowNanos) {
+  boolean onPeerMessage(int peer, Message message, long nowNanos) {
     if (message instanceof Message.Forward forward) {
       requests.onHeld(peer, forward.ack().held());
-      requests.heardLeader(nowNanos);
+      requests.onLeaderActivity(nowNanos);
       addForwarded(forward.frame());
       return true;
     }
@@ -81,12 +81,12 @@ public final class OtuReceiver extends BaselineReceiver {
   }
 
   @Override
-  boolean missing() {
-    return requests.missing();
+  boolean hasMissingEntries() {
+    return requests.hasMissingEntries();
   }
 
   @Override
-  long workMore(long nowNanos) {
+  long runExtraTimers(long nowNanos) {
     return requests.run(nowNanos, output);
   }
 
@@ -97,7 +97,7 @@ public final class OtuReceiver extends BaselineReceiver {
     }
 
     @Override
-    public void wantsLeader(long view) {
+    public void requestView(long view) {
       for (int sender = 0; sender < link.sending().size(); sender++) {
         transmit(Peer.sender(sender), new Message.View(view));
       }

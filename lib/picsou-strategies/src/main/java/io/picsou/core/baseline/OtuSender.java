@@ -44,7 +44,7 @@ public final class OtuSender extends FanoutSender {
   }
 
   @Override
-  boolean dispatchMore(int receiver, Message message) {
+  boolean onOtherMessage(int receiver, Message message) {
     if (!(message instanceof Message.View wanted)) {
       return false;
     }

@@ -18,7 +18,7 @@ final class PeerStream {
   private final long windowBytes;
   private final SentLog log;
   private final Backfill.Stream backfill;
-  private final StreamTimeouts patience;
+  private final StreamTimeouts timeouts;
   private final Fanout.Output output;
   private Ack ack;
   private long next;
@@ -27,20 +27,20 @@ final class PeerStream {
   private long highest;
 
   private long progressAtNanos;
-  private boolean timed;
+  private boolean timerStarted;
 
   PeerStream(
       int peer,
       long windowBytes,
       SentLog log,
       Backfill.Stream backfill,
-      StreamTimeouts patience,
+      StreamTimeouts timeouts,
       Fanout.Output output) {
     this.peer = peer;
     this.windowBytes = windowBytes;
     this.log = log;
     this.backfill = backfill;
-    this.patience = patience;
+    this.timeouts = timeouts;
     this.output = output;
     this.highest = log.offered();
     this.next = highest + 1;
@@ -50,26 +50,26 @@ final class PeerStream {
   /** Takes in what the peer has now: it may have less than before, after a restart. */
   void onAck(Ack newest, long nowNanos) {
     if (newest.held() > ack.held() || (hasGap(newest) && !hasGap(ack))) {
-      progress(nowNanos); // a gap is late from when it is seen: what overtook it came just now
+      restartTimer(nowNanos); // a gap is late from when it is seen: what overtook it came just now
     }
     ack = newest;
-    boolean served = backfill.acknowledged(ack.held());
-    if (isBehind()) {
+    boolean served = backfill.onAcknowledged(ack.held());
+    if (needsBackfill()) {
       catchUp(served, nowNanos);
       return;
     }
-    repeat(nowNanos);
+    resendIfOverdue(nowNanos);
     pump(nowNanos);
   }
 
   /** Sends what the window allows. */
   void pump(long nowNanos) {
-    if (isBehind()) {
+    if (needsBackfill()) {
       return;
     }
     next = Math.max(next, log.first());
     if (ack.held() >= highest) {
-      progress(nowNanos);
+      restartTimer(nowNanos);
     }
     while (next <= log.offered() && unacknowledgedBytes() < windowBytes) {
       if (next <= highest) {
@@ -84,7 +84,7 @@ final class PeerStream {
   }
 
   /** Whether the peer needs something that the log does not hold any more. */
-  private boolean isBehind() {
+  private boolean needsBackfill() {
     return ack.held() + 1 < log.first();
   }
 
@@ -96,37 +96,37 @@ final class PeerStream {
     return ack.highest() > ack.held();
   }
 
-  private void progress(long nowNanos) {
-    timed = true;
+  private void restartTimer(long nowNanos) {
+    timerStarted = true;
     progressAtNanos = nowNanos;
   }
 
   /** Counts from the first question if nothing has happened before. */
   private boolean noProgressFor(long window, long nowNanos) {
-    if (!timed) {
-      progress(nowNanos);
+    if (!timerStarted) {
+      restartTimer(nowNanos);
     }
     return nowNanos - progressAtNanos >= window;
   }
 
-  private void repeat(long nowNanos) {
+  private void resendIfOverdue(long nowNanos) {
     boolean gap = hasGap(ack);
-    long window = gap ? patience.gapNanos() : patience.timeoutNanos();
+    long window = gap ? timeouts.gapNanos() : timeouts.timeoutNanos();
     if (ack.held() < highest && noProgressFor(window, nowNanos)) {
       long limit = gap ? Math.min(ack.highest(), highest) : highest;
       long end = sendMissing(ack.held() + 1, limit);
       if (end <= limit) {
         next = Math.min(next, end);
       }
-      progress(nowNanos);
-      patience.repeated();
+      restartTimer(nowNanos);
+      timeouts.onResend();
     }
   }
 
   private void catchUp(boolean served, long nowNanos) {
-    boolean goesOn = served && !backfill.repeats(nowNanos);
-    if (goesOn || noProgressFor(patience.timeoutNanos(), nowNanos)) {
-      progress(nowNanos);
+    boolean continues = served && !backfill.isThrottled(nowNanos);
+    if (continues || noProgressFor(timeouts.timeoutNanos(), nowNanos)) {
+      restartTimer(nowNanos);
       backfill.send(ack.held() + 1, log.first() - 1, nowNanos);
     }
   }

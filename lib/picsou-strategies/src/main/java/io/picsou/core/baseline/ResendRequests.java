@@ -21,7 +21,7 @@ final class ResendRequests {
   interface Output {
     void fetch(int sender, long first, long last);
 
-    void wantsLeader(long view);
+    void requestView(long view);
   }
 
   private static final long NOT_STUCK = -1;
@@ -29,7 +29,7 @@ final class ResendRequests {
 
   private final Link link;
   private final EntryStore store;
-  private final long patienceNanos;
+  private final long requestDelayNanos;
   private final long timeoutNanos;
   private final long[] offered;
   private final long[] held;
@@ -38,7 +38,7 @@ final class ResendRequests {
   private long view;
 
   /** Who was asked last, or nobody yet. */
-  private int asking = NOBODY;
+  private int lastAsked = NOBODY;
 
   private long stuckAt = NOT_STUCK;
   private long dueNanos;
@@ -49,8 +49,8 @@ final class ResendRequests {
   ResendRequests(Link link, LinkOptions options, EntryStore store) {
     this.link = link;
     this.store = store;
-    this.patienceNanos = options.minReorderWindow().toNanos();
-    this.timeoutNanos = ReorderWindows.TIMEOUT_FACTOR * patienceNanos;
+    this.requestDelayNanos = options.minReorderWindow().toNanos();
+    this.timeoutNanos = ReorderWindows.TIMEOUT_FACTOR * requestDelayNanos;
     this.offered = new long[link.sending().size()];
     this.held = new long[link.receiving().size()];
     this.senders = new Quorum(link.sending());
@@ -68,7 +68,7 @@ final class ResendRequests {
   }
 
   /** Something came that the leader had sent on its own. */
-  void heardLeader(long nowNanos) {
+  void onLeaderActivity(long nowNanos) {
     silentSinceNanos = nowNanos;
   }
 
@@ -82,7 +82,7 @@ final class ResendRequests {
     return (int) (view % offered.length);
   }
 
-  boolean missing() {
+  boolean hasMissingEntries() {
     return known() > store.held();
   }
 
@@ -92,26 +92,26 @@ final class ResendRequests {
       started = true;
       silentSinceNanos = nowNanos;
     }
-    if (!missing()) {
+    if (!hasMissingEntries()) {
       stuckAt = NOT_STUCK;
-      asking = NOBODY;
+      lastAsked = NOBODY;
       return Long.MAX_VALUE;
     }
     if (store.held() != stuckAt) {
       stuckAt = store.held();
-      dueNanos = nowNanos + patienceNanos;
+      dueNanos = nowNanos + requestDelayNanos;
       asked = false;
     }
     if (nowNanos - dueNanos >= 0) {
-      asking = nextToAsk();
+      lastAsked = nextToAsk();
       asked = true;
       dueNanos = nowNanos + timeoutNanos;
-      ask(asking, output);
+      ask(lastAsked, output);
     }
     if (asked && nowNanos - silentSinceNanos >= timeoutNanos) {
       silentSinceNanos = nowNanos;
       view++;
-      output.wantsLeader(view);
+      output.requestView(view);
     }
     return asked ? Math.min(dueNanos, silentSinceNanos + timeoutNanos) : dueNanos;
   }
@@ -121,7 +121,7 @@ final class ResendRequests {
    * every second sender.
    */
   private int nextToAsk() {
-    int sender = asking == NOBODY ? leader() + 1 : asked ? asking + 1 : asking;
+    int sender = lastAsked == NOBODY ? leader() + 1 : asked ? lastAsked + 1 : lastAsked;
     return sender % offered.length;
   }
 

@@ -15,9 +15,9 @@ final class StreamTimeouts {
   private final RetransmissionTimeout delay;
 
   /** The entry being timed, 0 for none. */
-  private long timed;
+  private long sampledSequence;
 
-  private long timedAtNanos;
+  private long sampledAtNanos;
 
   StreamTimeouts(LinkOptions options) {
     this.minNanos = options.minReorderWindow().toNanos();
@@ -25,23 +25,23 @@ final class StreamTimeouts {
     this.delay = new RetransmissionTimeout(ReorderWindows.initialNanos(options));
   }
 
-  void offered(long sequence, long nowNanos) {
-    if (timed == 0) {
-      timed = sequence;
-      timedAtNanos = nowNanos;
+  void onOffered(long sequence, long nowNanos) {
+    if (sampledSequence == 0) {
+      sampledSequence = sequence;
+      sampledAtNanos = nowNanos;
     }
   }
 
-  void arrived(long upTo, long nowNanos) {
-    if (timed > 0 && upTo >= timed) {
-      timed = 0;
-      delay.sample(nowNanos - timedAtNanos);
+  void onArrived(long upTo, long nowNanos) {
+    if (sampledSequence > 0 && upTo >= sampledSequence) {
+      sampledSequence = 0;
+      delay.sample(nowNanos - sampledAtNanos);
     }
   }
 
   /** Something was repeated: what is being timed teaches nothing. */
-  void repeated() {
-    timed = 0;
+  void onResend() {
+    sampledSequence = 0;
   }
 
   long gapNanos() {

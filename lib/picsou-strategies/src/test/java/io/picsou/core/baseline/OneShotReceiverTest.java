@@ -26,7 +26,7 @@ class OneShotReceiverTest {
   private long last;
 
   @Test
-  void holdsNoMoreThanItsWindowIfNobodyTakesWhatItHas() {
+  void buffersAtMostItsWindowIfNothingIsConsumed() {
     long window = OPTIONS.receiveWindowBytes() / PAYLOAD_BYTES;
     for (int i = 0; i < 2 * window; i++) {
       arrives();

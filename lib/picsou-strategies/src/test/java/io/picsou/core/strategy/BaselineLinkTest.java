@@ -178,7 +178,7 @@ class BaselineLinkTest {
 
   /** Away for longer than anyone keeps entries: only the log itself has them. */
   @Property(tries = 40)
-  void aReceiverThatWasAwayForLongCatchesUp(
+  void aReceiverThatWasDownForLongCatchesUp(
       @ForAll long seed, @ForAll("repairing") Strategy strategy) {
     ScriptedLink link = link(strategy, seed, 4, 4, options(4, 256));
     link.commit(500);
@@ -215,7 +215,7 @@ class BaselineLinkTest {
 
   /** A dead leader costs time-outs once, and not for every run. */
   @Property(tries = 10)
-  void otuGoesOnSwiftlyUnderTheNextLeader(@ForAll long seed) {
+  void otuRecoversQuicklyUnderTheNextLeader(@ForAll long seed) {
     ScriptedLink link = link(Strategy.OTU, seed, 4, 4, ROOMY);
     link.startAll();
     link.commit(2_000);

@@ -28,10 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule of docs/protocol.md, section 12, that the state machines check; one liar of four. */
 class EvidenceTest {
-  private static final long PATIENCE = 10_000 * ScriptedLink.MILLIS;
+  private static final long TIMEOUT = 10_000 * ScriptedLink.MILLIS;
 
   /** By when one of four senders has helped receivers that have all rolled back. */
-  private static final long HELP = 15_000 * ScriptedLink.MILLIS;
+  private static final long BACKFILL_ROUND = 15_000 * ScriptedLink.MILLIS;
 
   private static final Epochs EPOCHS = new Epochs(0, 0);
   private static final Link LINK = new Link("link", cluster("A"), cluster("B"));
@@ -41,22 +41,22 @@ class EvidenceTest {
       new PicsouReceiver(LINK, 0, PicsouLinkTest.options(1, 256), 0);
 
   @Test
-  void anAckOfWhatNobodyKnowsIsEvidenceIfItStays() {
+  void aPersistentAckOfUnknownEntriesIsEvidence() {
     sender.offer(run(1, 5), 0);
     ack(1, 1_000, 1);
-    ack(1, 1_000, PATIENCE);
+    ack(1, 1_000, TIMEOUT);
     assertThat(sender.pollEvidence()).as("another sender may be ahead").isNull();
-    ack(1, 1_000, PATIENCE + 1);
+    ack(1, 1_000, TIMEOUT + 1);
     assertEvidence(sender, Peer.receiver(1), Rule.ACK_BEYOND_SENT, 1_000);
     assertThat(sender.quacked()).isZero();
   }
 
   /** This sender's own window may be full, or its log late, while the others go on. */
   @Test
-  void anAckOfWhatOtherSendersMayHaveSentIsNone() {
+  void anAckOfEntriesThatOtherSendersMayHaveSentIsNotEvidence() {
     sender.offer(run(1, 5), 0);
     for (int periods = 0; periods < 5; periods++) {
-      ack(1, 600, 1 + periods * PATIENCE);
+      ack(1, 600, 1 + periods * TIMEOUT);
     }
     assertThat(sender.pollEvidence()).isNull();
   }
@@ -64,53 +64,53 @@ class EvidenceTest {
   /** Where all lack the same entries, one receiver goes on behind them before the others do. */
   @ParameterizedTest
   @ValueSource(longs = {0, Long.MIN_VALUE / 2}) // a clock may begin anywhere
-  void anAckOfWhatOthersStillWaitForIsNone(long start) {
+  void anAckAheadOfStalledReceiversIsNotEvidence(long start) {
     sender.offer(run(1, 5), start);
     for (int periods = 0; periods < 5; periods++) {
-      ack(0, 0, start + periods * PATIENCE);
-      ack(1, 1_000, start + periods * PATIENCE);
+      ack(0, 0, start + periods * TIMEOUT);
+      ack(1, 1_000, start + periods * TIMEOUT);
     }
     assertThat(sender.pollEvidence()).isNull();
   }
 
   /** The others wait behind entries that this sender's own log lacks. */
   @Test
-  void anAckOfWhatOthersWaitForBehindThisLogIsNone() {
+  void anAckAheadOfReceiversThatStallAfterThisLogIsNotEvidence() {
     sender.offer(run(1, 5), 0);
     for (int periods = 0; periods < 5; periods++) {
-      ack(0, 9, 1 + periods * PATIENCE);
-      ack(2, 9, 1 + periods * PATIENCE);
-      ack(1, 1_000, 1 + periods * PATIENCE);
+      ack(0, 9, 1 + periods * TIMEOUT);
+      ack(2, 9, 1 + periods * TIMEOUT);
+      ack(1, 1_000, 1 + periods * TIMEOUT);
     }
     assertThat(sender.pollEvidence()).isNull();
   }
 
   @Test
-  void anAckBeyondOneLogThatOthersBearOutIsNone() {
+  void anAckThatOtherReceiversConfirmIsNotEvidence() {
     ack(1, 1_000, 1);
     ack(2, 1_000, 2);
-    ack(1, 1_000, 2 * PATIENCE);
+    ack(1, 1_000, 2 * TIMEOUT);
     assertThat(sender.pollEvidence()).isNull();
     assertThat(sender.quacked()).as("not beyond its own log").isZero();
   }
 
   /** A receiver whose offsets were lost does the same. */
   @Test
-  void aWithdrawnAckIsNone() {
+  void aWithdrawnAckIsNotEvidence() {
     sender.offer(run(1, 5), 0);
     ack(1, 5, 1);
     for (int periods = 0; periods < 5; periods++) {
-      ack(1, 3, 2 + periods * PATIENCE);
+      ack(1, 3, 2 + periods * TIMEOUT);
     }
     assertThat(sender.pollEvidence()).isNull();
   }
 
   /** A sender that has just started cannot know how far the others were before it. */
   @Test
-  void anAckFarAheadOfReceiversThatRolledBackIsNone() {
+  void anAckFarAheadOfRolledBackReceiversIsNotEvidence() {
     PicsouSender late = new PicsouSender(LINK, 0, PicsouLinkTest.options(1, 256), 100);
     for (int periods = 0; periods < 5; periods++) {
-      long now = 1 + periods * PATIENCE;
+      long now = 1 + periods * TIMEOUT;
       late.handle(envelope(Peer.receiver(0), new Message.Acknowledge(upTo(100_000))), now);
       late.handle(envelope(Peer.receiver(1), new Message.Acknowledge(upTo(3))), now);
       late.handle(envelope(Peer.receiver(2), new Message.Acknowledge(upTo(3))), now);
@@ -119,7 +119,7 @@ class EvidenceTest {
   }
 
   @Test
-  void aSenderHearsNobodyButReceivers() {
+  void aSenderRejectsWrongMessagesAndUnknownReceivers() {
     sender.handle(new Envelope(Peer.receiver(1), EPOCHS, new Message.Probe(0, 0)), 1);
     assertEvidence(sender, Peer.receiver(1), Rule.WRONG_ROLE, 0);
     sender.handle(envelope(Peer.receiver(4), new Message.Acknowledge(upTo(1))), 1);
@@ -164,23 +164,24 @@ class EvidenceTest {
   void aFalseWatermarkHasNoEffectButEvidence() {
     long highest = Long.MAX_VALUE;
     receiver.handle(envelope(Peer.sender(1), new Message.Probe(highest, highest)), 1);
-    for (long now = 1; now < HELP; now += HELP / 20) {
+    for (long now = 1; now < BACKFILL_ROUND; now += BACKFILL_ROUND / 20) {
       receiver.tick(now);
     }
-    receiver.handle(envelope(Peer.sender(1), new Message.Probe(highest, highest)), HELP);
+    receiver.handle(envelope(Peer.sender(1), new Message.Probe(highest, highest)), BACKFILL_ROUND);
     assertThat(receiver.counters().fetches()).isZero();
     assertThat(receiver.pollEvidence()).isNull();
-    receiver.handle(envelope(Peer.sender(1), new Message.Probe(highest, highest)), HELP + 1);
+    receiver.handle(
+        envelope(Peer.sender(1), new Message.Probe(highest, highest)), BACKFILL_ROUND + 1);
     assertEvidence(receiver, Peer.sender(1), Rule.FALSE_WATERMARK, highest);
   }
 
   /** After a change of the clusters fewer than r + 1 receivers may have what was QUACKed before. */
   @Test
-  void aWatermarkThatOneReceiverBearsOutIsNone() {
+  void aWatermarkThatOneReceiverConfirmsIsNotEvidence() {
     Message held = new Message.Acknowledge(upTo(88));
     receiver.handle(envelope(Peer.receiver(2), held), 1);
     for (int periods = 0; periods < 5; periods++) {
-      long now = 1 + periods * PATIENCE;
+      long now = 1 + periods * TIMEOUT;
       receiver.handle(envelope(Peer.sender(1), new Message.Probe(88, 88)), now);
     }
     assertThat(receiver.pollEvidence()).isNull();
@@ -188,9 +189,9 @@ class EvidenceTest {
 
   /** All receivers may have lost it, and then nobody can bear out that it was QUACKed. */
   @Test
-  void aWatermarkBehindWhatIsGoneIsNone() {
+  void aWatermarkAfterAnUnavailableEntryIsNotEvidence() {
     for (int periods = 0; periods < 5; periods++) {
-      long now = 1 + periods * HELP;
+      long now = 1 + periods * BACKFILL_ROUND;
       gone(0, 0, now);
       gone(2, 0, now);
       gone(1, 88, now);
@@ -199,9 +200,9 @@ class EvidenceTest {
   }
 
   @Test
-  void aLiarCannotHideItsWatermarkBehindWhatItCallsGone() {
+  void oneSenderCannotExcuseAFalseWatermarkWithAGap() {
     for (int periods = 0; periods < 5; periods++) {
-      gone(1, 88, 1 + periods * HELP);
+      gone(1, 88, 1 + periods * BACKFILL_ROUND);
     }
     assertThat(receiver.pollEvidence())
         .isEqualTo(new Evidence(Peer.sender(1), Rule.FALSE_WATERMARK, 88));

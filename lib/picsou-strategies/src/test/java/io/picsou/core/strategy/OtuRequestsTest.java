@@ -24,7 +24,7 @@ class OtuRequestsTest {
   /** Every sender is silent, so the receiver goes from view to view as well. */
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 7})
-  void asksEverySenderInTurn(int senders) {
+  void asksEverySenderInRotation(int senders) {
     Link link = new Link("link", cluster("A", senders), cluster("B", 1));
     ReceiverProtocol receiver = Strategy.OTU.receiver(link, 0, PicsouLinkTest.options(1, 256), 0);
     Message probe = new Message.Probe(0, 5);

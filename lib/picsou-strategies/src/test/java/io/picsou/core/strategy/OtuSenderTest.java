@@ -46,7 +46,7 @@ class OtuSenderTest {
   }
 
   @Test
-  void theFirstLeaderSendsEverythingToTheSameOneMoreThanMayFail() {
+  void theFirstLeaderAlwaysSendsToTheSameQuorum() {
     SenderProtocol leader = sender(0);
     SenderProtocol other = sender(1);
     for (int sequence = 1; sequence <= 5; sequence++) {

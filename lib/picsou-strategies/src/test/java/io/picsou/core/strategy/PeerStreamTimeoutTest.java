@@ -22,7 +22,7 @@ class PeerStreamTimeoutTest {
 
   /** The round trip is longer than the window, and the second frame was faster. */
   @Test
-  void aGapIsLateFromWhenItIsSeen() {
+  void theTimeoutOfAGapStartsWhenItIsReported() {
     SenderProtocol sender = sender(0);
     sender.offer(run(1, 2), 0);
     sender.offer(run(3, 4), 0);
@@ -38,7 +38,7 @@ class PeerStreamTimeoutTest {
 
   /** Whatever the clock shows: it may well be far below zero. */
   @Test
-  void aPeerLeftBehindBeforeARestartIsHelped() {
+  void aLaggingPeerIsBackfilledAfterTheSenderRestarts() {
     for (long start : new long[] {Long.MIN_VALUE / 4, 0, Long.MAX_VALUE / 4}) {
       SenderProtocol sender = sender(10);
       sender.tick(start);

@@ -44,7 +44,7 @@ class PicsouLinkTest {
   }
 
   @Property(tries = 60)
-  void takesNoSenderForLostThatStartsLate(
+  void resendsNothingForSendersThatStartLate(
       @ForAll long seed, @ForAll @IntRange(min = 2, max = 6) int senders) {
     ScriptedLink link = link(seed, senders, 4, options(4, 256));
     Random random = new Random(seed);
@@ -153,7 +153,7 @@ class PicsouLinkTest {
 
   /** A dead sender costs its share of resends and not a time-out per acknowledgment window. */
   @Property(tries = 5)
-  void goesOnSwiftlyWithDeadReplicas(@ForAll long seed) {
+  void keepsItsThroughputWithDeadReplicas(@ForAll long seed) {
     LinkOptions options = options(4, 256, 1 << 20);
     ScriptedLink link = link(seed, 4, 4, options);
     link.startAll();
@@ -174,7 +174,7 @@ class PicsouLinkTest {
    * turn has a living sender: a lost end waits for time-outs.
    */
   @Property(tries = 2)
-  void goesOnSwiftlyWithDeadReplicasAtDefaultOptions(@ForAll long seed) {
+  void keepsItsThroughputWithDeadReplicasAtDefaultOptions(@ForAll long seed) {
     ScriptedLink link = link(seed, 4, 4, LinkOptions.defaults());
     link.payloadBytes = sequence -> 100;
     link.runLength = 2_000;
@@ -193,7 +193,7 @@ class PicsouLinkTest {
 
   /** Where one large entry fills a small window, nothing comes after it to tell that it is lost. */
   @Property(tries = 20)
-  void goesOnSwiftlyWithDeadReplicasAndEntriesOfAllSizes(@ForAll long seed) {
+  void keepsItsThroughputWithDeadReplicasAndEntriesOfAllSizes(@ForAll long seed) {
     ScriptedLink link = link(seed, 4, 4, LinkOptions.defaults());
     link.payloadBytes = sequence -> sequence % 1_000 < 999 ? 200 : 1_000_000;
     link.runLength = 100;
@@ -209,7 +209,7 @@ class PicsouLinkTest {
 
   /** What a dead replica should have sent or forwarded comes as quickly as all the rest. */
   @Property(tries = 20)
-  void doesNotWaitForWhoWasFoundDead(@ForAll long seed) {
+  void doesNotWaitForReplicasThatAreKnownToBeDead(@ForAll long seed) {
     ScriptedLink link = linkWithDeadReplicas(seed);
     long shortest = link.options.minReorderWindow().toNanos();
 
@@ -220,7 +220,7 @@ class PicsouLinkTest {
   }
 
   @Property(tries = 8)
-  void sendsNothingToWhoIsDead(@ForAll long seed) {
+  void sendsNothingToDeadReplicas(@ForAll long seed) {
     ScriptedLink link = linkWithDeadReplicas(seed);
     link.commit(60_000); // more than a dead receiver's window
     assertThat(link.run(60 * SECOND, link::complete)).as(link::toString).isTrue();
@@ -238,7 +238,7 @@ class PicsouLinkTest {
   }
 
   @Property(tries = 8)
-  void reliesAgainOnWhoCameBack(@ForAll long seed) {
+  void usesReplicasAgainAfterTheyRestart(@ForAll long seed) {
     ScriptedLink link = linkWithDeadReplicas(seed);
     link.restart(Peer.sender(2));
     link.restart(Peer.receiver(1));

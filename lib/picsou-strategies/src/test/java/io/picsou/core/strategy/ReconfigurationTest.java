@@ -59,7 +59,7 @@ class ReconfigurationTest {
   }
 
   @Example
-  void quackedNeverGoesBackAndAcksCountAnew() {
+  void theQuackSurvivesAndAcksAreCountedFromScratch() {
     Link before = link(4, 0, 4, 0);
     PicsouSender sender = new PicsouSender(before, 0, PicsouLinkTest.options(1, 256), 0);
     sender.offer(run(1, 8), 1);
@@ -97,7 +97,7 @@ class ReconfigurationTest {
   }
 
   @Example
-  void whoeverIsAheadIsNoLiar() {
+  void aMessageFromAnotherEpochIsNotEvidence() {
     PicsouReceiver receiver =
         new PicsouReceiver(link(4, 3, 4, 3), 0, PicsouLinkTest.options(1, 256), 0);
     for (Epochs epochs : List.of(new Epochs(4, 3), new Epochs(3, 4), new Epochs(3, 2))) {
@@ -111,7 +111,7 @@ class ReconfigurationTest {
   }
 
   @Example
-  void refusesWhatIsNoSuccessor() {
+  void refusesAnInvalidSuccessor() {
     PicsouSender sender = new PicsouSender(link(4, 3, 4, 3), 3, PicsouLinkTest.options(1, 256), 0);
     assertThatThrownBy(() -> sender.reconfigure(link(4, 3, 4, 3), 1))
         .hasMessageContaining("already");

@@ -46,25 +46,26 @@ final class CostChecker extends Checker {
     if (!history.is(Profile.CALM)) {
       return;
     }
-    ExpectedCopies due = ExpectedCopies.of(history.strategy(), history.scenario().setup().link());
+    ExpectedCopies expected =
+        ExpectedCopies.of(history.strategy(), history.scenario().setup().link());
     long entries = history.log().end();
     require(
-        across >= entries * due.leastAcross() && across <= entries * due.mostAcross(),
+        across >= entries * expected.minAcross() && across <= entries * expected.maxAcross(),
         "%d copies of %d entries crossed, %s each are due",
         across,
         entries,
-        due);
+        expected);
     require(
-        local >= entries * due.leastLocal() && local <= entries * due.mostLocal(),
+        local >= entries * expected.minLocal() && local <= entries * expected.maxLocal(),
         "%d local copies of %d entries, %s each are due",
         local,
         entries,
-        due);
+        expected);
     long interval = history.options().ackInterval().toNanos();
     double elapsed = 1.02 * history.events().nowNanos();
     for (int i = 0; i < acks.length; i++) {
-      long most = (long) (elapsed / interval) + probes[i] + 2;
-      require(acks[i] <= most, "receiver %d sent %d acks instead of %d", i, acks[i], most);
+      long maxAcks = (long) (elapsed / interval) + probes[i] + 2;
+      require(acks[i] <= maxAcks, "receiver %d sent %d acks instead of %d", i, acks[i], maxAcks);
     }
   }
 }

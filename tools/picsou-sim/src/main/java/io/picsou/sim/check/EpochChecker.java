@@ -7,7 +7,7 @@ import io.picsou.sim.node.Node;
 
 /** Docs/protocol.md, section 8: a message of another configuration is dropped and counted. */
 final class EpochChecker extends Checker {
-  private Envelope foreign;
+  private Envelope otherEpoch;
   private EpochCounters before;
 
   EpochChecker(History history) {
@@ -20,15 +20,15 @@ final class EpochChecker extends Checker {
     Epochs own = Epochs.of(at.link());
     boolean same =
         in.epochs().sending() == own.sending() && in.epochs().receiving() == own.receiving();
-    foreign = same || !at.correct() ? null : in;
+    otherEpoch = same || !at.correct() ? null : in;
     before = at.up() ? at.protocol().epochCounters() : null;
   }
 
   @Override
   public void settled(Node<?> node) {
     boolean counted =
-        foreign == null || !node.up() || !node.protocol().epochCounters().equals(before);
-    foreign = null;
+        otherEpoch == null || !node.up() || !node.protocol().epochCounters().equals(before);
+    otherEpoch = null;
     require(counted, "%s took a message of another epoch", node.peer());
   }
 }

@@ -15,7 +15,7 @@ final class EvidenceChecker extends Checker {
   @Override
   public void accused(Node<?> by, Evidence evidence) {
     require(
-        !by.correct() || !node(evidence.peer()).correct() || isMistaken(evidence),
+        !by.correct() || !node(evidence.peer()).correct() || isKnownFalsePositive(evidence),
         "%s accuses %s, which is correct, of %s about entry %d",
         by.peer(),
         evidence.peer(),
@@ -24,10 +24,10 @@ final class EvidenceChecker extends Checker {
   }
 
   /** Whether the accused takes for QUACKed what was gone from its log when it started. */
-  private boolean isMistaken(Evidence evidence) {
+  private boolean isKnownFalsePositive(Evidence evidence) {
     return evidence.rule() == Evidence.Rule.FALSE_WATERMARK
         && node(evidence.peer()) instanceof SenderNode sender
-        && sender.beganBehindGap();
+        && sender.startedAfterGap();
   }
 
   private Node<?> node(Peer peer) {

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * @param leastLocal between receivers, at least
  * @param mostLocal between receivers, at most
  */
-record ExpectedCopies(int leastAcross, int mostAcross, int leastLocal, int mostLocal) {
+record ExpectedCopies(int minAcross, int maxAcross, int minLocal, int maxLocal) {
   static ExpectedCopies of(Strategy strategy, Link link) {
     int senders = link.sending().size();
     int receivers = link.receiving().size();

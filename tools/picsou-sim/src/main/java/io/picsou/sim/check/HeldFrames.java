@@ -31,10 +31,10 @@ final class HeldFrames {
 
   /** Passes on every frame, each object once. */
   static void visit(Object root, Consumer<Frame> found) {
-    new HeldFrames(found).look(root);
+    new HeldFrames(found).inspect(root);
   }
 
-  private void look(Object object) {
+  private void inspect(Object object) {
     boolean plain = object instanceof Enum || object instanceof Number;
     if (object == null || plain || !seen.add(object)) {
       return;
@@ -42,22 +42,22 @@ final class HeldFrames {
     if (object instanceof Frame frame) {
       found.accept(frame);
     } else if (object instanceof Map<?, ?> map) {
-      map.values().forEach(this::look);
+      map.values().forEach(this::inspect);
     } else if (object instanceof Collection<?> collection) {
-      collection.forEach(this::look);
+      collection.forEach(this::inspect);
     } else if (object instanceof Object[] array) {
       for (Object element : array) {
-        look(element);
+        inspect(element);
       }
     } else if (object.getClass().getName().startsWith(CORE)) {
-      lookInside(object);
+      inspectFields(object);
     }
   }
 
-  private void lookInside(Object object) {
+  private void inspectFields(Object object) {
     try {
       for (Field field : FIELDS.computeIfAbsent(object.getClass(), HeldFrames::fields)) {
-        look(field.get(object));
+        inspect(field.get(object));
       }
     } catch (IllegalAccessException e) {
       throw new IllegalStateException(e);

@@ -45,14 +45,14 @@ final class LoadChecker extends Checker {
    * length (docs/protocol.md, section 3), so the order of sizes decides which replica carries an
    * entry: four standard deviations, of at most a half per entry.
    */
-  private double chance(long entries) {
-    Stripes turns = new Stripes(history.options().stripe(), history.options().stripeBytes());
+  private double randomTolerance(long entries) {
+    Stripes stripes = new Stripes(history.options().stripe(), history.options().stripeBytes());
     int overhead = EntryCodec.OVERHEAD_BYTES;
     Workload workload = history.scenario().workload();
     long probe = 1L << 40;
     boolean mixed =
-        turns.turn(probe, overhead + workload.minBytes())
-            != turns.turn(probe, (int) history.log().longestBytes());
+        stripes.stripe(probe, overhead + workload.minBytes())
+            != stripes.stripe(probe, (int) history.log().longestBytes());
     return mixed ? 2 * Math.sqrt(entries) : 0;
   }
 
@@ -61,7 +61,7 @@ final class LoadChecker extends Checker {
     long entries = history.log().end();
     // A round that is not over, and one per cent.
     int round = history.options().stripe() * (sent.length + received.length);
-    double tolerance = 0.01 * entries + round + chance(entries);
+    double tolerance = 0.01 * entries + round + randomTolerance(entries);
     for (int i = 0; i < loads.length; i++) {
       double share = (double) entries * cluster.stake(i) / cluster.totalStake();
       require(

@@ -22,7 +22,7 @@ public final class MemoryChecker extends Checker {
   MemoryChecker(History history) {
     super(history);
     // A run that is alone is taken whatever its size, on top of either window.
-    int longest = history.scenario().setup().habits().runLength();
+    int longest = history.scenario().setup().nodeOptions().runLength();
     this.slackBytes = 2L * longest * history.log().longestBytes();
   }
 
@@ -34,11 +34,11 @@ public final class MemoryChecker extends Checker {
   @Override
   public void settled(Node<?> node) {
     if (++events % PERIOD == 0 && node.correct()) {
-      look(node);
+      check(node);
     }
   }
 
-  private void look(Node<?> node) {
+  private void check(Node<?> node) {
     BitSet sequences = new BitSet();
     held = 0;
     HeldFrames.visit(
@@ -48,8 +48,8 @@ public final class MemoryChecker extends Checker {
           sequences.set((int) frame.first(), (int) frame.last() + 1);
         });
     mostHeld = Math.max(mostHeld, held);
-    long most = windowBytes(node.peer().side()) + slackBytes;
-    require(held <= most, "%s holds %d B, its windows allow %d B", node.peer(), held, most);
+    long limit = windowBytes(node.peer().side()) + slackBytes;
+    require(held <= limit, "%s holds %d B, its windows allow %d B", node.peer(), held, limit);
     if (node instanceof SenderNode sender) {
       long quacked = sender.protocol().quacked();
       long missing = sequences.nextClearBit((int) quacked + 1);

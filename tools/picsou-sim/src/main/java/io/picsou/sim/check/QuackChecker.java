@@ -24,7 +24,7 @@ final class QuackChecker extends Checker {
       long quacked = sender.protocol().quacked();
       long held = held(quacked);
       require(
-          quacked <= held || (sender.beganBehindGap() && quacked <= sender.began()),
+          quacked <= held || (sender.startedAfterGap() && quacked <= sender.startedAfter()),
           "%s takes %d for QUACKed, but correct receivers hold only up to %d",
           node.peer(),
           quacked,

@@ -15,17 +15,17 @@ import io.picsou.sim.scenario.Profile;
  */
 final class ResendChecker extends Checker {
   private final int[] resends;
-  private final long most;
+  private final long maxResends;
 
   ResendChecker(History history) {
     super(history);
     this.resends = new int[(int) history.log().end() + 1];
-    this.most = most();
+    this.maxResends = maxResends();
   }
 
   @Override
   public void sent(Node<?> from, Envelope out) {
-    if (most == Long.MAX_VALUE
+    if (maxResends == Long.MAX_VALUE
         || !from.correct()
         || !(out.message() instanceof Message.Data data)
         || !data.resend()
@@ -35,17 +35,17 @@ final class ResendChecker extends Checker {
     Frame frame = data.frame();
     for (long k = frame.first(); k <= frame.last(); k++) {
       require(
-          ++resends[(int) k] <= most,
+          ++resends[(int) k] <= maxResends,
           "%s resends entry %d to %s: resend %d, at most %d are due",
           from.peer(),
           k,
           out.peer(),
           resends[(int) k],
-          most);
+          maxResends);
     }
   }
 
-  private long most() {
+  private long maxResends() {
     boolean picsou = history.strategy() == Strategy.PICSOU;
     if (history.is(Profile.CALM) || (picsou && history.is(Profile.ACK_LIARS))) {
       return 0;

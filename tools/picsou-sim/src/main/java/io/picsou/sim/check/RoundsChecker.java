@@ -15,7 +15,7 @@ final class RoundsChecker extends Checker {
   private final long[] held;
   private final long[] askedAtNanos;
   private final int[] rounds;
-  private final int most;
+  private final int maxRounds;
 
   RoundsChecker(History history) {
     super(history);
@@ -23,7 +23,7 @@ final class RoundsChecker extends Checker {
     this.held = new long[receivers];
     this.askedAtNanos = new long[receivers];
     this.rounds = new int[receivers];
-    this.most = mostFaulty(history.scenario().cluster(Side.SENDING)) + 1;
+    this.maxRounds = maxFaultyReplicas(history.scenario().cluster(Side.SENDING)) + 1;
   }
 
   @Override
@@ -47,16 +47,16 @@ final class RoundsChecker extends Checker {
       rounds[receiver]++;
     }
     require(
-        rounds[receiver] <= most,
+        rounds[receiver] <= maxRounds,
         "receiver %d asks for entry %d in round %d, at most %d are due",
         receiver,
         heldNow + 1,
         rounds[receiver],
-        most);
+        maxRounds);
   }
 
   /** How many replicas may be faulty: those of least stake within u. */
-  private static int mostFaulty(Cluster cluster) {
+  private static int maxFaultyReplicas(Cluster cluster) {
     long left = cluster.thresholds().u();
     int faulty = 0;
     for (long stake :

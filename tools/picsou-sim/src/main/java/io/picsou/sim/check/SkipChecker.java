@@ -32,8 +32,9 @@ final class SkipChecker extends Checker {
         at.peer(),
         first,
         last);
-    requireFew(at, first, history.senders(), at.link().sending(), node -> node.canGive(first));
-    requireFew(
+    requireTooFewSuppliers(
+        at, first, history.senders(), at.link().sending(), node -> node.canSupply(first));
+    requireTooFewSuppliers(
         at,
         first,
         history.receivers(),
@@ -45,13 +46,15 @@ final class SkipChecker extends Checker {
   /**
    * Without commit proofs, an entry is of use only if an honest replica is sure to vouch for it.
    */
-  private <N extends Node<?>> void requireFew(
-      ReceiverNode at, long entry, List<N> nodes, Cluster cluster, Predicate<N> gives) {
+  private <N extends Node<?>> void requireTooFewSuppliers(
+      ReceiverNode at, long entry, List<N> nodes, Cluster cluster, Predicate<N> canSupply) {
     long stake = 0;
     for (N node : nodes) {
       boolean member = node.peer().replica() < cluster.size();
       stake +=
-          member && node.correct() && gives.test(node) ? cluster.stake(node.peer().replica()) : 0;
+          member && node.correct() && canSupply.test(node)
+              ? cluster.stake(node.peer().replica())
+              : 0;
     }
     require(
         stake < (proofs() ? 1 : cluster.honestStake()),
@@ -73,14 +76,14 @@ final class SkipChecker extends Checker {
   /** Where senders may lie, several have to name the same start, which takes them a moment. */
   private void requireOldest(ReceiverNode at, long first, long last) {
     Cluster senders = history.scenario().cluster(Side.SENDING);
-    long namingNanos = 2 * history.options().maxReorderWindow().toNanos();
+    long agreementNanos = 2 * history.options().maxReorderWindow().toNanos();
     for (long start = first + 1; start <= last; start++) {
       if (!history.log().isStart(start)) {
         continue;
       }
       long stake = 0;
       for (SenderNode sender : history.senders()) {
-        boolean named = sender.correct() && sender.knowsStart(start, namingNanos);
+        boolean named = sender.correct() && sender.knowsStart(start, agreementNanos);
         stake += named ? senders.stake(sender.peer().replica()) : 0;
       }
       require(

@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class Channel {
   /** What travels together. */
-  record Batch(Channel by, List<Envelope> messages, int bytes, long entries) {
+  record Batch(Channel channel, List<Envelope> messages, int bytes, long entries) {
     boolean carriesEntries() {
       return entries > 0;
     }
@@ -31,9 +31,9 @@ final class Channel {
   private Envelope acknowledge;
   private Envelope probe;
   private long entryBytes;
-  private long underWay;
+  private long inFlightBytes;
   private long oldestNanos;
-  private boolean timed;
+  private boolean wakeScheduled;
 
   Channel(Testbed.Batching batching, ExperimentNode<?> from, Peer to) {
     this.batching = batching;
@@ -69,7 +69,9 @@ final class Channel {
 
   private void addEntries(Envelope envelope) {
     int bytes = sizes.of(envelope.message());
-    if (!entries.isEmpty() && entryBytes + bytes > batching.queueBytes() && !from.holds(bytes)) {
+    if (!entries.isEmpty()
+        && entryBytes + bytes > batching.queueBytes()
+        && !from.poolHasRoom(bytes)) {
       from.dropped();
       return;
     }
@@ -86,33 +88,33 @@ final class Channel {
   }
 
   private void transmit(long nowNanos) {
-    while (!isEmpty() && underWay < batching.windowBytes()) {
+    while (!isEmpty() && inFlightBytes < batching.windowBytes()) {
       long lingered = nowNanos - oldestNanos;
       if (entryBytes < batching.bytes() && lingered < batching.lingerNanos()) {
         wakeIn(batching.lingerNanos() - lingered);
         return;
       }
       Batch next = next();
-      underWay += next.carriesEntries() ? next.bytes() : 0;
+      inFlightBytes += next.carriesEntries() ? next.bytes() : 0;
       from.transmit(next);
     }
   }
 
   private void wakeIn(long nanos) {
-    if (!timed) {
-      timed = true;
+    if (!wakeScheduled) {
+      wakeScheduled = true;
       from.later(nanos, this::woken);
     }
   }
 
   private void woken(long nowNanos) {
-    timed = false;
+    wakeScheduled = false;
     pump(nowNanos);
   }
 
   /** The other end has taken in a batch with entries. */
-  void taken(Batch batch, long nowNanos) {
-    underWay -= batch.bytes();
+  void onConfirmed(Batch batch, long nowNanos) {
+    inFlightBytes -= batch.bytes();
     pump(nowNanos);
   }
 

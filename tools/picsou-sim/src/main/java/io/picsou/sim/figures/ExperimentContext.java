@@ -15,19 +15,19 @@ final class ExperimentContext {
   private final Experiment experiment;
   private final EventQueue events;
   private final Network network;
-  private final ThroughputMeter growth;
+  private final ThroughputMeter meter;
   private final List<Peer> peers;
-  private final ExperimentNode<?>[] stations;
+  private final ExperimentNode<?>[] nodes;
   private long crossBytes;
   private long localBytes;
   private long ackBytes;
 
   ExperimentContext(
-      Experiment experiment, EventQueue events, Network network, ThroughputMeter growth) {
+      Experiment experiment, EventQueue events, Network network, ThroughputMeter meter) {
     this.experiment = experiment;
     this.events = events;
     this.network = network;
-    this.growth = growth;
+    this.meter = meter;
     int senders = experiment.link().sending().size();
     int receivers = receiving().size();
     this.peers =
@@ -35,15 +35,15 @@ final class ExperimentContext {
                 IntStream.range(0, senders).mapToObj(Peer::sender),
                 IntStream.range(0, receivers).mapToObj(Peer::receiver))
             .toList();
-    this.stations = new ExperimentNode<?>[peers.size()];
+    this.nodes = new ExperimentNode<?>[peers.size()];
   }
 
-  void install(ExperimentNode<?> station) {
-    stations[index(station.self())] = station;
+  void install(ExperimentNode<?> node) {
+    nodes[index(node.self())] = node;
   }
 
-  ExperimentNode<?> station(Peer peer) {
-    return stations[index(peer)];
+  ExperimentNode<?> node(Peer peer) {
+    return nodes[index(peer)];
   }
 
   /** Everybody, the sending cluster first. */
@@ -61,8 +61,8 @@ final class ExperimentContext {
     return events;
   }
 
-  ThroughputMeter growth() {
-    return growth;
+  ThroughputMeter meter() {
+    return meter;
   }
 
   Testbed testbed() {
@@ -79,15 +79,15 @@ final class ExperimentContext {
   }
 
   /** The stake of slow receivers that nobody waits for. */
-  long sparedStake() {
+  long toleratedSlowStake() {
     return experiment.strategy().repairs() ? receiving().thresholds().u() : 0;
   }
 
   void transmit(Peer from, Batch batch) {
-    Peer to = batch.by().to();
+    Peer to = batch.channel().to();
     count(from, to, batch.bytes());
     long work = testbed().costs().intakeNanos(batch.bytes(), batch.entries());
-    ExperimentNode<?> destination = station(to);
+    ExperimentNode<?> destination = node(to);
     network.carry(
         from,
         to,
@@ -109,7 +109,7 @@ final class ExperimentContext {
 
   /** Tells the sender of a batch, after a while, that its receiver has taken it in. */
   void confirm(Batch batch, Peer by, long afterNanos) {
-    ExperimentNode<?> sender = batch.by().from();
+    ExperimentNode<?> sender = batch.channel().from();
     long travel =
         by.side() == sender.self().side()
             ? Testbed.LOCAL_NANOS

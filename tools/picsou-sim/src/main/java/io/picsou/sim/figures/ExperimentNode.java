@@ -17,7 +17,7 @@ abstract class ExperimentNode<P extends Protocol> {
   /** How exactly timers go off. */
   private static final long GRANULARITY_NANOS = 1_000;
 
-  final ExperimentContext plant;
+  final ExperimentContext context;
   final P protocol;
   private final Peer self;
   private final Channel[] channels;
@@ -26,18 +26,18 @@ abstract class ExperimentNode<P extends Protocol> {
   private long busyUntilNanos;
   private long wakeAtNanos = Long.MAX_VALUE;
   private long dropped;
-  private long stillUntilNanos;
+  private long stalledUntilNanos;
 
   /**
    * @param protocol null for a crashed one, to which nobody has a connection
    */
-  ExperimentNode(ExperimentContext plant, Peer self, P protocol) {
-    this.plant = plant;
+  ExperimentNode(ExperimentContext context, Peer self, P protocol) {
+    this.context = context;
     this.self = self;
     this.protocol = protocol;
-    this.channels = new Channel[plant.peers().size()];
+    this.channels = new Channel[context.peers().size()];
     for (int i = 0; i < channels.length; i++) {
-      channels[i] = new Channel(plant.testbed().batching(), this, plant.peers().get(i));
+      channels[i] = new Channel(context.testbed().batching(), this, context.peers().get(i));
     }
   }
 
@@ -67,16 +67,16 @@ abstract class ExperimentNode<P extends Protocol> {
     if (from.side() == Side.SENDING && (!withheld.isEmpty() || congested())) {
       withheld.add(batch);
     } else {
-      take(batch);
+      process(batch);
       settle();
     }
   }
 
-  private void take(Batch batch) {
+  private void process(Batch batch) {
     for (Envelope message : batch.messages()) {
-      busy(plant.testbed().costs().nanosPerMessage());
+      busy(context.testbed().costs().nanosPerMessage());
       protocol.handle(
-          new Envelope(batch.by().from().self(), message.epochs(), message.message()), now());
+          new Envelope(batch.channel().from().self(), message.epochs(), message.message()), now());
       drain();
     }
     confirm(batch);
@@ -85,7 +85,7 @@ abstract class ExperimentNode<P extends Protocol> {
   private void confirm(Batch batch) {
     if (batch.carriesEntries()) {
       long delay = Math.max(0, busyUntilNanos - now());
-      plant.confirm(batch, self, delay);
+      context.confirm(batch, self, delay);
     }
   }
 
@@ -94,33 +94,33 @@ abstract class ExperimentNode<P extends Protocol> {
     if (postponed(() -> confirmed(batch))) {
       return;
     }
-    batch.by().taken(batch, now());
-    relieved();
+    batch.channel().onConfirmed(batch, now());
+    processWithheld();
     settle();
   }
 
-  private void relieved() {
+  private void processWithheld() {
     while (!withheld.isEmpty() && !congested()) {
-      take(withheld.poll());
+      process(withheld.poll());
     }
   }
 
   /** Moves entries between the application and the protocol. */
-  abstract void act();
+  abstract void runApplication();
 
   /** To be called when the protocol was given anything. */
   final void settle() {
-    act();
+    runApplication();
     drain();
-    planWake();
+    scheduleWake();
   }
 
   /** Passes on what the protocol has to send. */
   final void drain() {
     for (Envelope out = protocol.poll(); out != null; out = protocol.poll()) {
-      busy(plant.testbed().costs().nanosPerMessage());
-      if (!plant.station(out.peer()).crashed()) {
-        channels[plant.index(out.peer())].add(out, now());
+      busy(context.testbed().costs().nanosPerMessage());
+      if (!context.node(out.peer()).crashed()) {
+        channels[context.index(out.peer())].add(out, now());
       }
     }
     while (protocol.pollEvidence() != null) {
@@ -128,7 +128,7 @@ abstract class ExperimentNode<P extends Protocol> {
     }
   }
 
-  private void planWake() {
+  private void scheduleWake() {
     wakeAt(protocol.nextDeadlineNanos());
   }
 
@@ -147,28 +147,28 @@ abstract class ExperimentNode<P extends Protocol> {
     if (plannedNanos == wakeAtNanos && !postponed(() -> wake(plannedNanos))) {
       wakeAtNanos = Long.MAX_VALUE;
       protocol.tick(now());
-      relieved();
+      processWithheld();
       settle();
     }
   }
 
   /** From now on this machine stands still: what comes in, and what is due, waits. */
-  final void standStill(long untilNanos) {
-    stillUntilNanos = Math.max(stillUntilNanos, untilNanos); // or what waits would be overtaken
+  final void stall(long untilNanos) {
+    stalledUntilNanos = Math.max(stalledUntilNanos, untilNanos); // or what waits would be overtaken
   }
 
   private boolean postponed(Runnable work) {
-    boolean still = now() < stillUntilNanos;
-    if (still) {
-      plant.events().at(stillUntilNanos, work);
+    boolean stalled = now() < stalledUntilNanos;
+    if (stalled) {
+      context.events().at(stalledUntilNanos, work);
     }
-    return still;
+    return stalled;
   }
 
   /** As the real endpoint: slow receivers are waited for, or they would be left behind. */
   final boolean congested() {
-    Tally slow = new Tally(plant.receiving());
-    Tally waitedFor = new Tally(plant.receiving());
+    Tally slow = new Tally(context.receiving());
+    Tally waitedFor = new Tally(context.receiving());
     for (Channel channel : channels) {
       if (channel.congested() && channel.to().side() == Side.RECEIVING) {
         slow.add(channel.to().replica());
@@ -178,7 +178,7 @@ abstract class ExperimentNode<P extends Protocol> {
         }
       }
     }
-    return waitedFor.isWorthAPause() || slow.stake() > plant.sparedStake();
+    return waitedFor.isWorthAPause() || slow.stake() > context.toleratedSlowStake();
   }
 
   final void busy(double nanos) {
@@ -190,20 +190,20 @@ abstract class ExperimentNode<P extends Protocol> {
   }
 
   final long now() {
-    return plant.events().nowNanos();
+    return context.events().nowNanos();
   }
 
   final void later(long nanos, LongConsumer action) {
-    plant.events().in(nanos, () -> action.accept(now()));
+    context.events().in(nanos, () -> action.accept(now()));
   }
 
   final void transmit(Batch batch) {
-    plant.transmit(self, batch);
+    context.transmit(self, batch);
   }
 
   /** Whether the room that all connections share holds so much more. */
-  final boolean holds(int bytes) {
-    return queuedBytes + bytes <= plant.poolBytes();
+  final boolean poolHasRoom(int bytes) {
+    return queuedBytes + bytes <= context.poolBytes();
   }
 
   final void queued(int bytes) {

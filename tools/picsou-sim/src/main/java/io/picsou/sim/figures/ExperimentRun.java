@@ -34,7 +34,7 @@ public final class ExperimentRun {
   private static final double NANOS_PER_SECOND = 1e9;
 
   /** How many events there are between two looks at the watch. */
-  private static final int STRIDE = 20_000;
+  private static final int EVENTS_PER_PROGRESS_REPORT = 20_000;
 
   private final Experiment experiment;
   private final long warmNanos;
@@ -42,8 +42,8 @@ public final class ExperimentRun {
   private final EventQueue events = new EventQueue();
   private final List<ExperimentSender> senders = new ArrayList<>();
   private final List<ExperimentReceiver> receivers = new ArrayList<>();
-  private final ThroughputMeter growth;
-  private final ExperimentContext plant;
+  private final ThroughputMeter meter;
+  private final ExperimentContext context;
 
   /**
    * @param warmupSeconds before anything is measured
@@ -53,7 +53,7 @@ public final class ExperimentRun {
     this.experiment = experiment;
     this.warmNanos = (long) (warmupSeconds * NANOS_PER_SECOND);
     this.endNanos = warmNanos + (long) (seconds * NANOS_PER_SECOND);
-    this.growth = new ThroughputMeter(warmNanos, experiment.strategy() == Strategy.OST, correct());
+    this.meter = new ThroughputMeter(warmNanos, experiment.strategy() == Strategy.OST, correct());
     Network network =
         new Network(
             events,
@@ -64,8 +64,8 @@ public final class ExperimentRun {
             (from, to, in) -> {
               throw new IllegalStateException("only batches travel here");
             });
-    this.plant = new ExperimentContext(experiment, events, network, growth);
-    populate();
+    this.context = new ExperimentContext(experiment, events, network, meter);
+    createNodes();
   }
 
   private boolean[] correct() {
@@ -77,8 +77,8 @@ public final class ExperimentRun {
   }
 
   /** Makes a receiver stand still for a while, as a machine does that has other things to do. */
-  void standStill(int receiver, long fromNanos, long untilNanos) {
-    events.at(fromNanos, () -> receivers.get(receiver).standStill(untilNanos));
+  void stall(int receiver, long fromNanos, long untilNanos) {
+    events.at(fromNanos, () -> receivers.get(receiver).stall(untilNanos));
   }
 
   /**
@@ -87,17 +87,17 @@ public final class ExperimentRun {
    * @throws InterruptedException if the watch gave it up
    */
   public Figures run(Watch watch) throws InterruptedException {
-    senders.forEach(station -> events.at(0, station::start));
-    receivers.forEach(station -> events.at(0, station::start));
-    play(warmNanos, watch);
+    senders.forEach(node -> events.at(0, node::start));
+    receivers.forEach(node -> events.at(0, node::start));
+    runUntil(warmNanos, watch);
     Totals before = totals();
-    play(endNanos, watch);
+    runUntil(endNanos, watch);
     return figures(before, totals());
   }
 
-  private void play(long untilNanos, Watch watch) throws InterruptedException {
+  private void runUntil(long untilNanos, Watch watch) throws InterruptedException {
     while (events.nextNanos() <= untilNanos) {
-      for (int i = 0; i < STRIDE && events.nextNanos() <= untilNanos; i++) {
+      for (int i = 0; i < EVENTS_PER_PROGRESS_REPORT && events.nextNanos() <= untilNanos; i++) {
         events.step();
       }
       watch.running((double) events.nowNanos() / endNanos);
@@ -105,41 +105,42 @@ public final class ExperimentRun {
     events.advanceTo(untilNanos);
   }
 
-  private void populate() {
+  private void createNodes() {
     LinkOptions options = experiment.options();
     Strategy strategy = experiment.strategy();
     EndlessLog log = new EndlessLog(experiment.load());
-    for (Peer self : plant.peers()) {
+    for (Peer self : context.peers()) {
       Fault fault = experiment.fault(self.side(), self.replica());
       boolean up = fault != Fault.CRASHED;
       if (self.side() == Side.SENDING) {
         senders.add(
             new ExperimentSender(
-                plant,
+                context,
                 self,
                 up
-                    ? unvouched(strategy.sender(experiment.link(), self.replica(), options, 0))
+                    ? withoutVouching(
+                        strategy.sender(experiment.link(), self.replica(), options, 0))
                     : null,
                 log));
-        plant.install(senders.get(self.replica()));
+        context.install(senders.get(self.replica()));
       } else {
         receivers.add(
-            new ExperimentReceiver(plant, self, up ? receiver(self.replica(), fault) : null));
-        plant.install(receivers.get(self.replica()));
+            new ExperimentReceiver(context, self, up ? receiver(self.replica(), fault) : null));
+        context.install(receivers.get(self.replica()));
       }
     }
   }
 
   /** The published protocol does not vouch, and the time that digests take is not simulated. */
-  private <P extends Protocol> P unvouched(P protocol) {
-    plant.peers().forEach(peer -> protocol.greeted(peer, false));
+  private <P extends Protocol> P withoutVouching(P protocol) {
+    context.peers().forEach(peer -> protocol.greeted(peer, false));
     return protocol;
   }
 
   private ReceiverProtocol receiver(int replica, Fault fault) {
     LinkOptions options = experiment.options();
     ReceiverProtocol honest =
-        unvouched(experiment.strategy().receiver(experiment.link(), replica, options, 0));
+        withoutVouching(experiment.strategy().receiver(experiment.link(), replica, options, 0));
     ReceiverLie lie =
         switch (fault) {
           case ACK_INF -> ReceiverLie.ACK_INF;
@@ -147,7 +148,7 @@ public final class ExperimentRun {
           case ACK_DELAY -> ReceiverLie.ACK_DELAY;
           case NONE, CRASHED -> null;
         };
-    return lie == null ? honest : lie.disguise(honest, options.phi(), new Random(SEED + replica));
+    return lie == null ? honest : lie.wrap(honest, options.phi(), new Random(SEED + replica));
   }
 
   /** What has happened so far. */
@@ -168,10 +169,10 @@ public final class ExperimentRun {
       dropped += receiver.drops();
     }
     return new Totals(
-        growth.everywhere(),
-        plant.crossBytes(),
-        plant.localBytes(),
-        plant.ackBytes(),
+        meter.everywhere(),
+        context.crossBytes(),
+        context.localBytes(),
+        context.ackBytes(),
         sent,
         resent,
         dropped);
@@ -188,8 +189,8 @@ public final class ExperimentRun {
             to.resent() - from.resent(),
             to.dropped() - from.dropped());
     return new Figures(
-        growth.entriesPerSecond(endNanos),
-        growth.quacksPerSecond(endNanos),
+        meter.entriesPerSecond(endNanos),
+        meter.quacksPerSecond(endNanos),
         traffic,
         events.executed());
   }

@@ -16,16 +16,16 @@ final class ExperimentSender extends ExperimentNode<SenderProtocol> {
   private boolean timed;
   private boolean reading;
 
-  ExperimentSender(ExperimentContext plant, Peer self, SenderProtocol protocol, EndlessLog log) {
-    super(plant, self, protocol);
+  ExperimentSender(ExperimentContext context, Peer self, SenderProtocol protocol, EndlessLog log) {
+    super(context, self, protocol);
     this.log = log;
   }
 
   @Override
-  void act() {
-    readAgain();
+  void runApplication() {
+    readHistory();
     feed();
-    plant.growth().quacked(protocol.quacked(), now());
+    context.meter().quacked(protocol.quacked(), now());
   }
 
   private void feed() {
@@ -38,7 +38,7 @@ final class ExperimentSender extends ExperimentNode<SenderProtocol> {
       }
       Frame run = log.read(protocol.offered() + 1, committed);
       taken = protocol.offer(run, now());
-      busy(taken ? plant.testbed().costs().reading().nanos(run.sizeBytes(), run.count()) : 0);
+      busy(taken ? context.testbed().costs().reading().nanos(run.sizeBytes(), run.count()) : 0);
       drain();
     }
   }
@@ -55,7 +55,7 @@ final class ExperimentSender extends ExperimentNode<SenderProtocol> {
     }
   }
 
-  private void readAgain() {
+  private void readHistory() {
     long wanted = protocol.historyWanted();
     if (wanted > 0 && !reading) {
       reading = true;

@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 final class ThroughputMeter {
   /** With fewer changes the time between the first and the last of them counts, not all of it. */
-  private static final int FEW = 200;
+  private static final int MIN_CHANGES = 200;
 
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -37,7 +37,7 @@ final class ThroughputMeter {
     }
 
     double perSecond(long untilNanos) {
-      if (changes >= FEW) {
+      if (changes >= MIN_CHANGES) {
         return (value - valueBefore) * NANOS_PER_SECOND / (untilNanos - fromNanos);
       }
       long nanos = lastNanos - firstNanos;
@@ -46,7 +46,7 @@ final class ThroughputMeter {
   }
 
   private final long fromNanos;
-  private final boolean shares;
+  private final boolean partitioned;
   private final long[] delivered;
   private final Count everywhere = new Count();
   private final Count quacked = new Count();
@@ -54,12 +54,12 @@ final class ThroughputMeter {
 
   /**
    * @param fromNanos when the warm-up ends
-   * @param shares whether each entry goes to one receiver only
+   * @param partitioned whether each entry goes to one receiver only
    * @param correct which receivers count
    */
-  ThroughputMeter(long fromNanos, boolean shares, boolean[] correct) {
+  ThroughputMeter(long fromNanos, boolean partitioned, boolean[] correct) {
     this.fromNanos = fromNanos;
-    this.shares = shares;
+    this.partitioned = partitioned;
     this.delivered = new long[correct.length];
     for (int i = 0; i < correct.length; i++) {
       delivered[i] = correct[i] ? 0 : Long.MAX_VALUE;
@@ -73,7 +73,7 @@ final class ThroughputMeter {
     long before = delivered[receiver];
     delivered[receiver] = run.last();
     entries += run.count();
-    if (shares) {
+    if (partitioned) {
       everywhere.set(entries, nowNanos);
     } else if (before == everywhere.value) {
       everywhere.set(Arrays.stream(delivered).min().orElse(0), nowNanos);
@@ -95,6 +95,6 @@ final class ThroughputMeter {
 
   /** 0 where nothing is acknowledged. */
   double quacksPerSecond(long untilNanos) {
-    return shares ? 0 : quacked.perSecond(untilNanos);
+    return partitioned ? 0 : quacked.perSecond(untilNanos);
   }
 }

@@ -11,15 +11,15 @@ interface ByzantineBehavior {
    *
    * @param out takes what is sent
    */
-  void tell(Envelope truth, Consumer<Envelope> out);
+  void send(Envelope original, Consumer<Envelope> out);
 
   /** What the liar reads where its log has these entries. */
-  default Frame reads(Frame truth) {
-    return truth;
+  default Frame read(Frame original) {
+    return original;
   }
 
   /** Whether the liar's correct half gets to see an incoming message. */
-  default boolean hears(Envelope in) {
+  default boolean accepts(Envelope in) {
     return true;
   }
 }

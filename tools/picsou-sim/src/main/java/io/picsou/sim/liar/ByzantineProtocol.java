@@ -9,57 +9,57 @@ import java.util.ArrayDeque;
 
 /** A correct instance of a protocol whose messages are rewritten on their way out. */
 abstract class ByzantineProtocol<P extends Protocol> implements Protocol {
-  final P truth;
-  final ByzantineBehavior lie;
+  final P delegate;
+  final ByzantineBehavior behavior;
   private final ArrayDeque<Envelope> out = new ArrayDeque<>();
 
-  ByzantineProtocol(P truth, ByzantineBehavior lie) {
-    this.truth = truth;
-    this.lie = lie;
+  ByzantineProtocol(P delegate, ByzantineBehavior behavior) {
+    this.delegate = delegate;
+    this.behavior = behavior;
   }
 
   @Override
   public void handle(Envelope envelope, long nowNanos) {
-    if (lie.hears(envelope)) {
-      truth.handle(envelope, nowNanos);
+    if (behavior.accepts(envelope)) {
+      delegate.handle(envelope, nowNanos);
     }
   }
 
   @Override
   public void tick(long nowNanos) {
-    truth.tick(nowNanos);
+    delegate.tick(nowNanos);
   }
 
   @Override
   public long nextDeadlineNanos() {
-    return truth.nextDeadlineNanos();
+    return delegate.nextDeadlineNanos();
   }
 
   @Override
   public Envelope poll() {
     while (out.isEmpty()) {
-      Envelope next = truth.poll();
+      Envelope next = delegate.poll();
       if (next == null) {
         return null;
       }
-      lie.tell(next, out::add);
+      behavior.send(next, out::add);
     }
     return out.poll();
   }
 
   @Override
   public Evidence pollEvidence() {
-    return truth.pollEvidence();
+    return delegate.pollEvidence();
   }
 
   @Override
   public void reconfigure(Link next, long nowNanos) {
     out.clear();
-    truth.reconfigure(next, nowNanos);
+    delegate.reconfigure(next, nowNanos);
   }
 
   @Override
   public EpochCounters epochCounters() {
-    return truth.epochCounters();
+    return delegate.epochCounters();
   }
 }

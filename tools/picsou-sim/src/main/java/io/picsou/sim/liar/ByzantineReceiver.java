@@ -7,27 +7,27 @@ import io.picsou.core.protocol.ReceiverProtocol;
 /** A receiver that lies. */
 final class ByzantineReceiver extends ByzantineProtocol<ReceiverProtocol>
     implements ReceiverProtocol {
-  ByzantineReceiver(ReceiverProtocol truth, ByzantineBehavior lie) {
-    super(truth, lie);
+  ByzantineReceiver(ReceiverProtocol delegate, ByzantineBehavior behavior) {
+    super(delegate, behavior);
   }
 
   @Override
   public Frame deliver() {
-    return truth.deliver();
+    return delegate.deliver();
   }
 
   @Override
   public long delivered() {
-    return truth.delivered();
+    return delegate.delivered();
   }
 
   @Override
   public void durable(long sequence, long nowNanos) {
-    truth.durable(sequence, nowNanos);
+    delegate.durable(sequence, nowNanos);
   }
 
   @Override
   public ReceiverCounters counters() {
-    return truth.counters();
+    return delegate.counters();
   }
 }

@@ -6,42 +6,42 @@ import io.picsou.core.protocol.SenderProtocol;
 
 /** A sender that lies. */
 final class ByzantineSender extends ByzantineProtocol<SenderProtocol> implements SenderProtocol {
-  ByzantineSender(SenderProtocol truth, ByzantineBehavior lie) {
-    super(truth, lie);
+  ByzantineSender(SenderProtocol delegate, ByzantineBehavior behavior) {
+    super(delegate, behavior);
   }
 
   @Override
   public boolean offer(Frame run, long nowNanos) {
-    return truth.offer(lie.reads(run), nowNanos);
+    return delegate.offer(behavior.read(run), nowNanos);
   }
 
   @Override
   public long offered() {
-    return truth.offered();
+    return delegate.offered();
   }
 
   @Override
   public long quacked() {
-    return truth.quacked();
+    return delegate.quacked();
   }
 
   @Override
   public long historyWanted() {
-    return truth.historyWanted();
+    return delegate.historyWanted();
   }
 
   @Override
   public void history(Frame run, long nowNanos) {
-    truth.history(lie.reads(run), nowNanos);
+    delegate.history(behavior.read(run), nowNanos);
   }
 
   @Override
   public void historyGone(long sequence, long[] starts, long nowNanos) {
-    truth.historyGone(sequence, starts, nowNanos);
+    delegate.historyGone(sequence, starts, nowNanos);
   }
 
   @Override
   public SenderCounters counters() {
-    return truth.counters();
+    return delegate.counters();
   }
 }

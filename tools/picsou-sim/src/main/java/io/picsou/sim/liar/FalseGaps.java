@@ -20,22 +20,22 @@ final class FalseGaps implements ByzantineBehavior {
   }
 
   @Override
-  public void tell(Envelope truth, Consumer<Envelope> out) {
-    long lacks = held.getOrDefault(truth.peer(), 0L) + 1;
+  public void send(Envelope original, Consumer<Envelope> out) {
+    long lacks = held.getOrDefault(original.peer(), 0L) + 1;
     long[] starts = new long[STARTS];
     for (int i = 0; i < STARTS; i++) {
       starts[i] = lacks + 1 + (long) i * stride;
     }
-    out.accept(truth);
-    if (truth.message() instanceof Message.Probe told) {
+    out.accept(original);
+    if (original.message() instanceof Message.Probe sent) {
       out.accept(
           Rewrites.message(
-              truth, new Message.Probe(told.quacked(), told.offered(), lacks, starts)));
+              original, new Message.Probe(sent.quacked(), sent.offered(), lacks, starts)));
     }
   }
 
   @Override
-  public boolean hears(Envelope in) {
+  public boolean accepts(Envelope in) {
     if (in.message() instanceof Message.Acknowledge acknowledge) {
       held.put(in.peer(), acknowledge.ack().held());
     }

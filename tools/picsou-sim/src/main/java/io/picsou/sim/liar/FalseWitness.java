@@ -22,15 +22,15 @@ final class FalseWitness implements ByzantineBehavior {
   }
 
   @Override
-  public void tell(Envelope truth, Consumer<Envelope> out) {
-    Envelope told = Rewrites.vouch(Rewrites.frame(truth, this::forge), this::vouch);
-    out.accept(told);
-    if (told.message() instanceof Message.Forward forward) { // honest peers wait to be asked
+  public void send(Envelope original, Consumer<Envelope> out) {
+    Envelope sent = Rewrites.vouch(Rewrites.frame(original, this::forge), this::vouch);
+    out.accept(sent);
+    if (sent.message() instanceof Message.Forward forward) { // honest peers wait to be asked
       List<Message.Run> runs =
           LongStream.rangeClosed(forward.frame().first(), forward.frame().last())
               .mapToObj(sequence -> vouch(new Message.Run(sequence, sequence, new byte[0])))
               .toList();
-      out.accept(Rewrites.message(truth, new Message.Vouch(runs)));
+      out.accept(Rewrites.message(original, new Message.Vouch(runs)));
     }
   }
 
@@ -53,13 +53,13 @@ final class FalseWitness implements ByzantineBehavior {
   }
 
   @Override
-  public Frame reads(Frame truth) {
-    keep(truth);
-    return truth;
+  public Frame read(Frame original) {
+    keep(original);
+    return original;
   }
 
   @Override
-  public boolean hears(Envelope in) {
+  public boolean accepts(Envelope in) {
     if (in.message() instanceof Message.Data data) {
       keep(data.frame());
     } else if (in.message() instanceof Message.Forward forward) {
@@ -69,7 +69,7 @@ final class FalseWitness implements ByzantineBehavior {
   }
 
   /** Others have these entries, too, so it vouches for them as they are unless it forges them. */
-  private void keep(Frame truth) {
-    truth.entries().forEach(entry -> log.putIfAbsent(entry.sequence(), entry));
+  private void keep(Frame original) {
+    original.entries().forEach(entry -> log.putIfAbsent(entry.sequence(), entry));
   }
 }

@@ -13,7 +13,7 @@ public enum ReceiverLie {
   /** Acknowledges everything, existing or not. */
   ACK_INF(BehaviorKind.ACKS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
+    ByzantineBehavior behavior(Random random, int phi) {
       long[] claims = {Long.MAX_VALUE, Long.MAX_VALUE / 2, 1L << 40, 100_000};
       long claim = claims[random.nextInt(claims.length)];
       return acks(ack -> new Ack(claim, claim, NO_BITS));
@@ -22,14 +22,14 @@ public enum ReceiverLie {
   /** Acknowledges nothing. */
   ACK_ZERO(BehaviorKind.ACKS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
+    ByzantineBehavior behavior(Random random, int phi) {
       return acks(ack -> new Ack(0, 0, NO_BITS));
     }
   },
   /** Trails behind by φ, without a list. */
   ACK_DELAY(BehaviorKind.ACKS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
+    ByzantineBehavior behavior(Random random, int phi) {
       return acks(
           ack -> {
             long held = Math.max(0, ack.held() - phi);
@@ -40,7 +40,7 @@ public enum ReceiverLie {
   /** Acknowledges at random around the truth. */
   ACK_RANDOM(BehaviorKind.ACKS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
+    ByzantineBehavior behavior(Random random, int phi) {
       return acks(
           ack -> {
             long held = random.nextLong(2 * ack.held() + 20);
@@ -52,7 +52,7 @@ public enum ReceiverLie {
   /** Says that it lacks every second entry of what is on its way, to have those resent. */
   COMPLAIN(BehaviorKind.ACKS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
+    ByzantineBehavior behavior(Random random, int phi) {
       return acks(
           ack -> new Ack(ack.durable(), ack.held(), phi < 2 ? NO_BITS : new long[] {EVERY_SECOND}));
     }
@@ -62,84 +62,85 @@ public enum ReceiverLie {
    */
   REPORTS(BehaviorKind.ACKS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
-      return (truth, out) -> {
+    ByzantineBehavior behavior(Random random, int phi) {
+      return (original, out) -> {
         long[] heard = random.longs(random.nextInt(3)).toArray();
-        out.accept(Rewrites.reports(truth, random.nextLong(), heard));
+        out.accept(Rewrites.reports(original, random.nextLong(), heard));
       };
     }
   },
   /** Takes back all that it has acknowledged, again and again, and has itself helped. */
   ROLL_BACK(BehaviorKind.ROLLBACKS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
+    ByzantineBehavior behavior(Random random, int phi) {
       return new RepeatedRollback();
     }
   },
   /** Says nothing. */
   SILENCE(BehaviorKind.OMISSIONS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
-      return (truth, out) -> {};
+    ByzantineBehavior behavior(Random random, int phi) {
+      return (original, out) -> {};
     }
   },
   /** Acknowledges truly, but forwards nothing. */
   NO_FORWARD(BehaviorKind.OMISSIONS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
-      return dropping(truth -> truth.message() instanceof Message.Forward);
+    ByzantineBehavior behavior(Random random, int phi) {
+      return dropping(original -> original.message() instanceof Message.Forward);
     }
   },
   /** Forwards to some peers only. */
   FORWARD_SOME(BehaviorKind.OMISSIONS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
+    ByzantineBehavior behavior(Random random, int phi) {
       int favoured = 2 + random.nextInt(2);
       return dropping(
-          truth ->
-              truth.message() instanceof Message.Forward && truth.peer().replica() % favoured != 0);
+          original ->
+              original.message() instanceof Message.Forward
+                  && original.peer().replica() % favoured != 0);
     }
   },
   /** Leaves its peers' requests unanswered. */
   NO_ANSWER(BehaviorKind.OMISSIONS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
-      return new Deaf();
+    ByzantineBehavior behavior(Random random, int phi) {
+      return new IgnoresFetches();
     }
   },
   /** Forwards frames whose checksums are wrong. */
   CORRUPT_FORWARD(BehaviorKind.OMISSIONS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
-      return (truth, out) -> out.accept(Rewrites.frame(truth, Rewrites::corrupted));
+    ByzantineBehavior behavior(Random random, int phi) {
+      return (original, out) -> out.accept(Rewrites.frame(original, Rewrites::corrupted));
     }
   },
   /** Forwards entries that nobody committed. */
   FORGED_FORWARD(BehaviorKind.FORGERIES) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
-      return (truth, out) ->
-          out.accept(Rewrites.frame(truth, frame -> Rewrites.forged(frame, random.nextInt(4))));
+    ByzantineBehavior behavior(Random random, int phi) {
+      return (original, out) ->
+          out.accept(Rewrites.frame(original, frame -> Rewrites.forged(frame, random.nextInt(4))));
     }
   },
   /** Forwards forged entries and vouches for them to its peers. */
   FALSE_WITNESS(BehaviorKind.FORGERIES) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
+    ByzantineBehavior behavior(Random random, int phi) {
       return new FalseWitness(Rewrites::altered);
     }
   },
   /** Asks its peers for everything, again and again; answers nobody, or two would never end. */
   FETCH_FLOOD(BehaviorKind.OMISSIONS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
-      return new Deaf() {
+    ByzantineBehavior behavior(Random random, int phi) {
+      return new IgnoresFetches() {
         @Override
-        public void tell(Envelope truth, Consumer<Envelope> out) {
-          out.accept(truth);
-          if (truth.message() instanceof Message.Forward forward) {
+        public void send(Envelope original, Consumer<Envelope> out) {
+          out.accept(original);
+          if (original.message() instanceof Message.Forward forward) {
             long last = random.nextBoolean() ? Long.MAX_VALUE : forward.frame().last();
-            out.accept(Rewrites.message(truth, new Message.Fetch(1, last, forward.ack())));
+            out.accept(Rewrites.message(original, new Message.Fetch(1, last, forward.ack())));
           }
         }
       };
@@ -148,21 +149,21 @@ public enum ReceiverLie {
   /** Speaks of a configuration that does not exist. */
   WRONG_EPOCH(BehaviorKind.OMISSIONS) {
     @Override
-    ByzantineBehavior lie(Random random, int phi) {
+    ByzantineBehavior behavior(Random random, int phi) {
       long by = random.nextBoolean() ? 1 : -1;
-      return (truth, out) -> out.accept(Rewrites.epoch(truth, by));
+      return (original, out) -> out.accept(Rewrites.epoch(original, by));
     }
   };
 
   /** Tells the truth, but does not answer requests. */
-  private static class Deaf implements ByzantineBehavior {
+  private static class IgnoresFetches implements ByzantineBehavior {
     @Override
-    public void tell(Envelope truth, Consumer<Envelope> out) {
-      out.accept(truth);
+    public void send(Envelope original, Consumer<Envelope> out) {
+      out.accept(original);
     }
 
     @Override
-    public boolean hears(Envelope in) {
+    public boolean accepts(Envelope in) {
       return !(in.message() instanceof Message.Fetch);
     }
   }
@@ -182,20 +183,20 @@ public enum ReceiverLie {
   }
 
   /** Turns a correct receiver into a liar. */
-  public ReceiverProtocol disguise(ReceiverProtocol truth, int phi, Random random) {
-    return new ByzantineReceiver(truth, lie(random, phi));
+  public ReceiverProtocol wrap(ReceiverProtocol original, int phi, Random random) {
+    return new ByzantineReceiver(original, behavior(random, phi));
   }
 
-  abstract ByzantineBehavior lie(Random random, int phi);
+  abstract ByzantineBehavior behavior(Random random, int phi);
 
   private static ByzantineBehavior acks(UnaryOperator<Ack> change) {
-    return (truth, out) -> out.accept(Rewrites.ack(truth, change));
+    return (original, out) -> out.accept(Rewrites.ack(original, change));
   }
 
   private static ByzantineBehavior dropping(java.util.function.Predicate<Envelope> which) {
-    return (truth, out) -> {
-      if (!which.test(truth)) {
-        out.accept(truth);
+    return (original, out) -> {
+      if (!which.test(original)) {
+        out.accept(original);
       }
     };
   }

@@ -15,20 +15,20 @@ final class RepeatedRollback implements ByzantineBehavior {
   private long claim;
 
   @Override
-  public void tell(Envelope truth, Consumer<Envelope> out) {
-    out.accept(Rewrites.ack(truth, this::lowered));
+  public void send(Envelope original, Consumer<Envelope> out) {
+    out.accept(Rewrites.ack(original, this::lowered));
   }
 
-  private Ack lowered(Ack truth) {
-    long told = Math.min(claim, truth.durable());
-    if (claim >= truth.durable()) {
+  private Ack lowered(Ack original) {
+    long reported = Math.min(claim, original.durable());
+    if (claim >= original.durable()) {
       claim = 0;
     }
-    return new Ack(told, told, NO_BITS);
+    return new Ack(reported, reported, NO_BITS);
   }
 
   @Override
-  public boolean hears(Envelope in) {
+  public boolean accepts(Envelope in) {
     if (in.message() instanceof Message.Data data && data.frame().first() <= claim + 1) {
       claim = Math.max(claim, data.frame().last());
     }

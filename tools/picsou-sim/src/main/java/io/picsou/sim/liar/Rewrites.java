@@ -15,63 +15,64 @@ import java.util.function.UnaryOperator;
 final class Rewrites {
   private Rewrites() {}
 
-  static Envelope message(Envelope truth, Message message) {
-    return new Envelope(truth.peer(), truth.epochs(), message);
+  static Envelope message(Envelope original, Message message) {
+    return new Envelope(original.peer(), original.epochs(), message);
   }
 
   /** The same message with another acknowledgment, wherever it carries one. */
-  static Envelope ack(Envelope truth, UnaryOperator<Ack> change) {
-    Message message = truth.message();
-    if (message instanceof Message.Acknowledge told) {
+  static Envelope ack(Envelope original, UnaryOperator<Ack> change) {
+    Message message = original.message();
+    if (message instanceof Message.Acknowledge sent) {
       return message(
-          truth, new Message.Acknowledge(change.apply(told.ack()), told.needless(), told.heard()));
+          original,
+          new Message.Acknowledge(change.apply(sent.ack()), sent.needless(), sent.heard()));
     }
-    if (message instanceof Message.Forward told) {
-      return message(truth, new Message.Forward(told.frame(), change.apply(told.ack())));
+    if (message instanceof Message.Forward sent) {
+      return message(original, new Message.Forward(sent.frame(), change.apply(sent.ack())));
     }
-    if (message instanceof Message.Fetch told) {
-      Ack ack = change.apply(told.ack());
-      return message(truth, new Message.Fetch(told.first(), told.last(), ack));
+    if (message instanceof Message.Fetch sent) {
+      Ack ack = change.apply(sent.ack());
+      return message(original, new Message.Fetch(sent.first(), sent.last(), ack));
     }
-    return truth;
+    return original;
   }
 
   /** The same message with other reports, if it carries any. */
-  static Envelope reports(Envelope truth, long needless, long[] heard) {
-    return truth.message() instanceof Message.Acknowledge told
-        ? message(truth, new Message.Acknowledge(told.ack(), needless, heard))
-        : truth;
+  static Envelope reports(Envelope original, long needless, long[] heard) {
+    return original.message() instanceof Message.Acknowledge sent
+        ? message(original, new Message.Acknowledge(sent.ack(), needless, heard))
+        : original;
   }
 
   /** The same message with another frame, if it carries one. */
-  static Envelope frame(Envelope truth, UnaryOperator<Frame> change) {
-    Message message = truth.message();
-    if (message instanceof Message.Data told) {
-      Frame frame = change.apply(told.frame());
-      return message(truth, new Message.Data(frame, told.resend(), told.quacked()));
+  static Envelope frame(Envelope original, UnaryOperator<Frame> change) {
+    Message message = original.message();
+    if (message instanceof Message.Data sent) {
+      Frame frame = change.apply(sent.frame());
+      return message(original, new Message.Data(frame, sent.resend(), sent.quacked()));
     }
-    if (message instanceof Message.Forward told) {
-      return message(truth, new Message.Forward(change.apply(told.frame()), told.ack()));
+    if (message instanceof Message.Forward sent) {
+      return message(original, new Message.Forward(change.apply(sent.frame()), sent.ack()));
     }
-    return truth;
+    return original;
   }
 
   /** The same message with another watermark, if it carries one. */
-  static Envelope watermark(Envelope truth, long quacked) {
-    Message message = truth.message();
-    if (message instanceof Message.Data told) {
-      return message(truth, new Message.Data(told.frame(), told.resend(), quacked));
+  static Envelope watermark(Envelope original, long quacked) {
+    Message message = original.message();
+    if (message instanceof Message.Data sent) {
+      return message(original, new Message.Data(sent.frame(), sent.resend(), quacked));
     }
     return message instanceof Message.Probe
-        ? message(truth, new Message.Probe(quacked, quacked))
-        : truth;
+        ? message(original, new Message.Probe(quacked, quacked))
+        : original;
   }
 
   /** The same message, said to be of another configuration. */
-  static Envelope epoch(Envelope truth, long by) {
-    Epochs epochs = truth.epochs();
+  static Envelope epoch(Envelope original, long by) {
+    Epochs epochs = original.epochs();
     return new Envelope(
-        truth.peer(), new Epochs(epochs.sending() + by, epochs.receiving()), truth.message());
+        original.peer(), new Epochs(epochs.sending() + by, epochs.receiving()), original.message());
   }
 
   /** A frame whose checksums are wrong. */
@@ -107,10 +108,10 @@ final class Rewrites {
   }
 
   /** The same message about other runs, if it vouches for any. */
-  static Envelope vouch(Envelope truth, UnaryOperator<Message.Run> change) {
-    return truth.message() instanceof Message.Vouch told
-        ? message(truth, new Message.Vouch(told.runs().stream().map(change).toList()))
-        : truth;
+  static Envelope vouch(Envelope original, UnaryOperator<Message.Run> change) {
+    return original.message() instanceof Message.Vouch sent
+        ? message(original, new Message.Vouch(sent.runs().stream().map(change).toList()))
+        : original;
   }
 
   /** True entries under wrong sequences. */

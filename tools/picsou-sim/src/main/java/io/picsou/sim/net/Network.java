@@ -72,19 +72,19 @@ public final class Network {
       dropped++;
       return;
     }
-    long leaves = leaves(from, out.peer(), size, ahead);
+    long departure = departureNanos(from, out.peer(), size, ahead);
     if (!ahead) {
-      pipe.queue(size, leaves, events.nowNanos());
+      pipe.queue(size, departure, events.nowNanos());
     }
     if (pipe.blocked()) {
       cut++;
     } else if (random.nextDouble() < options.chances().loss()) {
       lost++;
     } else {
-      travel(from, out, size, leaves);
+      travel(from, out, size, departure);
       if (random.nextDouble() < options.chances().repeat()) {
         repeated++;
-        travel(from, out, size, leaves);
+        travel(from, out, size, departure);
       }
     }
   }
@@ -100,7 +100,7 @@ public final class Network {
       Peer from, Peer to, int bytes, boolean ahead, long workNanos, Runnable arrival) {
     messages++;
     this.bytes += bytes;
-    travel(from, to, bytes, leaves(from, to, bytes, ahead), workNanos, arrival);
+    travel(from, to, bytes, departureNanos(from, to, bytes, ahead), workNanos, arrival);
   }
 
   /** Cuts or heals the way from one replica to another; cuts add up. */
@@ -133,7 +133,7 @@ public final class Network {
     return ports[index(replica)].bytesIn();
   }
 
-  private long leaves(Peer from, Peer to, int size, boolean ahead) {
+  private long departureNanos(Peer from, Peer to, int size, boolean ahead) {
     NetworkOptions.Rates rates = options.rates();
     long nic = NetworkOptions.transferNanos(size, rates.nicBits());
     long ready = ports[index(from)].out(size, nic, ahead, events.nowNanos());
@@ -145,27 +145,28 @@ public final class Network {
     return Math.max(ready, pipe(from, to).leaves(ready - Math.min(nic, pair), pair, ahead));
   }
 
-  private void travel(Peer from, Envelope out, int size, long leaves) {
+  private void travel(Peer from, Envelope out, int size, long departure) {
     Peer to = out.peer();
     Envelope in = new Envelope(from, out.epochs(), out.message());
     long work = options.cpu().workNanos(size);
-    travel(from, to, size, leaves, work, () -> destination.arrived(from, to, in));
+    travel(from, to, size, departure, work, () -> destination.arrived(from, to, in));
   }
 
-  private void travel(Peer from, Peer to, int size, long leaves, long workNanos, Runnable arrival) {
+  private void travel(
+      Peer from, Peer to, int size, long departure, long workNanos, Runnable arrival) {
     NetworkOptions.Delays delays = options.delays();
     long delay = from.side() == to.side() ? delays.localNanos() : delays.crossNanos();
     if (delays.jitterNanos() > 0) {
       delay += random.nextLong(delays.jitterNanos() + 1);
     }
-    long arrivesAt = leaves + delay;
+    long arrivesAt = departure + delay;
     if (!delays.reorders()) {
       arrivesAt = pipe(from, to).inOrder(arrivesAt);
     }
-    events.at(arrivesAt, () -> comeIn(to, size, workNanos, arrival));
+    events.at(arrivesAt, () -> arrive(to, size, workNanos, arrival));
   }
 
-  private void comeIn(Peer to, int size, long workNanos, Runnable arrival) {
+  private void arrive(Peer to, int size, long workNanos, Runnable arrival) {
     long nic = NetworkOptions.transferNanos(size, options.rates().nicBits());
     long done = ports[index(to)].in(size, nic, workNanos, events.nowNanos());
     if (done <= events.nowNanos()) {

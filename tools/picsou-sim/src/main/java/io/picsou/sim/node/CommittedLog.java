@@ -22,21 +22,26 @@ public final class CommittedLog {
 
   private final ByteBuffer bytes;
   private final int[] ends;
-  private final int round;
+  private final int snapshotInterval;
   private long committed;
 
   /**
    * @param entries how many entries will ever be committed
    * @param minBytes the shortest payload
    * @param maxBytes the longest payload
-   * @param round behind every so many entries a snapshot starts; 0 for never
+   * @param snapshotInterval behind every so many entries a snapshot starts; 0 for never
    * @param prover gives the entries commit proofs, or null
    */
   public CommittedLog(
-      long seed, int entries, int minBytes, int maxBytes, int round, CommitProver prover) {
-    this.round = round;
-    List<Entry> made = entries(new Random(seed), entries, minBytes, maxBytes);
-    List<Entry> log = prover == null ? made : proven(made, prover);
+      long seed,
+      int entries,
+      int minBytes,
+      int maxBytes,
+      int snapshotInterval,
+      CommitProver prover) {
+    this.snapshotInterval = snapshotInterval;
+    List<Entry> generated = entries(new Random(seed), entries, minBytes, maxBytes);
+    List<Entry> log = prover == null ? generated : proven(generated, prover);
     ends = new int[entries + 1];
     for (int i = 0; i < entries; i++) {
       ends[i + 1] = Math.addExact(ends[i], Math.toIntExact(EntryCodec.encodedBytes(log.get(i))));
@@ -47,7 +52,9 @@ public final class CommittedLog {
 
   /** Whether a snapshot starts at an entry. */
   public boolean isStart(long sequence) {
-    return round > 0 && sequence > 1 && sequence % round == 1 % round;
+    return snapshotInterval > 0
+        && sequence > 1
+        && sequence % snapshotInterval == 1 % snapshotInterval;
   }
 
   private List<Entry> entries(Random random, int count, int minBytes, int maxBytes) {

@@ -21,20 +21,20 @@ public abstract class Node<P extends Protocol> {
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  final NodeContext world;
+  final NodeContext context;
   final Random random;
   private final Peer peer;
   private final boolean correct;
   private Link link;
   private P protocol;
   private SimClock clock;
-  private int life;
+  private int incarnation;
   private long wakeAtNanos = NEVER;
   private long pausedUntilNanos;
   private boolean dead;
 
-  Node(NodeContext world, Peer peer, Link link, boolean correct, long seed) {
-    this.world = world;
+  Node(NodeContext context, Peer peer, Link link, boolean correct, long seed) {
+    this.context = context;
     this.peer = peer;
     this.link = link;
     this.correct = correct;
@@ -77,13 +77,13 @@ public abstract class Node<P extends Protocol> {
     if (up() || dead || !member()) {
       return;
     }
-    life++;
-    int drift = world.habits().driftPpm();
+    incarnation++;
+    int drift = context.nodeOptions().driftPpm();
     long offset = random.nextLong() >> 12;
-    clock = new SimClock(world.nowNanos(), offset, random.nextInt(2 * drift + 1) - drift);
+    clock = new SimClock(context.nowNanos(), offset, random.nextInt(2 * drift + 1) - drift);
     wakeAtNanos = NEVER;
     protocol = create();
-    world.observer().started(this);
+    context.observer().started(this);
     protocol.tick(localNanos());
     settle();
   }
@@ -96,9 +96,9 @@ public abstract class Node<P extends Protocol> {
   public final void crash(boolean losesUnsynced) {
     if (up()) {
       protocol = null;
-      life++;
-      forget(losesUnsynced);
-      world.observer().stopped(this);
+      incarnation++;
+      onCrash(losesUnsynced);
+      context.observer().stopped(this);
     }
   }
 
@@ -134,22 +134,22 @@ public abstract class Node<P extends Protocol> {
       return;
     }
     if (paused()) {
-      world.events().at(pausedUntilNanos, () -> receive(in));
+      context.events().at(pausedUntilNanos, () -> receive(in));
       return;
     }
-    world.observer().received(this, in);
+    context.observer().received(this, in);
     protocol.handle(in, localNanos());
     settle();
   }
 
   /** Stops the process for a while, as a garbage collector does. */
   public final void pause(long nanos) {
-    pausedUntilNanos = Math.max(pausedUntilNanos, world.nowNanos() + nanos);
+    pausedUntilNanos = Math.max(pausedUntilNanos, context.nowNanos() + nanos);
   }
 
   /** Ends a pause. */
   public final void resume() {
-    pausedUntilNanos = world.nowNanos();
+    pausedUntilNanos = context.nowNanos();
   }
 
   /** Moves its clock forward at once. */
@@ -164,55 +164,55 @@ public abstract class Node<P extends Protocol> {
   abstract P create();
 
   /** Does what a driver does besides carrying messages. */
-  abstract void act();
+  abstract void runApplication();
 
   /** The process is gone. */
-  abstract void forget(boolean losesUnsynced);
+  abstract void onCrash(boolean losesUnsynced);
 
   final long localNanos() {
-    return clock.local(world.nowNanos());
+    return clock.local(context.nowNanos());
   }
 
   /** Plans something that only this life of the process does, and not while it is paused. */
   final void in(long nanos, Runnable action) {
-    int then = life;
-    world.events().in(nanos, () -> inLife(then, action));
+    int scheduledIn = incarnation;
+    context.events().in(nanos, () -> runInIncarnation(scheduledIn, action));
   }
 
   /** To be called when the protocol was given anything. */
   final void settle() {
-    act();
+    runApplication();
     for (Envelope out = protocol.poll(); out != null; out = protocol.poll()) {
-      world.observer().sent(this, out);
-      world.wire().send(peer, out);
+      context.observer().sent(this, out);
+      context.wire().send(peer, out);
     }
     for (Evidence found = protocol.pollEvidence(); found != null; found = protocol.pollEvidence()) {
-      world.observer().accused(this, found);
+      context.observer().accused(this, found);
     }
-    world.observer().settled(this);
-    planWake();
+    context.observer().settled(this);
+    scheduleWake();
   }
 
-  private void inLife(int then, Runnable action) {
-    if (life != then) {
+  private void runInIncarnation(int scheduledIn, Runnable action) {
+    if (incarnation != scheduledIn) {
       return;
     }
     if (paused()) {
-      world.events().at(pausedUntilNanos, () -> inLife(then, action));
+      context.events().at(pausedUntilNanos, () -> runInIncarnation(scheduledIn, action));
     } else {
       action.run();
     }
   }
 
-  private void planWake() {
+  private void scheduleWake() {
     long deadline = protocol.nextDeadlineNanos();
     if (deadline == Long.MAX_VALUE) {
       return;
     }
-    long at = Math.max(clock.virtual(deadline), world.nowNanos() + GRANULARITY_NANOS);
+    long at = Math.max(clock.virtual(deadline), context.nowNanos() + GRANULARITY_NANOS);
     if (at < wakeAtNanos) {
       wakeAtNanos = at;
-      in(at - world.nowNanos(), () -> wake(at));
+      in(at - context.nowNanos(), () -> wake(at));
     }
   }
 
@@ -225,6 +225,6 @@ public abstract class Node<P extends Protocol> {
   }
 
   private boolean paused() {
-    return pausedUntilNanos > world.nowNanos();
+    return pausedUntilNanos > context.nowNanos();
   }
 }

@@ -14,7 +14,7 @@ import io.picsou.sim.event.EventQueue;
  * @param habits how fast disks and readers are
  */
 public record NodeContext(
-    EventQueue events, CommittedLog log, Wire wire, Observer observer, Options habits) {
+    EventQueue events, CommittedLog log, Wire wire, Observer observer, Options nodeOptions) {
   /** Takes messages of a replica. */
   @FunctionalInterface
   public interface Wire {

@@ -28,8 +28,8 @@ public final class ReceiverNode extends Node<ReceiverProtocol> {
   private boolean syncing;
 
   public ReceiverNode(
-      NodeContext world, Peer peer, Link link, boolean correct, long seed, Factory factory) {
-    super(world, peer, link, correct, seed);
+      NodeContext context, Peer peer, Link link, boolean correct, long seed, Factory factory) {
+    super(context, peer, link, correct, seed);
     this.factory = factory;
   }
 
@@ -56,7 +56,7 @@ public final class ReceiverNode extends Node<ReceiverProtocol> {
   public void rollBack(int keptPercent) {
     crash(true);
     stored = stored * keptPercent / 100;
-    forget(true);
+    onCrash(true);
   }
 
   @Override
@@ -66,30 +66,30 @@ public final class ReceiverNode extends Node<ReceiverProtocol> {
   }
 
   @Override
-  void act() {
+  void runApplication() {
     if (protocol().delivered() > applied) {
-      world.observer().skipped(this, applied + 1, protocol().delivered());
+      context.observer().skipped(this, applied + 1, protocol().delivered());
       applied = protocol().delivered();
       durable = applied;
     }
-    while (applied - durable < world.habits().unsynced()) {
+    while (applied - durable < context.nodeOptions().unsynced()) {
       Frame run = protocol().deliver();
       if (run == null) {
         break;
       }
-      world.observer().delivered(this, run);
+      context.observer().delivered(this, run);
       applied = run.last();
       last = applied;
     }
     if (!syncing && applied > durable) {
       syncing = true;
       long upTo = applied;
-      in(random.nextLong(world.habits().syncNanos() + 1), () -> synced(upTo));
+      in(random.nextLong(context.nodeOptions().syncNanos() + 1), () -> synced(upTo));
     }
   }
 
   @Override
-  void forget(boolean losesUnsynced) {
+  void onCrash(boolean losesUnsynced) {
     mostDurable = mostDurable();
     stored = losesUnsynced ? stored : last;
     last = stored;

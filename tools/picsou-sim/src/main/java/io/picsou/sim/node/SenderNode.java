@@ -27,23 +27,23 @@ public final class SenderNode extends Node<SenderProtocol> {
 
   private long visible;
   private long offset;
-  private long began;
-  private boolean beganBehindGap;
+  private long startedAfter;
+  private boolean startedAfterGap;
   private long offsetAtNanos;
-  private boolean readingAgain;
+  private boolean readingHistory;
 
   public SenderNode(
-      NodeContext world, Peer peer, Link link, boolean correct, long seed, Factory factory) {
-    super(world, peer, link, correct, seed);
+      NodeContext context, Peer peer, Link link, boolean correct, long seed, Factory factory) {
+    super(context, peer, link, correct, seed);
     this.factory = factory;
-    this.copy = new LogCopy(world.log());
+    this.copy = new LogCopy(context.log());
   }
 
   /** The cluster has committed something: this replica learns of it a little later. */
   public void committed() {
-    long upTo = world.log().committed();
-    long lag = random.nextLong(world.habits().readLagNanos() + 1);
-    world.events().in(lag, () -> read(upTo));
+    long upTo = context.log().committed();
+    long lag = random.nextLong(context.nodeOptions().readLagNanos() + 1);
+    context.events().in(lag, () -> read(upTo));
   }
 
   /** The offset that it starts from after a crash. */
@@ -52,15 +52,15 @@ public final class SenderNode extends Node<SenderProtocol> {
   }
 
   /** What it took for QUACKed when it started last. */
-  public long began() {
-    return began;
+  public long startedAfter() {
+    return startedAfter;
   }
 
   /**
    * Whether it ever started with what its copy has first, though nobody may have what is before.
    */
-  public boolean beganBehindGap() {
-    return beganBehindGap;
+  public boolean startedAfterGap() {
+    return startedAfterGap;
   }
 
   /** What it has of the log. */
@@ -69,14 +69,14 @@ public final class SenderNode extends Node<SenderProtocol> {
   }
 
   /** Whether it can give an entry now. */
-  public boolean canGive(long sequence) {
+  public boolean canSupply(long sequence) {
     return up() && sequence <= visible && copy.has(sequence);
   }
 
   /** Whether it has known a start for so long. It does not read its whole log only to find them. */
   public boolean knowsStart(long start, long forNanos) {
     Long since = starts.get(start);
-    return since != null && canGive(start) && world.nowNanos() - since >= forNanos;
+    return since != null && canSupply(start) && context.nowNanos() - since >= forNanos;
   }
 
   /** Old entries leave its copy, but none that it has not read. */
@@ -87,30 +87,30 @@ public final class SenderNode extends Node<SenderProtocol> {
   /** Where entries are gone up to another than a start, it cannot tell that there is a gap. */
   @Override
   SenderProtocol create() {
-    readingAgain = false;
+    readingHistory = false;
     starts.clear();
     long next = copy.next(offset + 1);
-    began = world.log().isStart(next) ? offset : next - 1;
-    beganBehindGap |= began > offset;
-    return factory.create(link(), began);
+    startedAfter = context.log().isStart(next) ? offset : next - 1;
+    startedAfterGap |= startedAfter > offset;
+    return factory.create(link(), startedAfter);
   }
 
   @Override
-  void act() {
+  void runApplication() {
     long wanted = protocol().historyWanted();
-    if (wanted > 0 && !readingAgain) {
-      readingAgain = true;
-      in(world.habits().readLagNanos(), () -> readAgain(wanted));
+    if (wanted > 0 && !readingHistory) {
+      readingHistory = true;
+      in(context.nodeOptions().readLagNanos(), () -> readHistory(wanted));
     }
     feed();
-    if (world.nowNanos() - offsetAtNanos >= world.habits().offsetNanos()) {
-      offsetAtNanos = world.nowNanos();
+    if (context.nowNanos() - offsetAtNanos >= context.nodeOptions().offsetNanos()) {
+      offsetAtNanos = context.nowNanos();
       offset = protocol().quacked();
     }
   }
 
   @Override
-  void forget(boolean losesUnsynced) {
+  void onCrash(boolean losesUnsynced) {
     // Its log and its offset are durable.
   }
 
@@ -131,27 +131,27 @@ public final class SenderNode extends Node<SenderProtocol> {
     }
   }
 
-  private void readAgain(long from) {
-    readingAgain = false;
+  private void readHistory(long from) {
+    readingHistory = false;
     if (copy.has(from)) {
       protocol().history(run(from), localNanos());
     } else {
-      long[] behind = copy.starts(from, visible);
-      Arrays.stream(behind).forEach(this::knows);
-      protocol().historyGone(from, behind, localNanos());
+      long[] laterStarts = copy.starts(from, visible);
+      Arrays.stream(laterStarts).forEach(this::learnStart);
+      protocol().historyGone(from, laterStarts, localNanos());
     }
     settle();
   }
 
   private Frame run(long from) {
-    Frame run = copy.run(from, Math.min(visible, from + world.habits().runLength() - 1));
+    Frame run = copy.run(from, Math.min(visible, from + context.nodeOptions().runLength() - 1));
     if (run.isStart()) {
-      knows(from);
+      learnStart(from);
     }
     return run;
   }
 
-  private void knows(long start) {
-    starts.putIfAbsent(start, world.nowNanos());
+  private void learnStart(long start) {
+    starts.putIfAbsent(start, context.nowNanos());
   }
 }

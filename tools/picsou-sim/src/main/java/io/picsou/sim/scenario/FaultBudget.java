@@ -32,14 +32,14 @@ final class FaultBudget {
   }
 
   /** Counts a replica as failed. */
-  void take(int replica) {
+  void charge(int replica) {
     for (int i = 0; i < left.length; i++) {
       left[i] -= stake(i, replica);
     }
   }
 
   /** Whether no more has failed than may fail. */
-  boolean kept() {
+  boolean isWithinLimits() {
     for (long rest : left) {
       if (rest < 0) {
         return false;

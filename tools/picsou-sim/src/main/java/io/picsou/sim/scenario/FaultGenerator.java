@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Draws what goes wrong: permanent faults up to u, lies up to r, anything that passes freely. */
 final class FaultGenerator {
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final long healAtNanos;
   private final boolean proofs;
   private final List<Fault> faults = new ArrayList<>();
@@ -23,8 +23,8 @@ final class FaultGenerator {
   /**
    * @param proofs whether entries have commit proofs
    */
-  FaultGenerator(SeededRandom dice, long healAtNanos, boolean proofs) {
-    this.dice = dice;
+  FaultGenerator(SeededRandom random, long healAtNanos, boolean proofs) {
+    this.random = random;
     this.proofs = proofs;
     this.healAtNanos = healAtNanos;
   }
@@ -34,9 +34,9 @@ final class FaultGenerator {
   }
 
   /** Receivers that lie in their acknowledgments, as many as r allows. */
-  void ackLiars(Cluster receivers) {
+  void byzantineAcks(Cluster receivers) {
     long left = receivers.thresholds().r();
-    for (int replica : dice.shuffled(receivers.size())) {
+    for (int replica : random.shuffled(receivers.size())) {
       if (receivers.stake(replica) <= left) {
         left -= receivers.stake(replica);
         faults.add(new Fault.LyingReceiver(Peer.receiver(replica), lie(BehaviorKind.ACKS)));
@@ -54,17 +54,17 @@ final class FaultGenerator {
     FaultBudget failing = new FaultBudget(configurations, Thresholds::u);
     FaultBudget lying = new FaultBudget(configurations, Thresholds::r);
     int size = configurations.stream().mapToInt(Cluster::size).max().orElseThrow();
-    for (int replica : dice.shuffled(size)) {
-      if (!failing.allows(replica) || dice.chance(0.1)) {
+    for (int replica : random.shuffled(size)) {
+      if (!failing.allows(replica) || random.chance(0.1)) {
         continue;
       }
-      failing.take(replica);
+      failing.charge(replica);
       Peer peer = new Peer(side, replica);
-      if (lying.allows(replica) && dice.chance(0.8)) {
-        lying.take(replica);
+      if (lying.allows(replica) && random.chance(0.8)) {
+        lying.charge(replica);
         faults.add(lie(peer));
       } else {
-        faults.add(gone(peer, fromTheStart, configurations.size() > 1));
+        faults.add(permanentFailure(peer, fromTheStart, configurations.size() > 1));
       }
     }
   }
@@ -72,42 +72,44 @@ final class FaultGenerator {
   /** Crashes of replicas that come back, one by one or all at once. */
   void restarts(Side side, Cluster cluster) {
     long together = time();
-    boolean atOnce = dice.chance(0.3);
-    for (int i = dice.between(1, 2 * cluster.size()); i > 0; i--) {
+    boolean atOnce = random.chance(0.3);
+    for (int i = random.between(1, 2 * cluster.size()); i > 0; i--) {
       Peer peer = any(side, cluster);
       long at = atOnce ? together : time();
       long back =
-          Math.min(healAtNanos, at + dice.between(SeededRandom.MILLIS, 400 * SeededRandom.MILLIS));
-      faults.add(new Fault.Crash(peer, at, back, dice.chance(0.7)));
+          Math.min(
+              healAtNanos, at + random.between(SeededRandom.MILLIS, 400 * SeededRandom.MILLIS));
+      faults.add(new Fault.Crash(peer, at, back, random.chance(0.7)));
     }
   }
 
   /** Some of the receivers that lie do so by taking back what they have acknowledged. */
-  List<Fault> takingBack(List<Fault> drawn) {
-    return drawn.stream()
+  List<Fault> withRepeatedRollbacks(List<Fault> generated) {
+    return generated.stream()
         .map(
             fault ->
-                fault instanceof Fault.LyingReceiver liar && dice.chance(0.25)
-                    ? new Fault.LyingReceiver(liar.peer(), ReceiverLie.ROLL_BACK)
+                fault instanceof Fault.LyingReceiver byzantine && random.chance(0.25)
+                    ? new Fault.LyingReceiver(byzantine.peer(), ReceiverLie.ROLL_BACK)
                     : fault)
         .toList();
   }
 
   /** Most of those who lie, but not in acknowledgments, forge entries. */
-  List<Fault> forging(List<Fault> drawn) {
-    return drawn.stream().map(fault -> dice.chance(0.8) ? forging(fault) : fault).toList();
+  List<Fault> forging(List<Fault> generated) {
+    return generated.stream().map(fault -> random.chance(0.8) ? forging(fault) : fault).toList();
   }
 
   /** Half of the senders vouch for what they forge. */
   private Fault forging(Fault fault) {
-    if (fault instanceof Fault.LyingSender liar && liar.lieOf().kind() == BehaviorKind.OMISSIONS) {
-      SenderLie any = dice.one(senderLies(List.of(BehaviorKind.FORGERIES)));
-      SenderLie vouched = dice.one(SenderLie.WRONG_PAYLOAD, SenderLie.OTHER_LOG);
-      return new Fault.LyingSender(liar.peer(), dice.chance(0.5) ? any : vouched);
+    if (fault instanceof Fault.LyingSender byzantine
+        && byzantine.lieOf().kind() == BehaviorKind.OMISSIONS) {
+      SenderLie any = random.oneOf(senderLies(List.of(BehaviorKind.FORGERIES)));
+      SenderLie vouched = random.oneOf(SenderLie.WRONG_PAYLOAD, SenderLie.OTHER_LOG);
+      return new Fault.LyingSender(byzantine.peer(), random.chance(0.5) ? any : vouched);
     }
-    if (fault instanceof Fault.LyingReceiver liar
-        && liar.lieOf().kind() == BehaviorKind.OMISSIONS) {
-      return new Fault.LyingReceiver(liar.peer(), lie(BehaviorKind.FORGERIES));
+    if (fault instanceof Fault.LyingReceiver byzantine
+        && byzantine.lieOf().kind() == BehaviorKind.OMISSIONS) {
+      return new Fault.LyingReceiver(byzantine.peer(), lie(BehaviorKind.FORGERIES));
     }
     return fault;
   }
@@ -118,44 +120,46 @@ final class FaultGenerator {
 
   /** Receivers, one, several or all of them, come back with less than they have acknowledged. */
   void rollbacks(Cluster receivers) {
-    int victims = dice.one(1, dice.between(1, receivers.size()), receivers.size());
-    boolean atOnce = dice.chance(0.5);
+    int victims = random.oneOf(1, random.between(1, receivers.size()), receivers.size());
+    boolean atOnce = random.chance(0.5);
     long together = time();
-    for (int replica : dice.shuffled(receivers.size()).subList(0, victims)) {
+    for (int replica : random.shuffled(receivers.size()).subList(0, victims)) {
       long at = atOnce ? together : time();
       long back =
-          Math.min(healAtNanos, at + dice.between(SeededRandom.MILLIS, 400 * SeededRandom.MILLIS));
-      int kept = dice.chance(0.3) ? 0 : dice.between(0, 99);
+          Math.min(
+              healAtNanos, at + random.between(SeededRandom.MILLIS, 400 * SeededRandom.MILLIS));
+      int kept = random.chance(0.3) ? 0 : random.between(0, 99);
       faults.add(new Fault.Rollback(Peer.receiver(replica), at, back, kept));
     }
   }
 
   /** Pauses, clocks that jump, slow processors. */
-  void hiccups(Side side, Cluster cluster) {
-    for (int i = dice.between(0, cluster.size()); i > 0; i--) {
+  void slowdowns(Side side, Cluster cluster) {
+    for (int i = random.between(0, cluster.size()); i > 0; i--) {
       Peer peer = any(side, cluster);
-      long length = dice.between(SeededRandom.MILLIS, 300 * SeededRandom.MILLIS);
-      switch (dice.between(0, 2)) {
+      long length = random.between(SeededRandom.MILLIS, 300 * SeededRandom.MILLIS);
+      switch (random.between(0, 2)) {
         case 0 -> faults.add(new Fault.Pause(peer, time(), length));
         case 1 -> faults.add(new Fault.ClockJump(peer, time(), 10 * length));
-        default -> faults.add(new Fault.SlowNode(peer, time(), dice.between(2, 50)));
+        default -> faults.add(new Fault.SlowNode(peer, time(), random.between(2, 50)));
       }
     }
   }
 
   /** Replicas, alone or together, that are cut off for a while. */
   void partitions(Cluster senders, Cluster receivers) {
-    for (int i = dice.between(0, 4); i > 0; i--) {
+    for (int i = random.between(0, 4); i > 0; i--) {
       List<Peer> island = new ArrayList<>();
       for (Peer peer : all(senders, receivers)) {
-        if (dice.chance(0.3)) {
+        if (random.chance(0.3)) {
           island.add(peer);
         }
       }
       long at = time();
       long until =
-          Math.min(healAtNanos, at + dice.between(SeededRandom.MILLIS, 500 * SeededRandom.MILLIS));
-      int ways = dice.between(0, 2);
+          Math.min(
+              healAtNanos, at + random.between(SeededRandom.MILLIS, 500 * SeededRandom.MILLIS));
+      int ways = random.between(0, 2);
       faults.add(new Fault.Partition(island, at, until, ways != 1, ways != 2));
     }
   }
@@ -163,28 +167,29 @@ final class FaultGenerator {
   /**
    * Changes of both clusters, one after the other; replicas learn of them one by one.
    *
-   * @param least how many replicas a cluster keeps at least
+   * @param minReplicas how many replicas a cluster keeps at least
    * @return all configurations, the first included
    */
-  List<Link> reconfigurations(Link link, int least) {
+  List<Link> reconfigurations(Link link, int minReplicas) {
     List<Link> links = new ArrayList<>(List.of(link));
-    ClusterGenerator clusters = new ClusterGenerator(dice);
+    ClusterGenerator clusters = new ClusterGenerator(random);
     Link last = link;
-    int changes = dice.between(1, 3);
+    int changes = random.between(1, 3);
     for (int i = 0; i < changes; i++) {
       long slot = healAtNanos / changes;
-      long at = i * slot + dice.between(0, slot / 2);
-      Cluster sending = clusters.successor(last.sending(), least);
-      last = new Link(link.id(), sending, clusters.successor(last.receiving(), least));
+      long at = i * slot + random.between(0, slot / 2);
+      Cluster sending = clusters.successor(last.sending(), minReplicas);
+      last = new Link(link.id(), sending, clusters.successor(last.receiving(), minReplicas));
       links.add(last);
-      faults.add(new Fault.Reconfiguration(at, dice.between(0, slot / 2 - 1), last));
+      faults.add(new Fault.Reconfiguration(at, random.between(0, slot / 2 - 1), last));
     }
     return links;
   }
 
-  private Fault gone(Peer peer, boolean fromTheStart, boolean changes) {
-    if (dice.chance(0.2)) {
-      return new Fault.StaleConfig(peer, changes ? dice.one(-1L, 0L, 1L) : dice.one(-1L, 1L));
+  private Fault permanentFailure(Peer peer, boolean fromTheStart, boolean changes) {
+    if (random.chance(0.2)) {
+      return new Fault.StaleConfig(
+          peer, changes ? random.oneOf(-1L, 0L, 1L) : random.oneOf(-1L, 1L));
     }
     long at = fromTheStart ? 0 : time();
     return new Fault.Crash(peer, at, Fault.NEVER, true);
@@ -192,17 +197,17 @@ final class FaultGenerator {
 
   private Fault lie(Peer peer) {
     if (peer.side() == Side.RECEIVING) {
-      BehaviorKind kind = dice.one(usable());
+      BehaviorKind kind = random.oneOf(usableKinds());
       return new Fault.LyingReceiver(peer, lie(kind));
     }
-    return new Fault.LyingSender(peer, dice.one(senderLies(usable())));
+    return new Fault.LyingSender(peer, random.oneOf(senderLies(usableKinds())));
   }
 
   private ReceiverLie lie(BehaviorKind kind) {
-    return dice.one(Arrays.stream(ReceiverLie.values()).filter(l -> l.kind() == kind).toList());
+    return random.oneOf(Arrays.stream(ReceiverLie.values()).filter(l -> l.kind() == kind).toList());
   }
 
-  private List<BehaviorKind> usable() {
+  private List<BehaviorKind> usableKinds() {
     return Stream.of(BehaviorKind.values())
         .filter(
             kind ->
@@ -219,10 +224,10 @@ final class FaultGenerator {
   }
 
   private Peer any(Side side, Cluster cluster) {
-    return new Peer(side, dice.between(0, cluster.size() - 1));
+    return new Peer(side, random.between(0, cluster.size() - 1));
   }
 
   private long time() {
-    return dice.between(0, healAtNanos - 1);
+    return random.between(0, healAtNanos - 1);
   }
 }

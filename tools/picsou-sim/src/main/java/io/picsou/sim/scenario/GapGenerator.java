@@ -13,32 +13,34 @@ import java.util.List;
  * sender, and old entries that are gone. And receivers that come too late for them.
  */
 final class GapGenerator {
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final Workload workload;
   private final long healAtNanos;
   private final List<Fault> faults = new ArrayList<>();
 
-  GapGenerator(SeededRandom dice, Workload workload, long healAtNanos) {
-    this.dice = dice;
+  GapGenerator(SeededRandom random, Workload workload, long healAtNanos) {
+    this.random = random;
     this.workload = workload;
     this.healAtNanos = healAtNanos;
   }
 
   List<Fault> faults(Cluster senders, Cluster receivers) {
-    long common = dice.chance(0.5) ? start() : 0;
-    boolean expires = dice.chance(0.6);
+    long common = random.chance(0.5) ? start() : 0;
+    boolean expires = random.chance(0.6);
     for (int id = 0; id < senders.size(); id++) {
       Peer peer = Peer.sender(id);
       gap(peer, common);
-      gap(peer, dice.chance(0.3) ? start() : 0);
-      if (expires && dice.chance(0.9)) {
-        long at = dice.between(0, healAtNanos - 1);
-        faults.add(new Fault.Expiry(peer, at, dice.between(1, rounds() * workload.round())));
+      gap(peer, random.chance(0.3) ? start() : 0);
+      if (expires && random.chance(0.9)) {
+        long at = random.between(0, healAtNanos - 1);
+        faults.add(
+            new Fault.Expiry(
+                peer, at, random.between(1, snapshots() * workload.snapshotInterval())));
       }
     }
     for (int id = 0; id < receivers.size(); id++) {
-      if (dice.chance(0.3)) {
-        long back = dice.between(MILLIS, healAtNanos);
+      if (random.chance(0.3)) {
+        long back = random.between(MILLIS, healAtNanos);
         faults.add(new Fault.Crash(Peer.receiver(id), 0, back, true));
       }
     }
@@ -46,30 +48,30 @@ final class GapGenerator {
   }
 
   /** Some of the senders that lie do so about what is gone. */
-  List<Fault> lying(List<Fault> drawn) {
-    return drawn.stream()
+  List<Fault> withFalseGapReports(List<Fault> generated) {
+    return generated.stream()
         .map(
             fault ->
-                fault instanceof Fault.LyingSender liar && dice.chance(0.6)
+                fault instanceof Fault.LyingSender byzantine && random.chance(0.6)
                     ? new Fault.LyingSender(
-                        liar.peer(), dice.one(SenderLie.FALSE_GAPS, SenderLie.NO_GAPS))
+                        byzantine.peer(), random.oneOf(SenderLie.FALSE_GAPS, SenderLie.NO_GAPS))
                     : fault)
         .toList();
   }
 
   private void gap(Peer peer, long start) {
     if (start > 1) {
-      long longest = Math.min(start - 1, 2L * workload.round());
-      faults.add(new Fault.Gap(peer, start - dice.between(1, longest), start - 1));
+      long longest = Math.min(start - 1, 2L * workload.snapshotInterval());
+      faults.add(new Fault.Gap(peer, start - random.between(1, longest), start - 1));
     }
   }
 
   /** Where some snapshot starts. */
   private long start() {
-    return 1 + (long) dice.between(1, rounds()) * workload.round();
+    return 1 + (long) random.between(1, snapshots()) * workload.snapshotInterval();
   }
 
-  private int rounds() {
-    return (workload.entries() - 1) / workload.round();
+  private int snapshots() {
+    return (workload.entries() - 1) / workload.snapshotInterval();
   }
 }

@@ -75,13 +75,13 @@ public record Scenario(
     for (int i = 0; i < size(side); i++) {
       Peer peer = new Peer(side, i);
       if (!correct(peer)) {
-        failing.take(i);
+        failing.charge(i);
       }
       if (lies(peer)) {
-        lying.take(i);
+        lying.charge(i);
       }
     }
-    return failing.kept() && lying.kept();
+    return failing.isWithinLimits() && lying.isWithinLimits();
   }
 
   /** The same with other faults. */
@@ -119,7 +119,7 @@ public record Scenario(
         + "\n  "
         + setup.network()
         + "\n  "
-        + setup.habits()
+        + setup.nodeOptions()
         + "\n  "
         + workload
         + faults.stream().map(fault -> "\n  " + fault).collect(Collectors.joining());

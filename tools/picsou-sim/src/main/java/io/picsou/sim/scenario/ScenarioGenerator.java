@@ -51,31 +51,31 @@ public final class ScenarioGenerator {
   private static final long FORGERY_SEEDS = 4_000_000_000L;
 
   /** From so many replicas on a cluster of equal stakes tolerates a liar. */
-  private static final int TOLERANT = 4;
+  private static final int MIN_BYZANTINE_CLUSTER = 4;
 
   private final long seed;
-  private final SeededRandom dice;
-  private final SeededRandom gapDice;
+  private final SeededRandom random;
+  private final SeededRandom gapRandom;
   private final Profile profile;
   private final Strategy strategy;
   private final boolean proofs;
 
   private ScenarioGenerator(long seed, List<Strategy> strategies, List<Profile> profiles) {
     this.seed = seed;
-    this.dice = new SeededRandom(seed);
-    this.gapDice = new SeededRandom(seed + GAP_SEEDS);
+    this.random = new SeededRandom(seed);
+    this.gapRandom = new SeededRandom(seed + GAP_SEEDS);
     List<Profile> others = profiles.stream().filter(each -> each != Profile.GAPS).toList();
-    Profile drawn = others.isEmpty() ? Profile.RESTARTS : dice.one(others);
-    boolean picsou = strategies.contains(Strategy.PICSOU) && dice.chance(PICSOU_SHARE);
-    this.strategy = picsou ? Strategy.PICSOU : dice.one(strategies);
+    Profile chosen = others.isEmpty() ? Profile.RESTARTS : random.oneOf(others);
+    boolean picsou = strategies.contains(Strategy.PICSOU) && random.chance(PICSOU_SHARE);
+    this.strategy = picsou ? Strategy.PICSOU : random.oneOf(strategies);
     boolean gaps =
         picsou()
             && profiles.contains(Profile.GAPS)
-            && (others.isEmpty() || gapDice.chance(GAPS_SHARE));
+            && (others.isEmpty() || gapRandom.chance(GAPS_SHARE));
     // The rivals are opened anew instead of changing while they run, which is a restart.
-    boolean restarts = drawn == Profile.EPOCHS && !picsou();
-    this.profile = gaps ? Profile.GAPS : restarts ? Profile.RESTARTS : drawn;
-    this.proofs = dice.chance(PROOFS_SHARE);
+    boolean restarts = chosen == Profile.EPOCHS && !picsou();
+    this.profile = gaps ? Profile.GAPS : restarts ? Profile.RESTARTS : chosen;
+    this.proofs = random.chance(PROOFS_SHARE);
   }
 
   /**
@@ -84,23 +84,23 @@ public final class ScenarioGenerator {
    * @param strategies those to choose from
    * @param profiles those to choose from
    */
-  public static Scenario draw(long seed, List<Strategy> strategies, List<Profile> profiles) {
+  public static Scenario generate(long seed, List<Strategy> strategies, List<Profile> profiles) {
     return new ScenarioGenerator(seed, strategies, profiles).scenario();
   }
 
   private Scenario scenario() {
-    ClusterGenerator clusters = new ClusterGenerator(dice);
+    ClusterGenerator clusters = new ClusterGenerator(random);
     int senders = clusters.size();
-    int receivers = dice.chance(0.4) ? senders : clusters.size();
+    int receivers = random.chance(0.4) ? senders : clusters.size();
     Link link = new Link("link", clusters.cluster("A", senders), clusters.cluster("B", receivers));
-    long healAt = dice.between(100, 1_000) * MILLIS;
-    boolean large = dice.chance(0.1);
+    long healAt = random.between(100, 1_000) * MILLIS;
+    boolean large = random.chance(0.1);
     LinkOptions options = options(large);
     Workload workload = workload(options, healAt, senders + receivers, large);
     int most = Math.max(senders, receivers);
     Rates rates = exact() ? exactRates(options, workload, most) : rates(large);
     Setup setup =
-        new Setup(strategy, link, options, network(options, rates), habits(options), proofs);
+        new Setup(strategy, link, options, network(options, rates), nodeOptions(options), proofs);
     List<Fault> faults = withGaps(faults(link, healAt), link, workload, healAt);
     if (picsou()) {
       faults =
@@ -115,104 +115,108 @@ public final class ScenarioGenerator {
   }
 
   private LinkOptions options(boolean large) {
-    int phi = dice.one(0, 1, 7, 63, 64, 65, 256, 256, 1024, 4096);
-    long window = large ? 1L << dice.between(16, 20) : 1L << dice.between(11, 17);
+    int phi = random.oneOf(0, 1, 7, 63, 64, 65, 256, 256, 1024, 4096);
+    long window = large ? 1L << random.between(16, 20) : 1L << random.between(11, 17);
     window = exact() ? 1 << 22 : proofs ? Math.max(window, 1 << 16) : window;
-    Duration minWindow = Duration.ofMillis(dice.between(10, 40));
+    Duration minWindow = Duration.ofMillis(random.between(10, 40));
     return new LinkOptions(
-        dice.one(1, 1, 2, 3, 4, 4, 8, 16),
-        dice.one(256, 4 << 10, 64 << 10),
+        random.oneOf(1, 1, 2, 3, 4, 4, 8, 16),
+        random.oneOf(256, 4 << 10, 64 << 10),
         phi,
         acks(),
         window,
-        window * dice.between(2, 4),
-        exact() || dice.chance(0.3) ? 1 << 22 : window / dice.one(1, 2, 8),
-        Duration.ofNanos(dice.between(500 * MICROS, 4 * MILLIS)),
+        window * random.between(2, 4),
+        exact() || random.chance(0.3) ? 1 << 22 : window / random.oneOf(1, 2, 8),
+        Duration.ofNanos(random.between(500 * MICROS, 4 * MILLIS)),
         minWindow,
-        minWindow.multipliedBy(dice.between(20, 60)));
+        minWindow.multipliedBy(random.between(20, 60)));
   }
 
   /** From memory only where no receiver ever forgets more than u allows. */
   private LinkOptions.Acks acks() {
-    return crashes() || dice.chance(0.8) ? LinkOptions.Acks.DURABLE : LinkOptions.Acks.MEMORY;
+    return crashes() || random.chance(0.8) ? LinkOptions.Acks.DURABLE : LinkOptions.Acks.MEMORY;
   }
 
   private Workload workload(LinkOptions options, long healAt, int replicas, boolean large) {
     boolean lossless = profile == Profile.CALM || profile == Profile.ACK_LIARS;
     int most = options.phi() < 8 && !lossless ? 200 : replicas > 16 ? 500 : 1_200;
     most = proofs ? 200 : most;
-    int entries = large ? dice.between(10, 60) : dice.between(40, most);
-    int bursts = dice.chance(0.3) ? 100 : dice.between(1, 8);
+    int entries = large ? random.between(10, 60) : random.between(40, most);
+    int bursts = random.chance(0.3) ? 100 : random.between(1, 8);
     List<Workload.Burst> list = new ArrayList<>();
     for (int i = 0; i < bursts; i++) {
       list.add(new Workload.Burst(i * healAt / bursts, 1 + entries / bursts));
     }
-    int maxBytes = large ? 30_000 : dice.between(0, 200);
-    int round = profile == Profile.GAPS ? gapDice.between(2, Math.max(2, entries / 3)) : 0;
-    return new Workload(list, large ? 100 : 0, maxBytes, round);
+    int maxBytes = large ? 30_000 : random.between(0, 200);
+    int snapshotInterval =
+        profile == Profile.GAPS ? gapRandom.between(2, Math.max(2, entries / 3)) : 0;
+    return new Workload(list, large ? 100 : 0, maxBytes, snapshotInterval);
   }
 
   private NetworkOptions network(LinkOptions options, Rates rates) {
     long minWindow = options.minReorderWindow().toNanos();
     boolean lossy = profile == Profile.NETWORK || profile == Profile.STORM;
-    lossy |= profile == Profile.EPOCHS && dice.chance(0.5);
+    lossy |= profile == Profile.EPOCHS && random.chance(0.5);
     return new NetworkOptions(
         rates,
         new Delays(
-            dice.between(50 * MICROS, MILLIS),
-            dice.between(100 * MICROS, 40 * MILLIS),
-            dice.between(0, exact() ? minWindow / 4 : minWindow),
-            dice.chance(0.7)),
+            random.between(50 * MICROS, MILLIS),
+            random.between(100 * MICROS, 40 * MILLIS),
+            random.between(0, exact() ? minWindow / 4 : minWindow),
+            random.chance(0.7)),
         lossy
-            ? new Chances(dice.between(0, 30) / 100.0, dice.between(0, 10) / 100.0)
+            ? new Chances(random.between(0, 30) / 100.0, random.between(0, 10) / 100.0)
             : Chances.FAIR,
-        new Cpu(dice.between(0, 3) * MICROS, dice.between(0, 2)));
+        new Cpu(random.between(0, 3) * MICROS, random.between(0, 2)));
   }
 
   private Rates rates(boolean large) {
     long slow = large ? 100_000_000L : 10_000_000L;
     return new Rates(
-        dice.one(0L, 0L, slow, slow, 1_000_000_000L),
-        dice.one(0L, 0L, 0L, 5_000_000L, 200_000_000L),
-        1L << dice.between(12, 20));
+        random.oneOf(0L, 0L, slow, slow, 1_000_000_000L),
+        random.oneOf(0L, 0L, 0L, 5_000_000L, 200_000_000L),
+        1L << random.between(12, 20));
   }
 
   /** Where counts are exact, queues must not grow longer than reordering windows. */
   private Rates exactRates(LinkOptions options, Workload workload, int mostReplicas) {
-    long nic = MinimumBandwidth.leastBits(workload, options, mostReplicas);
-    long pair = MinimumBandwidth.leastBits(workload, options, 1);
-    return new Rates(dice.one(0L, nic, 2 * nic), dice.one(0L, pair, 2 * pair), 1 << 24);
+    long nic = MinimumBandwidth.bitsPerSecond(workload, options, mostReplicas);
+    long pair = MinimumBandwidth.bitsPerSecond(workload, options, 1);
+    return new Rates(random.oneOf(0L, nic, 2 * nic), random.oneOf(0L, pair, 2 * pair), 1 << 24);
   }
 
-  private NodeContext.Options habits(LinkOptions options) {
+  private NodeContext.Options nodeOptions(LinkOptions options) {
     return new NodeContext.Options(
-        dice.between(MICROS, options.minReorderWindow().toNanos() / (exact() ? 4 : 2)),
-        dice.between(100 * MICROS, 20 * MILLIS),
-        dice.between(MILLIS, 100 * MILLIS),
-        dice.between(20, 2_000),
-        dice.between(1, 64),
-        dice.between(1, 10_000));
+        random.between(MICROS, options.minReorderWindow().toNanos() / (exact() ? 4 : 2)),
+        random.between(100 * MICROS, 20 * MILLIS),
+        random.between(MILLIS, 100 * MILLIS),
+        random.between(20, 2_000),
+        random.between(1, 64),
+        random.between(1, 10_000));
   }
 
   private List<Fault> faults(Link link, long healAt) {
-    FaultGenerator draw = new FaultGenerator(dice, healAt, proofs);
+    FaultGenerator generator = new FaultGenerator(random, healAt, proofs);
     boolean storm = profile == Profile.STORM;
     boolean epochs = profile == Profile.EPOCHS;
     boolean failing = profile == Profile.DEAD || storm;
-    failing |= (epochs || profile == Profile.GAPS) && dice.chance(FAILING_SHARE);
-    boolean changing = epochs || (storm && picsou() && dice.chance(CHANGING_SHARE));
+    failing |= (epochs || profile == Profile.GAPS) && random.chance(FAILING_SHARE);
+    boolean changing = epochs || (storm && picsou() && random.chance(CHANGING_SHARE));
     List<Link> links =
-        changing ? draw.reconfigurations(link, failing ? TOLERANT : 1) : List.of(link);
+        changing
+            ? generator.reconfigurations(link, failing ? MIN_BYZANTINE_CLUSTER : 1)
+            : List.of(link);
     if (profile == Profile.ACK_LIARS) {
-      draw.ackLiars(link.receiving());
+      generator.byzantineAcks(link.receiving());
     }
     if (failing) {
       boolean fromTheStart = profile == Profile.DEAD;
-      draw.permanent(Side.SENDING, links.stream().map(Link::sending).toList(), fromTheStart);
-      draw.permanent(Side.RECEIVING, links.stream().map(Link::receiving).toList(), fromTheStart);
+      generator.permanent(Side.SENDING, links.stream().map(Link::sending).toList(), fromTheStart);
+      generator.permanent(
+          Side.RECEIVING, links.stream().map(Link::receiving).toList(), fromTheStart);
     }
-    passing(draw, link);
-    return withRollbacks(draw.faults(), link, healAt);
+    addTransientFaults(generator, link);
+    return withRollbacks(generator.faults(), link, healAt);
   }
 
   /** Drawn last and from dice of their own, so that all else is as it would be without them. */
@@ -221,18 +225,20 @@ public final class ScenarioGenerator {
     if (!crashes() || !own.chance(ROLLBACK_SHARE)) {
       return others;
     }
-    FaultGenerator draw = new FaultGenerator(own, healAt, proofs);
-    draw.rollbacks(link.receiving());
-    return Stream.concat(draw.takingBack(others).stream(), draw.faults().stream()).toList();
+    FaultGenerator generator = new FaultGenerator(own, healAt, proofs);
+    generator.rollbacks(link.receiving());
+    return Stream.concat(
+            generator.withRepeatedRollbacks(others).stream(), generator.faults().stream())
+        .toList();
   }
 
   private List<Fault> withGaps(List<Fault> others, Link link, Workload workload, long healAt) {
     if (profile != Profile.GAPS) {
       return others;
     }
-    GapGenerator draw = new GapGenerator(gapDice, workload, healAt);
-    List<Fault> gaps = draw.faults(link.sending(), link.receiving());
-    return Stream.concat(draw.lying(others).stream(), gaps.stream()).toList();
+    GapGenerator generator = new GapGenerator(gapRandom, workload, healAt);
+    List<Fault> gaps = generator.faults(link.sending(), link.receiving());
+    return Stream.concat(generator.withFalseGapReports(others).stream(), gaps.stream()).toList();
   }
 
   private boolean crashes() {
@@ -243,16 +249,16 @@ public final class ScenarioGenerator {
   }
 
   /** What goes wrong for a while. */
-  private void passing(FaultGenerator draw, Link link) {
+  private void addTransientFaults(FaultGenerator generator, Link link) {
     boolean storm = profile == Profile.STORM;
     if (crashes()) {
-      draw.restarts(Side.SENDING, link.sending());
-      draw.restarts(Side.RECEIVING, link.receiving());
+      generator.restarts(Side.SENDING, link.sending());
+      generator.restarts(Side.RECEIVING, link.receiving());
     }
     if (profile == Profile.NETWORK || storm) {
-      draw.hiccups(Side.SENDING, link.sending());
-      draw.hiccups(Side.RECEIVING, link.receiving());
-      draw.partitions(link.sending(), link.receiving());
+      generator.slowdowns(Side.SENDING, link.sending());
+      generator.slowdowns(Side.RECEIVING, link.receiving());
+      generator.partitions(link.sending(), link.receiving());
     }
   }
 

@@ -30,11 +30,11 @@ final class SeededRandom {
   }
 
   @SafeVarargs
-  final <T> T one(T... of) {
+  final <T> T oneOf(T... of) {
     return of[random.nextInt(of.length)];
   }
 
-  <T> T one(List<T> of) {
+  <T> T oneOf(List<T> of) {
     return of.get(random.nextInt(of.size()));
   }
 

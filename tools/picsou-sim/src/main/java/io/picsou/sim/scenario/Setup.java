@@ -21,15 +21,15 @@ public record Setup(
     Link link,
     LinkOptions options,
     NetworkOptions network,
-    NodeContext.Options habits,
+    NodeContext.Options nodeOptions,
     boolean proofs) {
   /** The same between other clusters. */
   public Setup with(Link other) {
-    return new Setup(strategy, other, options, network, habits, proofs);
+    return new Setup(strategy, other, options, network, nodeOptions, proofs);
   }
 
   /** The same over another network. */
   public Setup with(NetworkOptions other) {
-    return new Setup(strategy, link, options, other, habits, proofs);
+    return new Setup(strategy, link, options, other, nodeOptions, proofs);
   }
 }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param maxBytes the longest payload
  * @param round behind every so many entries a snapshot starts; 0 for never
  */
-public record Workload(List<Burst> bursts, int minBytes, int maxBytes, int round) {
+public record Workload(List<Burst> bursts, int minBytes, int maxBytes, int snapshotInterval) {
   /** Entries committed at one moment. */
   public record Burst(long atNanos, int entries) {}
 
@@ -25,7 +25,7 @@ public record Workload(List<Burst> bursts, int minBytes, int maxBytes, int round
 
   /** The same with other bursts. */
   public Workload with(List<Burst> other) {
-    return new Workload(other, minBytes, maxBytes, round);
+    return new Workload(other, minBytes, maxBytes, snapshotInterval);
   }
 
   /** The number of entries. */

@@ -77,7 +77,7 @@ class ExperimentRunTest {
   }
 
   @Test
-  void rivalsAreAsFastAsTheirCopiesLeaveRoomFor() throws Exception {
+  void baselinesAreLimitedByTheirCopies() throws Exception {
     assertThat(rate(Strategy.OST)).isCloseTo(REPLICAS * NIC_RATE, within(4.0));
     assertThat(rate(Strategy.ATA)).isCloseTo(NIC_RATE / REPLICAS, within(1.0));
     for (Strategy strategy : List.of(Strategy.LL, Strategy.OTU)) { // forwarders send n - 1 copies
@@ -107,7 +107,7 @@ class ExperimentRunTest {
   }
 
   @Test
-  void theSameExperimentHasTheSameFigures() throws Exception {
+  void theSameExperimentHasTheSameResults() throws Exception {
     Experiment experiment = onSlowCards(Strategy.PICSOU, Fault.CRASHED);
     assertThat(run(experiment)).isEqualTo(run(experiment));
   }
@@ -121,7 +121,7 @@ class ExperimentRunTest {
   }
 
   @Test
-  void liarsDoNotStopPicsou() throws Exception {
+  void byzantineReceiversDoNotStopPicsou() throws Exception {
     for (Fault lie : List.of(Fault.ACK_INF, Fault.ACK_ZERO, Fault.ACK_DELAY)) {
       assertThat(run(onSlowCards(Strategy.PICSOU, lie)).entriesPerSecond())
           .as(lie.name())
@@ -130,19 +130,19 @@ class ExperimentRunTest {
   }
 
   /** As machines do that compile: any receiver, up to a second, once or twice a second. */
-  private static void hold(ExperimentRun run, Random random, double untilSeconds) {
+  private static void stallRandomly(ExperimentRun run, Random random, double untilSeconds) {
     for (double at = 1; at < untilSeconds; at += 0.2 + random.nextDouble()) {
       double length = random.nextDouble();
       int receiver = random.nextInt(REPLICAS);
-      run.standStill(receiver, (long) (at * 1e9), (long) ((at + length) * 1e9));
+      run.stall(receiver, (long) (at * 1e9), (long) ((at + length) * 1e9));
     }
   }
 
   @Test
-  void whoWasHeldUpComesBackThoughEveryCardIsFull() throws Exception {
-    LinkOptions shortTurns = withTurns(128 << 10); // which these seeds were found with
+  void stalledReceiversCatchUpOnASaturatedNetwork() throws Exception {
+    LinkOptions shortStripes = withStripes(128 << 10); // which these seeds were found with
     for (long seed : new long[] {1_003, 1_005, 1_025}) {
-      assertComesBack(shortTurns, seed);
+      assertComesBack(shortStripes, seed);
     }
     for (long seed : new long[] {1_003, 1_025}) {
       assertComesBack(LinkOptions.defaults(), seed);
@@ -151,15 +151,15 @@ class ExperimentRunTest {
 
   private static void assertComesBack(LinkOptions options, long seed) throws Exception {
     ExperimentRun run = slowWithoutLiars(options, 10_000, 10);
-    hold(run, new Random(seed), 20);
+    stallRandomly(run, new Random(seed), 20);
     Figures figures = run.run(done -> {});
     assertThat(figures.entriesPerSecond()).as("seed " + seed).isGreaterThan(HELD_UP * 1_250);
   }
 
   @Test
-  void whoStoodStillForLongComesBackToo() throws Exception {
+  void aReceiverCatchesUpAfterALongStall() throws Exception {
     ExperimentRun run = slowWithoutLiars(10_000, 10);
-    run.standStill(1, 6_000_000_000L, 12_500_000_000L);
+    run.stall(1, 6_000_000_000L, 12_500_000_000L);
     Figures figures = run.run(done -> {});
     assertThat(figures.entriesPerSecond()).isGreaterThan(HELD_UP * 1_250);
     assertThat(figures.traffic().copies()).isLessThan(1.05);
@@ -167,9 +167,9 @@ class ExperimentRunTest {
 
   /** With one that acknowledges everything, the quickest receiver makes QUACKs by itself. */
   @Test
-  void whoStoodStillBesideALiarComesBackToo() throws Exception {
+  void aStalledReceiverCatchesUpDespiteAByzantineOne() throws Exception {
     ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.PICSOU, Fault.ACK_INF), 20, 10);
-    run.standStill(1, 6_000_000_000L, 8_000_000_000L);
+    run.stall(1, 6_000_000_000L, 8_000_000_000L);
     Figures figures = run.run(done -> {});
     assertThat(figures.entriesPerSecond()).isGreaterThan(0.95 * NIC_RATE);
     assertThat(figures.traffic().copies()).isLessThan(1.05);
@@ -177,11 +177,11 @@ class ExperimentRunTest {
 
   /** One sender is slower to notice losses than all others then, and never sees any. */
   @Test
-  void afterASlowStartNobodyWaitsForTheDeadEither() throws Exception {
+  void deadPathsAreDetectedAfterASlowStart() throws Exception {
     long[][] starts = {{1, 0, 1_000}, {3, 1_250, 3_250}, {3, 1_500, 3_000}};
     for (long[] start : starts) {
       ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.PICSOU, Fault.CRASHED), 8, 2);
-      run.standStill((int) start[0], start[1] * 1_000_000, start[2] * 1_000_000);
+      run.stall((int) start[0], start[1] * 1_000_000, start[2] * 1_000_000);
       assertThat(run.run(done -> {}).entriesPerSecond())
           .as("receiver %d stands still", start[0])
           .isGreaterThan(0.9 * NIC_RATE);
@@ -208,7 +208,7 @@ class ExperimentRunTest {
         new Experiment(Strategy.PICSOU, link, options, load, Fault.NONE, testbed), 30, seconds);
   }
 
-  private static LinkOptions withTurns(int bytes) {
+  private static LinkOptions withStripes(int bytes) {
     LinkOptions usual = LinkOptions.defaults();
     return new LinkOptions(
         usual.stripe(),
@@ -246,7 +246,7 @@ class ExperimentRunTest {
   }
 
   @Test
-  void aWatchCanGiveItUp() {
+  void theWatchCanCancelTheRun() {
     ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.ATA, Fault.NONE), 1, 1);
     assertThatThrownBy(
             () ->

@@ -46,7 +46,7 @@ class WireBytesTest {
   }
 
   @Test
-  void anAcknowledgmentThatRidesAlongCounts() {
+  void aPiggybackedAcknowledgmentCounts() {
     Ack ack = new Ack(0, 0, new long[] {0x5555555555555555L});
     assertThat(sizes.of(new Message.Forward(FRAME, ack)))
         .isEqualTo(sizes.of(new Message.Data(FRAME, false, 0)) + of(ack.phi()) - 16);

@@ -22,17 +22,17 @@ class OptimizationTest {
       delimiter = '|',
       textBlock =
           """
-          a window that follows the delay | a liar                 | pace.CongestionWindow | bytes         | All
-          room for runs of every sender   | crashes                | pace.CongestionWindow | offered       | Nothing
-          following others behind a loss  | crashes, ten replicas  | gc.SentLog            | shown         | Nothing
-          dead paths                      | crashes                | quack.DeadPathDetector | firstAlive    | Next
-          pauses for slow receivers       | a stall beside a liar  | quack.SlowReceiverThrottle        | pauseEndNanos | Never
-          caught liars count as faulty    | a stall beside a liar  | quack.ReceiverProgress        | catchLying    | Nothing
-          patience after needless resends | slow cards             | quack.ReorderWindows  | onNeedless    | Nothing
-          less patience after losses      | crashes, small entries | quack.ReorderWindows  | lost          | Nothing
+          a delay-based window           | false acks             | pace.CongestionWindow      | bytes                 | All
+          room for runs of every sender  | crashes                | pace.CongestionWindow      | onOffered             | Nothing
+          following others after a loss  | crashes, ten replicas  | gc.SentLog                 | setOthersSentUpTo     | Nothing
+          dead paths                     | crashes                | quack.DeadPathDetector     | firstAlive            | Next
+          pauses for slow receivers      | false acks, a stall    | quack.SlowReceiverThrottle | pauseEndNanos         | Never
+          false acks count as faults     | false acks, a stall    | quack.ReceiverProgress     | checkForImpossibleAck | Nothing
+          spurious resends widen windows | slow network           | quack.ReorderWindows       | onSpuriousResends     | Nothing
+          losses shrink windows          | crashes, small entries | quack.ReorderWindows       | onLost                | Nothing
           """)
-  void isMissed(String what, String scenario, String type, String method, String how)
-      throws Exception {
+  void throughputDropsWithoutIt(
+      String what, String scenario, String type, String method, String how) throws Exception {
     Class<?> advice =
         switch (how) {
           case "All" -> All.class;

@@ -86,7 +86,7 @@ class NetworkTest {
   }
 
   @Test
-  void whatCarriesNoEntriesGoesAheadOfWhatWaits() {
+  void controlMessagesOvertakeQueuedEntries() {
     Network network = network(10 * MBIT, NetworkOptions.UNLIMITED, 1 << 30);
 
     network.send(Peer.sender(0), to(0, LARGE));
@@ -113,7 +113,7 @@ class NetworkTest {
   }
 
   @Test
-  void aPartitionCutsTheWaysThatItIsSaidToCut() {
+  void aPartitionBlocksOnlyTheGivenDirections() {
     Network network = network(NetworkOptions.UNLIMITED, NetworkOptions.UNLIMITED, 1 << 30);
     network.block(Peer.sender(0), Peer.receiver(0), true);
 
@@ -131,7 +131,7 @@ class NetworkTest {
   }
 
   @Test
-  void aSlowProcessorTakesAMultiple() {
+  void aSlowCpuMultipliesTheProcessingTime() {
     NetworkOptions options = options(NetworkOptions.UNLIMITED, NetworkOptions.UNLIMITED, 1 << 30);
     NetworkOptions.Cpu cpu = new NetworkOptions.Cpu(MILLIS, 0);
     Network network =
@@ -162,7 +162,7 @@ class NetworkTest {
   }
 
   @Test
-  void aBatchPaysForCardsAndForTheWorkThatItIs() {
+  void aBatchCostsNetworkAndCpuTime() {
     Network network = network(10 * MBIT, NetworkOptions.UNLIMITED, 1 << 30);
 
     network.carry(
