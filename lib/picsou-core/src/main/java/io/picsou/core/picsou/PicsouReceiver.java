@@ -3,6 +3,7 @@ package io.picsou.core.picsou;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
+import io.picsou.core.half.AbstractReceiver;
 import io.picsou.core.pace.SenderActivityTracker;
 import io.picsou.core.pace.UnconfirmedClaimTimer;
 import io.picsou.core.protocol.Ack;
@@ -21,7 +22,7 @@ import java.util.List;
  * entries, forwards those from the sending cluster to its peers, delivers them in order,
  * acknowledges them, and fetches missing ones from peers.
  */
-public final class PicsouReceiver extends VouchingReceiver {
+public final class PicsouReceiver extends AbstractReceiver {
   /** The most that one fetch is answered with. */
   static final int FETCH_BYTES = 4 << 20;
 
@@ -29,6 +30,7 @@ public final class PicsouReceiver extends VouchingReceiver {
   static final int PEER_INTERVALS = 5;
 
   private final LinkOptions options;
+  private final ReceiverVouching vouching;
 
   // The next fields belong to one configuration of the link.
   private PeerRepair repair;
@@ -55,14 +57,15 @@ public final class PicsouReceiver extends VouchingReceiver {
    * @param delivered everything up to this sequence was delivered before, durably
    */
   public PicsouReceiver(Link link, int self, LinkOptions options, long delivered) {
-    super(link, self, options, delivered);
+    super(link, self, options, options.retentionBytes(), delivered);
     this.options = options;
+    this.vouching = new ReceiverVouching(self, options, store, new VouchingOutput());
     reset();
   }
 
   private void reset() {
     int senders = link.sending().size();
-    beginVouching();
+    vouching.reset(link);
     repair = new PeerRepair(link, self, options, store);
     long interval = options.ackInterval().toNanos();
     senderAcks = pacer(senders, interval, options);
@@ -82,6 +85,11 @@ public final class PicsouReceiver extends VouchingReceiver {
   }
 
   @Override
+  public void greeted(Peer peer, boolean vouches) {
+    vouching.onHandshake(peer, vouches);
+  }
+
+  @Override
   public void reconfigure(Link next, long nowNanos) {
     switchConfiguration(next);
     reset();
@@ -90,16 +98,23 @@ public final class PicsouReceiver extends VouchingReceiver {
 
   @Override
   protected boolean onMessage(Peer peer, Message message, long nowNanos) {
-    return takeVouch(peer, message)
-        || (peer.side() == Side.SENDING
-            ? onSenderMessage(peer, message, nowNanos)
-            : onPeerMessage(peer, message, nowNanos));
+    if (message instanceof Message.Vouch vouch) {
+      vouching.onVouch(peer, vouch);
+      return true;
+    }
+    if (message instanceof Message.Doubt doubt && peer.side() == Side.RECEIVING) {
+      vouching.onDoubt(peer, doubt);
+      return true;
+    }
+    return peer.side() == Side.SENDING
+        ? onSenderMessage(peer, message, nowNanos)
+        : onPeerMessage(peer, message, nowNanos);
   }
 
   private boolean onSenderMessage(Peer sender, Message message, long nowNanos) {
     if (message instanceof Message.Data data) {
       onWatermark(sender, data.quacked(), nowNanos);
-      if (isForger(sender.replica())) {
+      if (vouching.isForger(sender.replica())) {
         dropped += data.frame().count();
       } else if (isFlood(data)) {
         dropped += data.frame().count();
@@ -124,7 +139,7 @@ public final class PicsouReceiver extends VouchingReceiver {
       boolean allPeersLack = repair.allPeersLack(firstMissing, nowNanos);
       boolean ahead = repair.isAheadOfQuack(firstMissing);
       for (int id = 0; id < link.sending().size(); id++) {
-        if (id == sender.replica() || vouchesInVain(id, firstMissing)) {
+        if (id == sender.replica() || vouching.isUnconfirmedVoucher(id, firstMissing)) {
           skips.onUnavailable(id, starts[id], firstMissing, allPeersLack, ahead, nowNanos);
         }
       }
@@ -136,7 +151,7 @@ public final class PicsouReceiver extends VouchingReceiver {
 
   private void onData(Peer sender, Message.Data data, long nowNanos) {
     senderActivity.onData(sender.replica(), nowNanos);
-    List<Frame> missing = missingOf(data.frame(), sender);
+    List<Frame> missing = partsToStore(data.frame(), sender);
     countSpuriousResends(sender.replica(), data, missing.isEmpty());
     for (Frame part : missing) {
       entriesReceived += part.count();
@@ -147,6 +162,17 @@ public final class PicsouReceiver extends VouchingReceiver {
     }
     if (data.resend()) { // a known entry too: this may be a peer's only path to it
       forwardToPeers(data.frame(), true, nowNanos);
+    }
+  }
+
+  private List<Frame> partsToStore(Frame frame, Peer from) {
+    return vouching.resolveConflicts(frame, missingOf(frame), from);
+  }
+
+  private void receive(Frame part, Peer from) {
+    boolean stored = store(part, from);
+    if (stored) {
+      vouching.onStored(part);
     }
   }
 
@@ -186,7 +212,7 @@ public final class PicsouReceiver extends VouchingReceiver {
     int id = peer.replica();
     if (message instanceof Message.Forward forward) {
       repair.onPeerAck(id, forward.ack(), nowNanos);
-      List<Frame> missing = missingOf(forward.frame(), peer);
+      List<Frame> missing = partsToStore(forward.frame(), peer);
       if (missing.isEmpty()) {
         repair.onDuplicate(forward.frame().first(), forward.frame().last(), nowNanos);
       }
@@ -284,6 +310,23 @@ public final class PicsouReceiver extends VouchingReceiver {
             senderAcks.deadlineNanos(nowNanos, missing), peerAcks.deadlineNanos(nowNanos, missing));
     long others =
         Math.min(repair.deadlineNanos(nowNanos), skips.deadlineNanos(store.held() + 1, nowNanos));
-    return Math.min(askForVouches(nowNanos), Math.min(acks, others));
+    return Math.min(vouching.tick(nowNanos), Math.min(acks, others));
+  }
+
+  private final class VouchingOutput implements ReceiverVouching.Output {
+    @Override
+    public void send(Peer peer, Message message) {
+      transmit(peer, message);
+    }
+
+    @Override
+    public void report(Peer peer, Evidence.Rule rule, long sequence) {
+      recordEvidence(peer, rule, sequence);
+    }
+
+    @Override
+    public void onStoreChanged() {
+      onStateChanged();
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.gc.LogGaps;
 import io.picsou.core.gc.SentLog;
 import io.picsou.core.gc.SentLog.Run;
+import io.picsou.core.half.AbstractSender;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
@@ -29,10 +30,11 @@ import java.util.List;
  * share of the stream, counts acknowledgments into QUACKs, resends lost entries when its turn
  * comes, helps receivers that lack old ones, and forgets what is QUACKed.
  */
-public final class PicsouSender extends VouchingSender {
+public final class PicsouSender extends AbstractSender {
   private final int phi;
   private final LinkOptions options;
   private final ProbeTimer probes;
+  private final SenderVouching vouching;
 
   /** What this sender's log lacks, whatever the configuration. */
   private final LogGaps gaps = new LogGaps();
@@ -63,7 +65,8 @@ public final class PicsouSender extends VouchingSender {
    * @param after everything up to this sequence is QUACKed already; the stream continues after it
    */
   public PicsouSender(Link link, int self, LinkOptions options, long after) {
-    super(link, self, options);
+    super(link, self);
+    this.vouching = new SenderVouching(self, options, this::transmit);
     this.phi = Math.max(1, options.phi());
     this.options = options;
     this.probes = new ProbeTimer(options.maxReorderWindow().toNanos());
@@ -86,7 +89,7 @@ public final class PicsouSender extends VouchingSender {
     losses = new LossDetector(phi, quacks, windows, schedule, this::onLost);
     deadPaths = new DeadPathDetector(schedule, quacks);
     throttle = new SlowReceiverThrottle(quacks, options.retentionBytes());
-    beginVouching();
+    vouching.reset(link);
   }
 
   private ReceiverProgress newProgress(int id) {
@@ -94,7 +97,12 @@ public final class PicsouSender extends VouchingSender {
         link.sending().size(),
         options,
         backfill.new Stream(entries -> sendBackfill(id, entries)),
-        backfill.new Stream(entries -> vouchAgain(id, entries)));
+        backfill.new Stream(entries -> vouching.answer(id, entries)));
+  }
+
+  @Override
+  public void greeted(Peer peer, boolean vouches) {
+    vouching.onHandshake(peer, vouches);
   }
 
   @Override
@@ -137,14 +145,14 @@ public final class PicsouSender extends VouchingSender {
 
   /** Cuts a run into turns, and sends those that are this sender's. */
   private void dispatch(Frame run, boolean resend) {
-    vouch(run, nowNanos);
+    vouching.onOffered(run, nowNanos);
     run.cut(
         stripes::stripe,
         stripes::remainingInStripe,
-        (piece, stripe) -> transmit(log.append(piece, stripe, nowNanos), resend));
+        (piece, stripe) -> sendIfAssigned(log.append(piece, stripe, nowNanos), resend));
   }
 
-  private void transmit(Run run, boolean resend) {
+  private void sendIfAssigned(Run run, boolean resend) {
     Frame frame = run.frame();
     if (frame.last() <= quacks.arrived() || quacks.showsAll(frame.first(), frame.last())) {
       return; // others were quicker
@@ -199,7 +207,7 @@ public final class PicsouSender extends VouchingSender {
     } else if (message instanceof Message.Acknowledge acknowledge) {
       onAck(peer, acknowledge);
     } else if (message instanceof Message.Doubt doubt) {
-      asked(nowNanos);
+      vouching.onRequest(nowNanos);
       backfill.onDoubt(receivers[peer.replica()], doubt.first(), doubt.last(), nowNanos);
     } else {
       return false;
@@ -308,7 +316,7 @@ public final class PicsouSender extends VouchingSender {
   @Override
   public void tick(long nowNanos) {
     this.nowNanos = nowNanos;
-    tellReceivers(nowNanos);
+    vouching.tick(nowNanos);
     if (probes.isDue(nowNanos)) {
       probeAll();
       probes.onSent(nowNanos);
@@ -317,7 +325,7 @@ public final class PicsouSender extends VouchingSender {
 
   @Override
   public long nextDeadlineNanos() {
-    long others = Math.min(throttle.pauseEndNanos(nowNanos), newsDeadlineNanos());
+    long others = Math.min(throttle.pauseEndNanos(nowNanos), vouching.deadlineNanos());
     return Math.min(probes.nextNanos(), others);
   }
 
