@@ -14,32 +14,29 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Many histories, one per seed, on several threads; each is deterministic by itself.
+ * Runs many histories, one per seed, on several threads. Each history is deterministic on its own.
  *
- * @param strategies the protocols to draw from
- * @param profiles the kinds of trouble to draw from
+ * @param strategies the strategies to choose from
+ * @param profiles the fault profiles to choose from
  */
 public record Campaign(List<Strategy> strategies, List<Profile> profiles) {
-  /** The strategies whose promises the checkers know. */
+  /** The strategies whose guarantees the checkers verify. */
   public static final List<Strategy> CHECKED = List.of(Strategy.values());
 
-  /** Every strategy that is checked, every kind of trouble. */
+  /** Returns a campaign over all strategies and all fault profiles. */
   public static Campaign everything() {
     return new Campaign(CHECKED, List.of(Profile.values()));
   }
 
-  /** The scenario that a seed stands for. */
+  /** Returns the scenario that a seed generates. */
   public Scenario scenario(long seed) {
     return ScenarioGenerator.generate(seed, strategies, profiles);
   }
 
   /**
-   * Runs a range of seeds.
+   * Runs {@code count} consecutive seeds.
    *
-   * @param first the first seed
-   * @param count how many
-   * @param threads how many at a time
-   * @param progress is told how many are done, from any of the threads
+   * @param progress receives the number of finished histories, on any of the threads
    */
   public Summary run(long first, long count, int threads, LongConsumer progress)
       throws InterruptedException {

@@ -11,7 +11,9 @@ import io.picsou.sim.scenario.Fault;
 import java.util.List;
 import java.util.Random;
 
-/** Makes faults happen at their times, and ends them all when the liveness phase begins. */
+/**
+ * Schedules the faults of a scenario, and ends the transient ones when the liveness phase begins.
+ */
 final class FaultInjector {
   private final History history;
   private final Network network;
@@ -38,7 +40,8 @@ final class FaultInjector {
       events.at(loss.atNanos(), () -> node.rollBack(loss.keptPercent()));
       events.at(loss.backAtNanos(), node::start);
     } else if (fault instanceof Fault.Gap gap) {
-      if (gap.last() < history.log().end()) { // else nothing would end it
+      // A gap at the end of the log is not injected, because no snapshot start would follow it.
+      if (gap.last() < history.log().end()) {
         sender(gap.peer()).copy().lose(gap.first(), gap.last());
       }
     } else if (fault instanceof Fault.Expiry expiry) {
@@ -75,7 +78,7 @@ final class FaultInjector {
     events.at(at, () -> node.reconfigure(change.next()));
   }
 
-  /** Whether a replica is told when the clusters change. */
+  /** Returns false for a replica with a stale configuration, which never learns of changes. */
   private boolean receivesReconfigurations(Node<?> node) {
     return history.scenario().faults().stream()
         .noneMatch(

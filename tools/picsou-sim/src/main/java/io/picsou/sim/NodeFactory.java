@@ -16,7 +16,10 @@ import io.picsou.sim.scenario.Fault;
 import io.picsou.sim.scenario.Scenario;
 import java.util.Random;
 
-/** Makes replicas: with the protocol under test, disguised where they lie. */
+/**
+ * Creates the nodes of a scenario. The protocol of a Byzantine replica is wrapped, so that its
+ * messages are rewritten.
+ */
 final class NodeFactory {
   private final Scenario scenario;
 
@@ -71,7 +74,10 @@ final class NodeFactory {
     return protocol;
   }
 
-  /** Nobody has to vouch for entries with commit proofs; and some liars say that they cannot. */
+  /**
+   * Simulates the handshakes of senders that do not vouch, because entries have commit proofs or
+   * because they pretend to run an old release.
+   */
   private void greet(ReceiverProtocol receiver) {
     for (int id = 0; id < scenario.size(Side.SENDING) && scenario.setup().proofs(); id++) {
       receiver.greeted(Peer.sender(id), false);

@@ -3,23 +3,22 @@ package io.picsou.sim;
 import io.picsou.sim.scenario.Scenario;
 
 /**
- * What became of one history.
+ * The result of one history.
  *
- * @param violation what went wrong, or null
- * @param trace a hash over everything that happened; equal for equal scenarios
+ * @param violation the first violated invariant, or null
+ * @param trace a hash of all events, which is equal for equal scenarios
  */
 public record Outcome(Scenario scenario, Failure violation, String trace, Totals totals) {
   /**
-   * An invariant that did not hold.
+   * A violated invariant.
    *
-   * @param checker who noticed
-   * @param message what is wrong
-   * @param atNanos when, in virtual time
+   * @param checker the name of the checker that detected it
+   * @param atNanos the virtual time of the violation
    */
   public record Failure(String checker, String message, long atNanos) {}
 
   /**
-   * What happened.
+   * The counters of a history.
    *
    * @param events events of the simulation
    * @param virtualNanos virtual time that passed
@@ -29,7 +28,7 @@ public record Outcome(Scenario scenario, Failure violation, String trace, Totals
    * @param localCopies copies of entries between receivers
    * @param ackBytes bytes of acknowledgments from receivers to senders
    * @param messages messages of any kind
-   * @param mostBytes the most bytes of entries that a replica was seen to hold
+   * @param mostBytes the peak size of the entries that one replica held
    */
   public record Totals(
       long events,

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Commit proofs of one history: as many replicas of the sending cluster sign as have to. One filter
- * serves all receivers, because verdicts do not depend on what was seen before.
+ * The signing keys for the commit proofs of one history. Just enough senders sign. All receivers
+ * can share one verifier, because its results do not depend on earlier entries.
  */
 final class ProofKeys {
   private static final List<KeyPair> KEYS = new ArrayList<>();
@@ -44,7 +44,10 @@ final class ProofKeys {
     return new ProofVerifier(signers.id(), List.of(known));
   }
 
-  /** What keys are is of no consequence to a history; making them takes longer than most do. */
+  /**
+   * Keys are shared by all histories. Their values do not affect a history, and generating them
+   * takes longer than most histories do.
+   */
   private static synchronized List<KeyPair> keys(int replicas) {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");

@@ -13,7 +13,10 @@ import io.picsou.sim.scenario.Workload;
 import java.util.List;
 import java.util.function.Function;
 
-/** Steps that make a scenario simpler; each returns an equal one when it has nothing left to do. */
+/**
+ * The steps with which {@link Shrinker} simplifies a scenario. A step that can simplify nothing
+ * more returns an equal scenario.
+ */
 final class ShrinkSteps {
   static final List<Function<Scenario, Scenario>> STEPS =
       List.of(

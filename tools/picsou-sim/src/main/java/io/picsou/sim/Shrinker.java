@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Makes a failing history smaller: fewer faults, entries, replicas, and a simpler network, as long
- * as the same checker still finds something. Deterministic; at most {@link #MAX_RUNS} histories and
- * about {@link #MAX_EVENTS} events in them.
+ * Reduces a failing history to fewer faults, entries and replicas and a simpler network, for as
+ * long as the same checker fails. It is deterministic, and runs at most {@link #MAX_RUNS} histories
+ * with about {@link #MAX_EVENTS} events in total.
  */
 public final class Shrinker {
   static final int MAX_RUNS = 300;
@@ -27,14 +27,14 @@ public final class Shrinker {
   }
 
   /**
-   * The smallest history found that fails as the given one does; maybe the given one.
+   * Returns the smallest history found that fails the same checker. That may be the given one.
    *
-   * @param simulator runs histories as the failing one was run
+   * @param simulator runs histories in the same way as the failing one was run
    */
   public static Outcome shrink(Outcome failing, Function<Scenario, Outcome> simulator) {
     Shrinker shrinker = new Shrinker(failing, simulator);
     while (shrinker.round()) {
-      // Whatever became smaller may allow more.
+      // Each reduction may make further ones possible.
     }
     return shrinker.smallest;
   }
@@ -49,7 +49,7 @@ public final class Shrinker {
     return smaller && !exhausted();
   }
 
-  /** Leaves out ever shorter parts of the list, as delta debugging does. */
+  /** Removes smaller and smaller ranges of the fault list, as delta debugging does. */
   private boolean fewerFaults() {
     boolean fewer = false;
     for (int part = smallest.scenario().faults().size(); part > 0; part /= 2) {

@@ -25,18 +25,24 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One history in virtual time: replicas that run the real protocol classes over the network model,
- * first with faults, then without, and every checker watching. Single-threaded and deterministic:
- * the scenario decides everything.
+ * Runs one history in virtual time. The replicas run the real protocol classes over the network
+ * model, first with faults and then without, while the checkers observe every event. It is
+ * single-threaded, and the scenario alone determines the result.
  */
 public final class Simulation {
-  /** A history with more events is taken for one that never ends. */
+  /** A history with more events than this counts as a livelock. */
   private static final long MAX_EVENTS = 10_000_000;
 
-  /** It may have more if it has many replicas, which report all the time while they wait. */
+  /**
+   * The limit is higher for large clusters, because every waiting replica keeps sending
+   * acknowledgments.
+   */
   private static final long MAX_EVENTS_PER_REPLICA = 1_000_000;
 
-  /** How much longer a history goes on when everything is delivered, to see it fall silent. */
+  /**
+   * How long a history continues after everything is delivered, to check that the link becomes
+   * quiet.
+   */
   static final long QUIESCENCE_NANOS = 300_000_000;
 
   private final Scenario scenario;
@@ -48,7 +54,10 @@ public final class Simulation {
   private final Network network;
   private final Observers observers = new Observers();
 
-  /** Stands in front of every receiver, as it does in the transport; null without proofs. */
+  /**
+   * Verifies messages before any receiver sees them, as the transport does. It is null without
+   * commit proofs.
+   */
   private final ProofVerifier proofs;
 
   private Simulation(Scenario scenario) {
@@ -167,7 +176,10 @@ public final class Simulation {
     }
   }
 
-  /** What the transport verifies of a message; of correct replicas' messages it finds nothing. */
+  /**
+   * Verifies checksums and sequence numbers, as the transport does. Only Byzantine replicas can
+   * fail this check.
+   */
   private static boolean intact(Message message) {
     Frame frame = null;
     if (message instanceof Message.Data data) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What became of many histories, added up. Thread-safe. */
+/** The combined results of many histories. Thread-safe. */
 public final class Summary {
   private final List<Outcome> failures = new ArrayList<>();
   private final Map<String, Long> faults = new TreeMap<>();
@@ -56,7 +56,7 @@ public final class Summary {
     return new TreeMap<>(faults);
   }
 
-  /** How many histories of which strategy and kind of trouble. */
+  /** How many histories of which strategy and fault profile. */
   public synchronized Map<String, Long> histories() {
     return new TreeMap<>(histories);
   }
@@ -66,7 +66,7 @@ public final class Summary {
     return count;
   }
 
-  /** Everything that was counted, added up; the most bytes are those of a single replica. */
+  /** Returns the sums of all counters. The exception is {@code mostBytes}, which is the maximum. */
   public synchronized Outcome.Totals totals() {
     return new Outcome.Totals(
         events, virtualNanos, entries, copies, resends, localCopies, ackBytes, messages, mostBytes);

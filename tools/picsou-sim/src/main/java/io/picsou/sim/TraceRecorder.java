@@ -14,7 +14,7 @@ import io.picsou.sim.node.Node;
 import io.picsou.sim.node.Observer;
 import io.picsou.sim.node.ReceiverNode;
 
-/** Hashes everything that happens, and counts some of it. */
+/** Hashes the events of a history into its trace, and counts the traffic. */
 final class TraceRecorder implements Observer {
   private final EventQueue events;
   private final TraceHash hash = new TraceHash();
@@ -31,7 +31,7 @@ final class TraceRecorder implements Observer {
     return hash.toString();
   }
 
-  /** Copies of entries that crossed, resends included. */
+  /** Copies of entries sent between the clusters, including resends. */
   long copies() {
     return copies;
   }

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Invariant 5: what acknowledgments cost a replica per entry does not depend on n. */
+/** Checks that a replica's acknowledgment traffic per entry does not depend on the cluster size. */
 @Tag("slow")
 class AckCostTest {
   private static final long MILLIS = 1_000_000;

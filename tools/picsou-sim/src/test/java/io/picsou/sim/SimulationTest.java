@@ -22,7 +22,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Histories that must be clean: a fixed range, a fresh one, and all that ever failed. */
+/**
+ * Runs histories that must violate no invariant: a fixed range of seeds, a fresh range, and all
+ * seeds that have ever failed.
+ */
 class SimulationTest {
   private static final Campaign EVERYTHING = Campaign.everything();
 
@@ -32,9 +35,9 @@ class SimulationTest {
   }
 
   /**
-   * Another range in each run, and in continuous integration in each commit; what fails here goes
-   * into failed-seeds.txt. {@code -Dpicsou.histories} says how many, {@code -Dpicsou.first} where
-   * to begin.
+   * The range differs in each run, and CI derives it from the commit. Add seeds that fail here to
+   * failed-seeds.txt. {@code -Dpicsou.histories} sets the number of seeds, and {@code
+   * -Dpicsou.first} the first one.
    */
   @Tag("random")
   @Test
@@ -51,7 +54,7 @@ class SimulationTest {
     for (String line : failedSeeds()) {
       String[] words = line.split(" +", 3);
       assertThat(words[0])
-          .as("seeds of an older draw stand for nothing any more: find another, or drop it")
+          .as("a seed of an older generator gives another history: replace it, or remove it")
           .isEqualTo(Integer.toString(ScenarioGenerator.VERSION));
       String[] parts = words[1].split(":");
       Campaign generated =
@@ -78,7 +81,10 @@ class SimulationTest {
     }
   }
 
-  /** Liars beyond r are what the integrity checker is for. */
+  /**
+   * With more Byzantine stake than r, a forged entry is delivered, and the integrity checker must
+   * detect that.
+   */
   @Test
   void anInventedEntryIsNoticed() {
     Campaign calm = new Campaign(List.of(Strategy.PICSOU), List.of(Profile.CALM));

@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * A replicated state machine as the protocol sees it: who belongs to it, with which stakes, under
- * which epoch, and how many may fail (docs/protocol.md, section 2). Immutable.
+ * One configuration of a replicated state machine: its replicas, their stakes and its fault
+ * thresholds (docs/protocol.md, section 2). Immutable.
  *
  * @param id the name of the replicated state machine
- * @param epoch the number of its configuration; higher replaces lower
- * @param replicas ids 0 … n-1 in this order
+ * @param epoch the version of this configuration; a higher epoch replaces a lower one
+ * @param replicas the replicas with IDs 0 to n-1, in this order
  */
 public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds thresholds) {
   /**
    * Checks that ids are 0 … n-1, addresses differ, and total stake ≥ 2u + r + 1.
    *
-   * @throws IllegalArgumentException saying what is wrong and what would be right
+   * @throws IllegalArgumentException if one of these conditions does not hold
    */
   public Cluster {
     replicas = List.copyOf(replicas);
@@ -44,7 +44,7 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
     return replicas.get(replica).stake();
   }
 
-  /** The stake of all replicas whose ids pass a test. */
+  /** Returns the total stake of the replicas whose IDs match a predicate. */
   public long stakeOf(IntPredicate predicate) {
     long stake = 0;
     for (int replica = 0; replica < replicas.size(); replica++) {
@@ -58,25 +58,29 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
     return stakeOf(replica -> true);
   }
 
-  /** The largest stake as a part of all. */
+  /** Returns the largest stake of one replica, as a fraction of the total stake. */
   public double largestShare() {
     long largest = replicas.stream().mapToLong(Replica::stake).max().orElseThrow();
     return (double) largest / totalStake();
   }
 
-  /** The stake that includes one correct replica whatever fails: u + 1. A QUACK needs this much. */
+  /**
+   * Returns u + 1, the stake that a QUACK needs. Replicas with this stake include at least one
+   * correct replica.
+   */
   public long quackStake() {
     return thresholds.u() + 1;
   }
 
   /**
-   * The stake that includes one honest replica: r + 1. Complaints and watermarks need this much.
+   * Returns r + 1. Replicas with this stake include at least one that is honest, which means not
+   * Byzantine, so a claim that they all make is true.
    */
   public long honestStake() {
     return thresholds.r() + 1;
   }
 
-  /** The stake that commits an entry: u + r + 1. A commit proof needs this much. */
+  /** Returns u + r + 1, the stake that must sign a commit proof. */
   public long proofStake() {
     return thresholds.u() + thresholds.r() + 1;
   }

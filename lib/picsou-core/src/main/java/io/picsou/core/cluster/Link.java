@@ -1,12 +1,11 @@
 package io.picsou.core.cluster;
 
 /**
- * One direction between two clusters: the sending one transmits its committed log to the receiving
- * one.
+ * One direction of replication between two clusters.
  *
- * @param id names the link; both ends must agree on it
- * @param sending the cluster S whose log is carried
- * @param receiving the cluster R that it is carried to
+ * @param id the name of the link, on which both ends must agree
+ * @param sending the cluster whose log is replicated
+ * @param receiving the cluster that receives the log
  */
 public record Link(String id, Cluster sending, Cluster receiving) {
   public Link {
@@ -20,18 +19,19 @@ public record Link(String id, Cluster sending, Cluster receiving) {
   }
 
   /**
-   * Whether it has to tolerate replicas that lie. Where it does, one replica's word is no proof.
+   * Returns whether either cluster may have Byzantine replicas. If so, a claim by a single replica
+   * proves nothing.
    */
   public boolean toleratesLies() {
     return sending.thresholds().r() > 0 || receiving.thresholds().r() > 0;
   }
 
   /**
-   * Checks that another configuration of this link may follow this one (docs/protocol.md, section
-   * 8): the same link between the same clusters, under a higher epoch of at least one of them, with
-   * nothing changed under an epoch that stays.
+   * Checks that a configuration may replace this one (docs/protocol.md, section 8). It must
+   * describe the same link between the same clusters. At least one cluster must change, and each
+   * cluster that changes must have a higher epoch.
    *
-   * @throws IllegalArgumentException saying why not
+   * @throws IllegalArgumentException if the configuration may not replace this one
    */
   public void requireSuccessor(Link next) {
     if (!next.id.equals(id)
@@ -42,7 +42,7 @@ public record Link(String id, Cluster sending, Cluster receiving) {
               .formatted(next.name(), name()));
     }
     if (next.sending.equals(sending) && next.receiving.equals(receiving)) {
-      throw new IllegalArgumentException("link " + id + " is configured like that already");
+      throw new IllegalArgumentException("link " + id + " already has this configuration");
     }
     requireHigherEpoch(sending, next.sending);
     requireHigherEpoch(receiving, next.receiving);

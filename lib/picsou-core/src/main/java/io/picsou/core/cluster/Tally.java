@@ -1,8 +1,8 @@
 package io.picsou.core.cluster;
 
 /**
- * Some of a cluster's replicas, counted by stake and by number: those that are slow, and whether to
- * wait for them (docs/protocol.md, section 7). Not thread-safe.
+ * Counts slow replicas by stake and by number, to decide whether to pause for them
+ * (docs/protocol.md, section 7). Not thread-safe.
  */
 public final class Tally {
   private final Cluster cluster;
@@ -19,16 +19,19 @@ public final class Tally {
     count++;
   }
 
-  /** The stake of those that were counted. */
+  /** Returns the total stake of the counted replicas. */
   public long stake() {
     return stake;
   }
 
   /**
-   * Whether they are worth a pause of everybody: an honest one is among them, or they are half of
-   * the cluster. Where one replica has nearly all of the stake the others may all be liars, but
-   * have what they have from that one, who is slower at passing it on than at taking it in. Liars
-   * may thus be waited for, so whoever waits has to be patient for a bounded time only.
+   * Returns whether the link should pause for the counted replicas. It should if they have a stake
+   * of r + 1, or are at least half of the replicas.
+   *
+   * <p>The second condition covers a replica with nearly all of the stake. It receives entries
+   * faster than it can forward them, so all its peers lag, although their stake is so small that
+   * they could all be Byzantine. Byzantine replicas can therefore cause a pause, and the caller
+   * must limit its duration.
    */
   public boolean isWorthAPause() {
     return count > 0 && (stake >= cluster.honestStake() || 2 * count >= cluster.size());

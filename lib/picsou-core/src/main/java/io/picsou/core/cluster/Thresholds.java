@@ -1,10 +1,11 @@
 package io.picsou.core.cluster;
 
 /**
- * The UpRight failure thresholds, in stake (docs/protocol.md, section 2).
+ * The fault thresholds of a cluster in the UpRight model, measured in stake (docs/protocol.md,
+ * section 2).
  *
- * @param u the most stake that may fail in any way with the cluster still live
- * @param r the most of it that may fail by commission (lie) with the cluster still safe
+ * @param u the most stake that may fail in any way while the cluster stays live
+ * @param r how much of that stake may be Byzantine while the cluster stays safe
  */
 public record Thresholds(long u, long r) {
   public Thresholds {

@@ -1,8 +1,8 @@
 package io.picsou.core.entry;
 
 /**
- * Bytes that should be an encoded entry are not one: wrong checksum, impossible length, wrong
- * sequence.
+ * Thrown if an encoded entry has a wrong checksum, an impossible length or an unexpected sequence
+ * number.
  */
 public final class CorruptEntryException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -3,16 +3,17 @@ package io.picsou.core.entry;
 import java.util.List;
 
 /**
- * One committed entry of a replicated state machine's log (docs/protocol.md, section 2). Byte
- * arrays are shared, not copied: treat them as frozen.
+ * One committed entry of a replicated state machine's log (docs/protocol.md, section 2). The byte
+ * arrays are not copied, and must not be modified.
  *
- * @param sequence 1, 2, 3 …, identical at every correct replica; there may be a gap only in front
- *     of a {@link #isStart start}
+ * @param sequence 1, 2, 3 …, identical at every correct replica; a gap is allowed only directly
+ *     before a {@link #isStart snapshot start}
  * @param key may be null
  * @param payload may be null (a tombstone) or empty
  * @param headers never null
  */
-// Arrays, because entries move by the million; nobody compares them with equals.
+// Plain arrays avoid a wrapper for each of millions of entries. Entries are never compared with
+// equals.
 @SuppressWarnings("ArrayRecordComponent")
 public record Entry(long sequence, byte[] key, byte[] payload, List<Header> headers) {
   /** The header of an entry that begins a snapshot. */
@@ -26,8 +27,8 @@ public record Entry(long sequence, byte[] key, byte[] payload, List<Header> head
   }
 
   /**
-   * Whether a snapshot begins here: a state machine that applies this entry and all that follow
-   * ends as one that applied the whole log.
+   * Returns whether this entry starts a snapshot. Applying it and all later entries gives the same
+   * state as applying the whole log.
    */
   public boolean isStart() {
     for (Header header : headers) {

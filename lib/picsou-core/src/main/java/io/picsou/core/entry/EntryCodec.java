@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The one binary form of an entry, used alike in log files, in frames on the wire and in receivers'
- * stores, so that a run of entries moves through all of them as the same bytes. Time stamps and
- * source positions are left out: they differ between replicas, and equal logs must be equal bytes.
+ * Encodes and decodes entries. Log files, frames on the wire and receivers' stores all use this
+ * format, so entries move between them without being encoded again. It has no timestamps or source
+ * positions, because those differ between replicas, and equal logs must have equal bytes.
  *
  * <pre>
  *   0  int32  length    bytes after the checksum
@@ -31,7 +31,8 @@ public final class EntryCodec {
   public static final int OVERHEAD_BYTES = 24;
 
   /**
-   * The largest encoded entry. Anything above is taken for corruption, or rejected when written.
+   * The maximum size of an encoded entry. Encoders reject larger entries, and decoders treat them
+   * as corrupt.
    */
   public static final int MAX_ENTRY_BYTES = 64 << 20;
 
@@ -83,8 +84,8 @@ public final class EntryCodec {
   }
 
   /**
-   * Encodes an entry without key and headers, whose payload is a part of an array, at the position
-   * of a big-endian buffer: the fast way for generated entries.
+   * Encodes an entry without key and headers at the position of a big-endian buffer. The payload is
+   * a range of an array, so a load generator needs to allocate nothing.
    *
    * @throws IllegalArgumentException if it is larger than {@link #MAX_ENTRY_BYTES}
    */
@@ -98,10 +99,10 @@ public final class EntryCodec {
   }
 
   /**
-   * Makes another entry of the one at an offset of a big-endian buffer, for who knows its checksum.
-   * That is not looked at: readers will take an entry with a wrong one for corrupt.
+   * Overwrites the sequence number and the checksum of the entry at an offset of a big-endian
+   * buffer. The checksum is not verified here. If it is wrong, readers reject the entry as corrupt.
    *
-   * @param checksum the CRC-32C of all that follows it in the encoded entry
+   * @param checksum the CRC-32C of all bytes of the entry after the checksum field
    */
   public static void renumber(ByteBuffer bytes, int offset, long sequence, int checksum) {
     bytes.putInt(offset + CHECKSUM_AT, checksum).putLong(offset + SEQUENCE_AT, sequence);
@@ -178,7 +179,7 @@ public final class EntryCodec {
     return decodeVerifiedAt(in, offset, verifyAt(in, offset));
   }
 
-  /** The same for an entry whose size and checksum this process has verified or made. */
+  /** Decodes an entry whose size and checksum this process has already verified or computed. */
   static Entry decodeVerifiedAt(ByteBuffer in, int offset, int size) {
     ByteBuffer body = in.slice(offset, size);
     long sequence = body.getLong(SEQUENCE_AT);
@@ -201,11 +202,11 @@ public final class EntryCodec {
   }
 
   /**
-   * Where the last header of an entry starts, if it has a given name.
+   * Returns the offset of an entry's last header, if that header has the given name.
    *
-   * @param size the entry's encoded size, which must be right
+   * @param size the entry's encoded size, which must be correct
    * @param name in ASCII
-   * @return -1 if the entry has no header, its last has another name, or it is malformed
+   * @return -1 if the entry has no header, its last header has another name, or it is malformed
    */
   public static int lastHeaderAt(ByteBuffer in, int offset, int size, String name) {
     int last = HeaderScanner.last(in, offset, size);
@@ -213,9 +214,10 @@ public final class EntryCodec {
   }
 
   /**
-   * The value of the header that {@link #lastHeaderAt} has found; shares the bytes. Empty for null.
+   * Returns a view of the value of the header that {@link #lastHeaderAt} has found. The view is
+   * empty for a null value.
    *
-   * @param end where the entry ends
+   * @param end the offset at which the entry ends
    */
   public static ByteBuffer lastHeaderValue(ByteBuffer in, int header, int end) {
     int at = header + 6 + Short.toUnsignedInt(in.getShort(header));

@@ -1,22 +1,28 @@
 package io.picsou.core.entry;
 
 /**
- * A rolling digest over the checksums of entries, which cover their sequences, in order; what the
- * entries are cut into makes no difference. That payloads match their checksums is verified where
- * they come in. It guards against mistakes, not against malice. Not thread-safe.
+ * A rolling digest over the checksums of entries, in order. The checksums cover the sequence
+ * numbers, and are verified against the payloads on receipt. The result does not depend on how the
+ * entries are split into frames. It detects bugs, but not deliberate forgery. Not thread-safe.
  */
 public final class EntryDigest {
-  /** Odd, so that no entry is forgotten however many follow. */
+  /**
+   * The factor is odd, so that every entry still affects the digest after any number of later
+   * entries.
+   */
   private static final long FACTOR = 0x9e3779b97f4a7c15L;
 
   private long value;
 
-  /** The digest of some entries and one more. */
+  /** Extends a digest by one entry. */
   static long next(long digest, int checksum) {
     return digest * FACTOR + checksum;
   }
 
-  /** Adds every entry of a run; those of a verified one need not be looked at for it. */
+  /**
+   * Adds every entry of a frame. A verified frame already knows its digest, so its bytes are not
+   * read again.
+   */
   public void add(Frame run) {
     for (int i = 0; i < run.count(); i++) {
       value *= FACTOR;

@@ -5,10 +5,10 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * How an entry looks as a Connect record, between a source and a sink connector: the record's key
- * and value are the entry's key and payload as bytes; everything else is in string headers.
- * Connect's simple header converter takes some strings for numbers, dates or lists. Stateless and
- * thread-safe.
+ * Defines how an entry is stored in a Connect record, between a source and a sink connector. The
+ * record's key and value are the entry's key and payload as bytes. Everything else is in string
+ * headers. Some values are encoded, because Connect's simple header converter parses strings that
+ * look like numbers, dates or lists. Stateless and thread-safe.
  */
 public final class EntryHeaders {
   /** The entry's sequence in decimal. Every record must have it, or {@link #FRAME}. */
@@ -23,13 +23,17 @@ public final class EntryHeaders {
   /** The id of the replicated state machine that committed the entry. */
   public static final String RSM = "picsou.rsm";
 
-  /** The id again, {@link #toText encoded}, if some header converter takes it for another type. */
+  /**
+   * The same ID, {@link #toText encoded}. It is added if a header converter might parse the plain
+   * ID as another type.
+   */
   public static final String RSM_ENCODED = "picsou.rsm.encoded";
 
   /**
-   * On a record behind a gap in this replica's copy of the log: the sequence of the entry before
-   * it. Entries that {@link Entry#isStart start a snapshot} may have it, and any on links that do
-   * not resend. Replicas have different gaps, so this is no header of the entry itself.
+   * On the first record after a gap in this replica's copy of the log: the sequence number of the
+   * last entry before the gap. Only {@link Entry#isStart snapshot starts} may have it, except on
+   * links that do not resend. It is not a header of the entry itself, because each replica has
+   * different gaps.
    */
   public static final String GAP = "picsou.gap";
 
@@ -38,14 +42,14 @@ public final class EntryHeaders {
 
   private static final char TEXT_PREFIX = 'x';
 
-  /** An id that every header converter gives back as the same string; others may be a boolean. */
+  /** Matches IDs that every header converter returns unchanged. */
   private static final String PLAIN_ID = "(?!(true|false|null)$)[a-zA-Z][a-zA-Z0-9._-]*";
 
   private EntryHeaders() {}
 
   /**
-   * The headers that tell the id of a replicated state machine, by name. Readers that know {@link
-   * #RSM} alone get on with them as far as their header converter keeps the id.
+   * Returns the headers that identify a replicated state machine, by name. The plain {@link #RSM}
+   * header is always included, for readers that do not know the encoded one.
    */
   public static Map<String, String> rsm(String id) {
     return id.matches(PLAIN_ID)
@@ -67,8 +71,8 @@ public final class EntryHeaders {
   }
 
   /**
-   * A header value as text: "x" and hexadecimal digits, or "x-" for null. The mark keeps Connect's
-   * simple header converter from taking the text for a number.
+   * A header value as text: "x" and hexadecimal digits, or "x-" for null. The prefix keeps
+   * Connect's simple header converter from parsing the text as a number.
    */
   public static String toText(byte[] value) {
     return value == null ? TEXT_PREFIX + "-" : TEXT_PREFIX + HexFormat.of().formatHex(value);

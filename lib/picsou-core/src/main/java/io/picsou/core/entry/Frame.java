@@ -5,22 +5,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A run of consecutive entries as one piece of encoded bytes ({@link EntryCodec}): the unit in
- * which entries are read, sent, verified, stored and forwarded. Slicing shares the bytes. Immutable
- * and thread-safe, as long as nobody writes to the array it was made of.
+ * A batch of consecutive entries, encoded by {@link EntryCodec}. Entries are read, sent, verified,
+ * stored and forwarded in frames. Slices share the bytes of their frame. A frame is immutable and
+ * thread-safe, provided that its backing array is never modified.
  */
 public final class Frame {
   /** The entries' sizes differ, or are not known. */
   private static final int MIXED = 0;
 
-  /** Of entries that nobody looked at; the digest of some may happen to be the same. */
+  /**
+   * The digest has not been computed. A real digest of 0 is harmless, because it is just computed
+   * again.
+   */
   private static final long UNKNOWN = 0;
 
   private final long first;
   private final int count;
   private final ByteBuffer bytes;
 
-  /** The encoded size of each entry; so entries are found without a look at those before them. */
+  /**
+   * The encoded size of every entry, or {@link #MIXED}. If it is known, an entry is found without
+   * scanning the earlier ones.
+   */
   private final int entrySize;
 
   private final long digest;
@@ -38,10 +44,11 @@ public final class Frame {
     long size = 0;
     long next = entries.get(0).sequence();
     for (Entry entry : entries) {
-      if (entry.sequence() != next++) {
+      if (entry.sequence() != next) {
         throw new IllegalArgumentException(
-            "entry " + entry.sequence() + " where " + (next - 1) + " belongs");
+            "entry " + entry.sequence() + " where " + next + " belongs");
       }
+      next++;
       size += EntryCodec.encodedBytes(entry);
     }
     ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size));
@@ -50,8 +57,8 @@ public final class Frame {
   }
 
   /**
-   * Takes encoded bytes that came from elsewhere, after verifying every checksum and that the
-   * sequences run on without a gap. The buffer's remaining bytes are shared, not copied.
+   * Wraps untrusted bytes, after verifying every checksum and that the sequence numbers are
+   * consecutive. The buffer's remaining bytes are not copied.
    *
    * @throws CorruptEntryException naming the entry if anything is wrong
    */
@@ -84,7 +91,7 @@ public final class Frame {
   }
 
   /**
-   * Takes encoded bytes whose entries the caller has verified already (the log reader has).
+   * Wraps encoded entries that the caller, such as a log reader, has already verified.
    *
    * @param first the sequence of the first entry
    * @param count how many entries the remaining bytes hold
@@ -94,10 +101,10 @@ public final class Frame {
   }
 
   /**
-   * The same for entries that are all of one size, which is not verified either.
+   * Like {@link #trusted}, for entries that all have the same size. The sizes are not verified.
    *
    * @param count how many entries the remaining bytes hold, at least 1
-   * @throws IllegalArgumentException if the bytes cannot be shared out like that
+   * @throws IllegalArgumentException if the number of bytes is not a multiple of the count
    */
   public static Frame uniform(long first, int count, ByteBuffer encoded) {
     ByteBuffer bytes = encoded.slice();
@@ -128,7 +135,10 @@ public final class Frame {
     return isStartAt(0);
   }
 
-  /** The same of the entry at an offset of {@link #bytes}, where there must be one. */
+  /**
+   * Returns whether the entry at an offset of {@link #bytes} starts a snapshot. An entry must begin
+   * at that offset.
+   */
   boolean isStartAt(int offset) {
     return HeaderScanner.has(bytes, offset, sizeAt(offset), Entry.START);
   }
@@ -139,13 +149,16 @@ public final class Frame {
   }
 
   /**
-   * The {@link EntryDigest} of its entries. That of verified ones is made while a processor has
-   * them at hand, which is the cheapest moment. It does not reveal bytes that are overwritten after
-   * that, so nobody may write to them.
+   * Returns the {@link EntryDigest} of the entries. For a verified frame it was computed during
+   * verification, while the bytes were in the CPU cache, so it does not reveal later changes to
+   * them.
    */
   public long digest() {
-    long value = digest;
-    for (int at = 0; digest == UNKNOWN && at < bytes.limit(); at += sizeAt(at)) {
+    if (digest != UNKNOWN) {
+      return digest;
+    }
+    long value = 0;
+    for (int at = 0; at < bytes.limit(); at += sizeAt(at)) {
       value = EntryDigest.next(value, EntryCodec.checksumAt(bytes, at));
     }
     return value;
@@ -157,16 +170,16 @@ public final class Frame {
   }
 
   /**
-   * A view of the encoded entries, positioned at their start, through which the array behind them
-   * can be had; for encoders that would copy what they may only read. Nobody may write to it.
+   * Returns a view of the encoded entries that exposes the backing array, for encoders that would
+   * have to copy a read-only buffer. The caller must not write to it.
    */
   public ByteBuffer sharedBytes() {
     return bytes.duplicate();
   }
 
   /**
-   * The part from one sequence to another, both included and both within this frame; shares the
-   * bytes.
+   * Returns the entries of an inclusive range, which must lie within this frame. The bytes are
+   * shared.
    */
   public Frame slice(long from, long to) {
     if (from < first || to > last() || from > to) {
@@ -180,7 +193,7 @@ public final class Frame {
     return part(from, to, start, end);
   }
 
-  /** Something that depends on an entry's place and size. */
+  /** A function of an entry's sequence number and size. */
   @FunctionalInterface
   public interface OfEntry {
     /**
@@ -189,7 +202,7 @@ public final class Frame {
     long of(long sequence, int bytes);
   }
 
-  /** Takes the pieces of a frame. */
+  /** Receives the pieces that {@link #cut} produces. */
   @FunctionalInterface
   public interface Pieces {
     /**
@@ -199,10 +212,12 @@ public final class Frame {
   }
 
   /**
-   * Cuts this frame where the key of its entries changes; the pieces share the bytes.
+   * Cuts this frame wherever a function of its entries changes its value. That value is called the
+   * key here, and is unrelated to {@link Entry#key}. The pieces share the bytes.
    *
-   * @param keys asked for every entry, or for one of each piece if all have the same size
-   * @param runLengths how many entries of its size have the same key, from this one on; at least 1
+   * @param keys called for every entry, or once per piece if all entries have the same size
+   * @param runLengths returns how many consecutive entries of the given size have the same key,
+   *     starting with the given entry; at least 1
    */
   public void cut(OfEntry keys, OfEntry runLengths, Pieces pieces) {
     if (entrySize == MIXED) {
@@ -217,7 +232,7 @@ public final class Frame {
     }
   }
 
-  /** In one walk over the entries' lengths. */
+  /** Cuts a frame whose entries differ in size, in one pass over their length fields. */
   private void cutMixedSizes(OfEntry keys, Pieces pieces) {
     int start = 0;
     long from = first;
@@ -237,7 +252,7 @@ public final class Frame {
     pieces.take(part(from, last(), start, bytes.limit()), key);
   }
 
-  /** Whether another frame's bytes lie right behind these in the same array. */
+  /** Returns whether another frame's bytes directly follow this frame's bytes in the same array. */
   public boolean adjoins(Frame next) {
     return bytes.hasArray()
         && next.bytes.hasArray()
@@ -265,7 +280,7 @@ public final class Frame {
     return entries;
   }
 
-  /** The encoded size of the entry at an offset of {@link #bytes}, where there must be one. */
+  /** Returns the encoded size of the entry that begins at an offset of {@link #bytes}. */
   public int sizeAt(int offset) {
     return entrySize == MIXED ? EntryCodec.sizeAt(bytes, offset) : entrySize;
   }

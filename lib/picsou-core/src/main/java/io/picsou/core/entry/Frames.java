@@ -9,8 +9,8 @@ public final class Frames {
   private Frames() {}
 
   /**
-   * Cuts a frame into parts of a limited size; a larger entry is a part of its own. {@link
-   * Entry#isStart Starts of snapshots} are at the front of a part. The parts share the bytes.
+   * Cuts a frame into parts of at most {@code maxBytes}. A larger entry becomes a part of its own,
+   * and every {@link Entry#isStart snapshot start} begins a new part. The parts share the bytes.
    */
   public static List<Frame> parts(Frame run, int maxBytes) {
     List<Frame> parts = new ArrayList<>();
@@ -31,8 +31,8 @@ public final class Frames {
   }
 
   /**
-   * Makes one frame of several that follow each other; the list must not be empty. Bytes that lie
-   * behind each other already are shared, others are copied.
+   * Joins a non-empty list of consecutive frames. Their bytes are shared if they are already
+   * adjacent in one array, and copied otherwise.
    *
    * @throws IllegalArgumentException if there is a gap
    */
@@ -54,12 +54,12 @@ public final class Frames {
       size += next.sizeBytes();
     }
     int bytes = Math.toIntExact(size);
-    ByteBuffer start = first.sharedBytes();
-    ByteBuffer joined =
-        adjoin
-            ? ByteBuffer.wrap(start.array(), start.arrayOffset(), bytes)
-            : ByteBuffer.allocate(bytes);
-    if (!adjoin) {
+    ByteBuffer joined;
+    if (adjoin) {
+      ByteBuffer start = first.sharedBytes();
+      joined = ByteBuffer.wrap(start.array(), start.arrayOffset(), bytes);
+    } else {
+      joined = ByteBuffer.allocate(bytes);
       frames.forEach(each -> joined.put(each.bytes()));
       joined.flip();
     }

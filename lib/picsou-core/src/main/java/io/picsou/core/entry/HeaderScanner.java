@@ -14,7 +14,7 @@ final class HeaderScanner {
 
   private HeaderScanner() {}
 
-  /** Where the last header of an entry starts, or -1 if it has none or is malformed. */
+  /** Returns the offset of an entry's last header, or -1 if it has none or is malformed. */
   static int last(ByteBuffer in, int offset, int size) {
     long last = NONE;
     long next = first(in, offset);
@@ -25,7 +25,7 @@ final class HeaderScanner {
     return last >= 0 && next == size ? offset + (int) last : NONE;
   }
 
-  /** Whether an entry has a header of a name in ASCII. */
+  /** Returns whether an entry has a header with the given ASCII name. */
   static boolean has(ByteBuffer in, int offset, int size, String name) {
     long next = first(in, offset);
     while (next + LENGTH_FIELDS_BYTES <= size) {
@@ -37,7 +37,7 @@ final class HeaderScanner {
     return false;
   }
 
-  /** Whether the header at a place has a name in ASCII. */
+  /** Returns whether the header at an offset has the given ASCII name. */
   static boolean isNamed(ByteBuffer in, int header, int end, String name) {
     boolean same =
         Short.toUnsignedInt(in.getShort(header)) == name.length()
@@ -54,7 +54,10 @@ final class HeaderScanner {
         + Math.max(0, in.getInt(offset + PAYLOAD_LENGTH_AT));
   }
 
-  /** Where the next header would start; behind the entry if this one is malformed. */
+  /**
+   * Returns where the next header starts, relative to the entry. The result lies past the entry's
+   * end if this header is malformed.
+   */
   private static long nextHeader(ByteBuffer in, int offset, int size, long header) {
     long valueAt = header + 2 + Short.toUnsignedInt(in.getShort(offset + (int) header));
     return valueAt + 4 > size

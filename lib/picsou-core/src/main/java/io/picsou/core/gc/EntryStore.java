@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a receiver holds: entries that wait for delivery, bounded by the receive window, and behind
- * them delivered ones that local peers may still need, bounded by the retention. No two frames
- * overlap.
+ * The entries that a receiver holds in memory. Entries that wait for delivery are bounded by the
+ * receive window. Delivered entries that peers may still need are bounded by the retention buffer.
+ *
+ * <p>No two stored frames overlap, and {@code delivered() <= held() <= arrived() <= highest()}
+ * always holds. Not thread-safe.
  */
 public final class EntryStore {
   private static final long[] NO_BITS = {};
@@ -23,18 +25,27 @@ public final class EntryStore {
   private final TreeMap<Long, Frame> waiting = new TreeMap<>();
   private final TreeMap<Long, Frame> retained = new TreeMap<>();
 
-  /** Which replica brought each frame that waits, by its first entry; null if nobody asks. */
+  /**
+   * The replica that supplied each waiting frame, by the frame's first sequence number. The value
+   * is null if the strategy does not track it.
+   */
   private final Map<Long, Peer> origins = new HashMap<>();
 
-  /** Where each unbroken run of arrived entries starts and ends. The first run starts at 0. */
+  /**
+   * The maximal ranges of entries that have arrived, from first to last sequence number. The first
+   * range always starts at 0.
+   */
   private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
   private long delivered;
 
-  /** The end of the first run, kept apart because every message asks for it. */
+  /** The end of the first range. It is cached because every message needs it. */
   private long arrived;
 
-  /** Others vouch for everything up to here, or nobody has to. */
+  /**
+   * Enough replicas have vouched for all entries up to this one. It is unlimited if the link needs
+   * no vouching.
+   */
   private long vouchedUpTo = Long.MAX_VALUE;
 
   private long waitingBytes;
@@ -48,7 +59,7 @@ public final class EntryStore {
     putRange(0, delivered);
   }
 
-  /** The parts of a frame that are not held yet, in order; usually all of it or nothing. */
+  /** Returns the parts of a frame that have not arrived yet, in order. */
   public List<Frame> missingOf(Frame frame) {
     List<Frame> missing = new ArrayList<>();
     for (long from = nextMissing(frame.first()); from <= frame.last(); ) {
@@ -60,9 +71,9 @@ public final class EntryStore {
   }
 
   /**
-   * Stores a part that is not held yet.
+   * Stores entries that have not arrived before.
    *
-   * @param from as {@link #origin} tells it; may be null
+   * @param from the replica that supplied them, for {@link #origin}; may be null
    * @return false if the window is full; the next entry to deliver always fits
    */
   public boolean add(Frame part, Peer from) {
@@ -79,15 +90,15 @@ public final class EntryStore {
   }
 
   /**
-   * What lies within the window fits with all that is missing before it. Half of the window is left
-   * for that by what lies beyond, or who was left behind could not catch up.
+   * Entries that are more than a window ahead may fill only half of the window. The other half is
+   * reserved for the missing entries before them, or a lagging receiver could never catch up.
    */
   private long capacityFor(Frame part) {
     boolean withinWindow = part.last() - arrived() <= windowBytes / entryBytes;
     return withinWindow ? windowBytes : windowBytes / 2;
   }
 
-  /** Makes one run of entries and all runs that touch or overlap them. */
+  /** Adds a range, and merges it with all ranges that touch or overlap it. */
   private void addRange(long first, long last) {
     long from = first;
     long to = last;
@@ -103,25 +114,35 @@ public final class EntryStore {
 
   private void putRange(long first, long last) {
     ranges.put(first, last);
-    arrived = first == 0 ? last : arrived;
-  }
-
-  /** The next run in order that was vouched for, or null. */
-  public Frame deliver() {
-    Frame next = vouchedUpTo <= delivered ? null : waiting.remove(delivered + 1);
-    if (next != null) {
-      long last = Math.min(next.last(), vouchedUpTo);
-      waitingBytes -= next.sizeBytes();
-      putWaiting(next, last + 1, next.last(), origins.remove(next.first()));
-      next = next.slice(next.first(), last);
-      delivered = last;
-      retained.put(next.first(), next);
-      retainedBytes += next.sizeBytes();
+    if (first == 0) {
+      arrived = last;
     }
-    return next;
   }
 
-  /** Delivers from a sequence on; what is missing before it is given up. */
+  /**
+   * Removes and returns the next frame in order, or null if it has not arrived or lacks vouchers.
+   */
+  public Frame deliver() {
+    if (vouchedUpTo <= delivered) {
+      return null;
+    }
+    Frame next = waiting.remove(delivered + 1);
+    if (next == null) {
+      return null;
+    }
+    long last = Math.min(next.last(), vouchedUpTo);
+    Peer origin = origins.remove(next.first());
+    waitingBytes -= next.sizeBytes();
+    // The rest of a partly vouched frame keeps waiting.
+    putWaiting(next, last + 1, next.last(), origin);
+    Frame vouched = next.slice(next.first(), last);
+    delivered = last;
+    retained.put(vouched.first(), vouched);
+    retainedBytes += vouched.sizeBytes();
+    return vouched;
+  }
+
+  /** Skips all entries before {@code next}, so that delivery resumes there. */
   public void skipTo(long next) {
     removeWaiting(delivered + 1, next - 1);
     delivered = next - 1;
@@ -130,8 +151,8 @@ public final class EntryStore {
   }
 
   /**
-   * Others vouch for the entries up to this one: the store holds and delivers only these. Returns
-   * whether they are more than before.
+   * Allows acknowledging and delivering entries only up to this one. Returns whether the limit has
+   * advanced.
    */
   public boolean setVouchedUpTo(long upTo) {
     boolean advanced = upTo > vouchedUpTo;
@@ -139,7 +160,7 @@ public final class EntryStore {
     return advanced;
   }
 
-  /** Forgets entries that are not delivered, as if they had never come; both ends included. */
+  /** Drops an inclusive range of undelivered entries, so that they count as missing again. */
   public void drop(long first, long last) {
     removeWaiting(first, last);
     for (Map.Entry<Long, Long> range = ranges.floorEntry(last);
@@ -155,7 +176,7 @@ public final class EntryStore {
     }
   }
 
-  /** Takes entries out of those that wait; both ends included. */
+  /** Removes an inclusive range from the waiting frames, and splits the frames at its ends. */
   private void removeWaiting(long first, long last) {
     for (Map.Entry<Long, Frame> next = waiting.floorEntry(last);
         next != null && next.getValue().last() >= first;
@@ -177,7 +198,10 @@ public final class EntryStore {
     }
   }
 
-  /** The replica that brought all of some entries that wait; null if there is none. */
+  /**
+   * Returns the replica that supplied a whole range of waiting entries, or null if no single
+   * replica did.
+   */
   public Peer origin(long first, long last) {
     Peer origin = null;
     for (Frame part : parts(first, last, Long.MAX_VALUE)) {
@@ -194,22 +218,22 @@ public final class EntryStore {
     return delivered;
   }
 
-  /** How much the window still has room for. */
+  /** Returns the free space in the receive window. */
   public long freeBytes() {
     return windowBytes - waitingBytes;
   }
 
-  /** How large entries were of late, on average. */
+  /** Returns the average entry size of the frame that was stored last. */
   public int entryBytes() {
     return entryBytes;
   }
 
-  /** Everything behind this sequence that was delivered is retained. */
+  /** All delivered entries after this sequence number are still retained. */
   public long retainedAfter() {
     return retained.isEmpty() ? delivered : retained.firstKey() - 1;
   }
 
-  /** Everything up to here has arrived, and was vouched for. */
+  /** All entries up to this one have arrived, and enough replicas have vouched for them. */
   public long held() {
     return Math.min(arrived(), vouchedUpTo);
   }
@@ -224,7 +248,10 @@ public final class EntryStore {
     return ranges.lastEntry().getValue();
   }
 
-  /** Lets delivered entries go that no peer needs from here, or that exceed the retention. */
+  /**
+   * Discards delivered entries up to {@code neededAfter}, and the oldest ones that exceed the
+   * retention buffer.
+   */
   public void release(long neededAfter) {
     while (!retained.isEmpty()) {
       Frame oldest = retained.firstEntry().getValue();
@@ -245,7 +272,10 @@ public final class EntryStore {
         : null;
   }
 
-  /** The store's entries of a range, up to the first gap or to about so many bytes. */
+  /**
+   * Returns the stored entries of a range. It stops at the first gap, or once it has reached {@code
+   * maxBytes}.
+   */
   public List<Frame> parts(long first, long last, long maxBytes) {
     List<Frame> parts = new ArrayList<>();
     long left = maxBytes;
@@ -259,19 +289,23 @@ public final class EntryStore {
     return parts;
   }
 
-  /** The end of the gap that starts right behind a sequence that is held, at most {@code limit}. */
+  /**
+   * Returns the end of the gap that starts at the missing entry {@code from}, but at most {@code
+   * limit}.
+   */
   public long gapEnd(long from, long limit) {
     Long next = ranges.ceilingKey(from);
     return next == null ? limit : Math.min(limit, next - 1);
   }
 
-  /** The first sequence from here on that is not held. */
+  /** Returns the first sequence number at or after {@code from} that has not arrived. */
   public long nextMissing(long from) {
     return Math.max(from, ranges.floorEntry(from).getValue() + 1);
   }
 
   /**
-   * The φ-list behind {@link #held}, with at most {@code phi} bits and no empty words at its end.
+   * Returns the φ-list for the entries after {@link #held}. It has at most {@code phi} bits, and no
+   * trailing zero words.
    */
   public long[] phiList(int phi) {
     long held = held();

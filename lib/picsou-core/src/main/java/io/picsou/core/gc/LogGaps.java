@@ -5,15 +5,15 @@ import io.picsou.core.entry.Frames;
 import java.util.TreeSet;
 
 /**
- * What a sender cannot give any more, because its log has a gap or no longer reaches back far
- * enough, and the starts of snapshots at which a receiver can go on instead (docs/protocol.md,
+ * Tracks the entries that a sender cannot supply, because its log has a gap or they were deleted.
+ * It also tracks the snapshot starts at which a receiver can resume instead (docs/protocol.md,
  * section 7). Not thread-safe.
  */
 public final class LogGaps {
-  /** The most starts that are remembered; the oldest go. */
+  /** The maximum number of remembered snapshot starts. The lowest are evicted first. */
   static final int MAX_STARTS = 1 << 10;
 
-  /** The most entries that are remembered as gone. */
+  /** The maximum number of entries that are remembered as unavailable. */
   static final int MAX_UNAVAILABLE = 1 << 8;
 
   private final TreeSet<Long> starts = new TreeSet<>();
@@ -25,11 +25,11 @@ public final class LogGaps {
   private long gapLast;
 
   /**
-   * Takes in the next run of the log.
+   * Records the snapshot start, if any, at which the next frame of the log begins, and the gap
+   * before it.
    *
-   * @param offered the end of the run before
-   * @return whether there is a gap before it
-   * @throws IllegalArgumentException if there is one and the run does not begin with a start
+   * @param offered the last sequence number before this frame
+   * @return whether the frame is a snapshot start that follows a gap
    */
   public boolean onOffered(Frame run, long offered) {
     boolean start = run.isStart();
@@ -37,14 +37,18 @@ public final class LogGaps {
       addStart(run.first());
     }
     if (run.first() <= offered + 1 || !start) {
-      return false; // the log itself refuses what does not belong there
+      // SentLog rejects any other frame that is out of sequence.
+      return false;
     }
     gapFirst = offered + 1;
     gapLast = run.first() - 1;
     return true;
   }
 
-  /** Learns starts from entries that were read again; a sender that restarted knew none of them. */
+  /**
+   * Learns snapshot starts from entries that were reread. A restarted sender has no other way to
+   * know the old ones.
+   */
   public void learnStarts(Frame run) {
     for (Frame part : Frames.parts(run, Integer.MAX_VALUE)) {
       if (part.isStart()) {
@@ -54,9 +58,10 @@ public final class LogGaps {
   }
 
   /**
-   * An entry that a receiver wanted is gone from the log.
+   * Records that the log no longer has an entry that a receiver needs.
    *
-   * @param laterStarts the starts behind it that are still there, in order; at least the first
+   * @param laterStarts the snapshot starts after it that the log still has, in order; it must
+   *     include the first of them
    */
   public void onUnavailable(long sequence, long[] laterStarts) {
     unavailable.add(sequence);
@@ -78,17 +83,19 @@ public final class LogGaps {
     }
   }
 
-  /** Whether an entry is known to be gone. */
   public boolean isUnavailable(long sequence) {
     return (sequence >= gapFirst && sequence <= gapLast) || unavailable.contains(sequence);
   }
 
-  /** How far receivers can have gone if the log ends at a sequence: over the gap behind it, too. */
+  /**
+   * Returns the highest sequence number that receivers can have reached. They may have crossed a
+   * gap that follows {@code offered}.
+   */
   public long highestReachable(long offered) {
     return Math.max(offered, gapLast);
   }
 
-  /** The known starts behind an entry, in order. */
+  /** Returns the known snapshot starts after an entry, in order. */
   public long[] startsAfter(long sequence) {
     return starts.tailSet(sequence, false).stream().mapToLong(Long::longValue).toArray();
   }

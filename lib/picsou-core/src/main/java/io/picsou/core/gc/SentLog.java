@@ -9,16 +9,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The part of the stream that a sender still holds: what is not QUACKed yet, which is bounded by
- * the congestion window, and behind it what receivers that lag may need, which is bounded by the
- * retention.
+ * The part of the log that a sender holds in memory. Entries that are not QUACKed yet are bounded
+ * by the congestion window. QUACKed entries that slow receivers may need are bounded by the
+ * retention buffer. It includes the entries that other senders send, because any sender may have to
+ * resend them. Not thread-safe.
  */
 public final class SentLog {
   /**
-   * Entries that were offered together and belong to one turn.
+   * Entries that were offered together and belong to one stripe.
    *
-   * @param stripe as the schedule counts turns; of no meaning to this class
-   * @param bytesBefore how many bytes were offered before it
+   * @param stripe the stripe number, which this class only stores
+   * @param bytesBefore how many bytes were offered before this run
    */
   public record Run(Frame frame, long stripe, long offeredAtNanos, long bytesBefore) {}
 
@@ -30,15 +31,15 @@ public final class SentLog {
   private long offered;
   private long offeredBytes;
 
-  /** The end of the last run that is QUACKed as a whole. */
+  /** The end of the last run that is fully QUACKed. */
   private long released;
 
-  /** The last entry that was lost, and how many bytes were offered up to its end. */
+  /** The end of the latest lost run, as a sequence number and as a byte position. */
   private long lostUpTo;
 
   private long lostEndBytes;
 
-  /** Other senders have visibly gone this far. */
+  /** Other senders are known to have sent entries up to this one. */
   private long othersSentUpTo;
 
   private long unquackedBytes;
@@ -46,7 +47,7 @@ public final class SentLog {
 
   /**
    * @param senders how many senders share the stream
-   * @param after everything up to this sequence is not held
+   * @param after the sequence number after which this log starts
    */
   public SentLog(int senders, LinkOptions options, long after) {
     this.window = new CongestionWindow(senders, options);
@@ -58,10 +59,11 @@ public final class SentLog {
   }
 
   /**
-   * Whether the window has room for the next run. Behind a loss, only bytes after the lost entry
-   * count. Otherwise nothing newer would arrive to reveal the next loss.
+   * Returns whether the window has room for the next frame. After a loss, only the bytes after the
+   * lost entry count against the congestion window. Otherwise no newer entries would arrive to
+   * reveal the next loss.
    *
-   * @throws IllegalArgumentException if it is not the next one
+   * @throws IllegalArgumentException if the frame does not directly follow the last one
    */
   public boolean fits(Frame next) {
     if (next.first() != offered + 1) {
@@ -69,8 +71,11 @@ public final class SentLog {
           next + " offered where entry " + (offered + 1) + " belongs");
     }
     int bytes = next.sizeBytes();
-    if (unquackedBytes == 0 || unquackedBytes + bytes > maxBytes) {
-      return unquackedBytes == 0;
+    if (unquackedBytes == 0) {
+      return true;
+    }
+    if (unquackedBytes + bytes > maxBytes) {
+      return false;
     }
     if (lostUpTo <= released) {
       return unquackedBytes + bytes <= window.bytes();
@@ -78,7 +83,7 @@ public final class SentLog {
     return next.first() <= othersSentUpTo || offeredBytes - lostEndBytes + bytes <= window.bytes();
   }
 
-  /** Takes what comes next, whether it fits or not. */
+  /** Appends the next frame without checking the window. */
   public Run append(Frame frame, long stripe, long nowNanos) {
     Run run = new Run(frame, stripe, nowNanos, offeredBytes);
     runs.put(frame.first(), run);
@@ -104,7 +109,7 @@ public final class SentLog {
     return run == null || run.getValue().frame().last() < sequence ? null : run.getValue();
   }
 
-  /** The runs that have entries of a range, in order. */
+  /** Returns the runs that overlap a range, in order. */
   public Collection<Run> runs(long first, long last) {
     Run start = run(first);
     long from = start == null ? first : start.frame().first();
@@ -112,8 +117,8 @@ public final class SentLog {
   }
 
   /**
-   * How many bytes were offered before the run that a sequence belongs to; before the oldest run
-   * for one that is not held any more.
+   * Returns how many bytes were offered before the run that contains an entry. For a discarded
+   * entry, the oldest held run counts instead.
    */
   public long bytesBefore(long sequence) {
     if (sequence > offered || runs.isEmpty()) {
@@ -128,21 +133,24 @@ public final class SentLog {
     return runs.values().stream().map(Run::frame).toList();
   }
 
-  /** The longest piece that starts at a sequence, ends by another and lies in one run, or null. */
+  /**
+   * Returns the entries from {@code from} to {@code to} or to the end of their run, whichever comes
+   * first. Returns null if {@code from} is not held.
+   */
   public Frame piece(long from, long to) {
     Run run = run(from);
     return run == null ? null : run.frame().slice(from, Math.min(to, run.frame().last()));
   }
 
   /**
-   * An honest receiver has an entry, so other senders have gone that far. Behind a loss this sender
-   * follows them, or it looks dead.
+   * Records how far other senders have advanced, as an honest receiver's acknowledgment proves.
+   * After a loss this sender may advance equally far, because it would otherwise look dead.
    */
   public void setOthersSentUpTo(long upTo) {
     othersSentUpTo = upTo;
   }
 
-  /** A run, or a part of it, was lost. */
+  /** Records that all or part of a run was lost. */
   public void onLost(Run run) {
     if (run.frame().last() > lostUpTo) {
       lostUpTo = run.frame().last();
@@ -150,16 +158,20 @@ public final class SentLog {
     }
   }
 
-  /** Whether someone lacks what is not held any more, for all that is known of it. */
+  /**
+   * Returns whether a receiver at this position needs entries that this log has discarded. Entries
+   * from before the start of this log do not count.
+   */
   public boolean needsHistory(long durable) {
     return Math.max(beganAfter, durable) < first() - 1;
   }
 
   /**
-   * Notes progress and lets go of what nobody needs.
+   * Updates the congestion window with newly QUACKed runs, and discards runs that are no longer
+   * needed or exceed the retention buffer.
    *
-   * @param quacked the highest contiguous QUACK, at most {@link #offered}
-   * @param neededAfter what every receiver has durably
+   * @param quacked the QUACK, at most {@link #offered}
+   * @param neededAfter QUACKed entries after this one are retained if there is room
    */
   public void release(long quacked, long neededAfter, long nowNanos) {
     for (Run run = runs.get(released + 1);

@@ -12,14 +12,17 @@ import io.picsou.core.protocol.Protocol;
 import io.picsou.core.protocol.Side;
 import java.util.ArrayDeque;
 
-/** Outgoing messages, epochs and evidence, which are the same for every replica and strategy. */
+/**
+ * The base class of all senders and receivers. It rejects messages from other epochs and unknown
+ * replicas, and queues outgoing messages and evidence.
+ */
 public abstract class AbstractProtocol implements Protocol {
-  /** Limit for evidence that nobody has polled yet, because a liar may produce any amount. */
+  /** Bounds the evidence queue, because a Byzantine replica can cause any amount of evidence. */
   public static final int EVIDENCE_LIMIT = 256;
 
   protected final int self;
 
-  /** What {@link #poll} returns next. */
+  /** The outgoing messages, which {@link #poll} returns. */
   protected final ArrayDeque<Envelope> out = new ArrayDeque<>();
 
   protected Link link;
@@ -35,12 +38,12 @@ public abstract class AbstractProtocol implements Protocol {
     this.epochs = Epochs.of(link);
   }
 
-  /** Takes the next configuration over, and drops messages that were not polled. */
+  /** Switches to the next configuration, and drops outgoing messages that were not polled yet. */
   protected final void switchConfiguration(Link next) {
     link.requireSuccessor(next);
     Cluster cluster = cluster(next, selfPeer.side());
     if (self >= cluster.size()) {
-      throw new IllegalArgumentException(selfPeer + " is no member of epoch " + cluster.epoch());
+      throw new IllegalArgumentException(selfPeer + " is not a member of epoch " + cluster.epoch());
     }
     link = next;
     epochs = Epochs.of(next);
@@ -52,26 +55,32 @@ public abstract class AbstractProtocol implements Protocol {
     Peer peer = envelope.peer();
     if (!envelope.epochs().equals(epochs)) {
       otherEpochs = otherEpochs.plus(envelope.epochs(), epochs);
-    } else if (peer.equals(selfPeer)
-        || peer.replica() >= cluster(link, peer.side()).size()
-        || !onMessage(peer, envelope.message(), nowNanos)) {
+      return;
+    }
+    boolean isOtherMember =
+        !peer.equals(selfPeer) && peer.replica() < cluster(link, peer.side()).size();
+    boolean handled = isOtherMember && onMessage(peer, envelope.message(), nowNanos);
+    if (!handled) {
       recordEvidence(peer, Evidence.Rule.WRONG_ROLE, 0);
     }
   }
 
   /** One of the two clusters of a link. */
-  protected static Cluster cluster(Link link, Side side) {
+  private static Cluster cluster(Link link, Side side) {
     return side == Side.SENDING ? link.sending() : link.receiving();
   }
 
-  /** Takes in what a member of this epoch sent; false for a message that its role does not send. */
+  /**
+   * Handles a message from a member of the current epoch. Returns false if a replica in its role
+   * never sends such a message.
+   */
   protected abstract boolean onMessage(Peer peer, Message message, long nowNanos);
 
   protected final void transmit(Peer peer, Message message) {
     out.add(new Envelope(peer, epochs, message));
   }
 
-  /** Notes that a peer broke a rule. */
+  /** Records that a replica has violated a protocol rule. */
   protected final void recordEvidence(Peer peer, Evidence.Rule rule, long sequence) {
     if (evidence.size() < EVIDENCE_LIMIT) {
       evidence.add(new Evidence(peer, rule, sequence));

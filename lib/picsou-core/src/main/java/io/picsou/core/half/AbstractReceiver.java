@@ -14,7 +14,10 @@ import io.picsou.core.protocol.Side;
 import io.picsou.core.quack.AckPacer;
 import java.util.List;
 
-/** A receiver that stores entries, delivers them in order and counts what it does. */
+/**
+ * The base class of receivers that store entries, deliver them in order and acknowledge them. It
+ * also keeps the counters.
+ */
 public abstract class AbstractReceiver extends AbstractProtocol implements ReceiverProtocol {
   protected final EntryStore store;
   private final int phi;
@@ -31,8 +34,8 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
   private long acksSent;
 
   /**
-   * @param retentionBytes how much it keeps for its peers
-   * @param delivered everything up to this sequence was delivered before, durably
+   * @param retentionBytes the size of the buffer of delivered entries that peers can fetch
+   * @param delivered all entries up to this one were delivered durably before the start
    */
   protected AbstractReceiver(
       Link link, int self, LinkOptions options, long retentionBytes, long delivered) {
@@ -43,20 +46,26 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
     this.durable = delivered;
   }
 
-  /** Acknowledges to others at the configured pace. */
+  /** Creates a pacer for acknowledgments to the given number of replicas. */
   protected static AckPacer pacer(int targets, long intervalNanos, LinkOptions options) {
     long refresh =
         Math.max(options.ackInterval().toNanos(), options.minReorderWindow().toNanos() / 2);
     return new AckPacer(targets, intervalNanos, refresh);
   }
 
-  /** Does what is due; returns when something will be due again. */
+  /**
+   * Does all work that is due, and returns the next deadline. It runs after every message and every
+   * tick.
+   */
   protected abstract long runTimers(long nowNanos);
 
-  /** This receiver has more than it acknowledged last. */
+  /** Called when the last acknowledgment has become out of date. */
   protected abstract void onStateChanged();
 
-  /** Everything after this sequence is retained for peers, as far as there is room. */
+  /**
+   * Returns the sequence number after which delivered entries should be retained for peers, if
+   * there is room.
+   */
   protected abstract long retainAfter();
 
   @Override
@@ -102,14 +111,16 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
     tick(nowNanos);
   }
 
-  /** The parts of a frame that are new here. */
+  /**
+   * Returns the parts of a frame that have not arrived before, and counts the rest as duplicates.
+   */
   protected final List<Frame> missingOf(Frame frame) {
     List<Frame> missing = store.missingOf(frame);
     duplicates += frame.count() - missing.stream().mapToInt(Frame::count).sum();
     return missing;
   }
 
-  /** Stores a new part if the window has room for it; false if it has not. */
+  /** Stores new entries. Returns false, and counts them as dropped, if the window is full. */
   protected final boolean store(Frame part, Peer from) {
     boolean stored = store.add(part, from);
     if (stored) {
@@ -120,25 +131,30 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
     return stored;
   }
 
-  /** Whether all that has arrived in order is delivered and durable. */
+  /** Returns whether all deliverable entries have been delivered and are durable. */
   protected final boolean isFullyDurable() {
     return durable == store.held();
   }
 
-  /** Gives up what is missing before an entry, and goes on there. */
+  /**
+   * Skips the missing entries before a sequence number. They are acknowledged as durable from now
+   * on.
+   */
   protected final void skipTo(long sequence) {
     store.skipTo(sequence);
     durable = sequence - 1;
     onStateChanged();
   }
 
-  /** What this receiver has. */
+  /** Returns an acknowledgment of the current state. */
   protected final Ack ack() {
     return new Ack(fromMemory ? store.held() : durable, store.held(), store.phiList(phi));
   }
 
   protected final void acknowledge(Peer peer, Message.Acknowledge message) {
-    acksSent += peer.side() == Side.SENDING ? 1 : 0;
+    if (peer.side() == Side.SENDING) {
+      acksSent++;
+    }
     transmit(peer, message);
   }
 
@@ -147,7 +163,7 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
     transmit(Peer.receiver(peer), new Message.Forward(part, mine));
   }
 
-  /** Asks for entries, both ends included. */
+  /** Requests an inclusive range of entries. */
   protected final void fetch(Peer peer, long first, long last, Ack mine) {
     fetches++;
     transmit(peer, new Message.Fetch(first, last, mine));

@@ -7,7 +7,7 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.SenderCounters;
 import io.picsou.core.protocol.SenderProtocol;
 
-/** A sender that counts what it does. */
+/** The base class of all senders. It sends entries and probes, and keeps the counters. */
 public abstract class AbstractSender extends AbstractProtocol implements SenderProtocol {
   protected long entriesResent;
   protected long entriesFromHistory;
@@ -23,7 +23,7 @@ public abstract class AbstractSender extends AbstractProtocol implements SenderP
   /**
    * Sends entries to a receiver.
    *
-   * @param quacked as {@link Message.Data} has it
+   * @param quacked the value for {@link Message.Data#quacked}
    */
   protected final void send(int receiver, Frame frame, boolean resend, long quacked) {
     entriesSent += frame.count();
@@ -37,12 +37,11 @@ public abstract class AbstractSender extends AbstractProtocol implements SenderP
     transmit(Peer.receiver(receiver), probeFor(receiver));
   }
 
-  /** What a probe says. */
+  /** Builds the probe for a receiver. */
   protected Message.Probe probeFor(int receiver) {
     return new Message.Probe(quacked(), offered());
   }
 
-  /** Asks every receiver. */
   protected final void probeAll() {
     for (int receiver = 0; receiver < link.receiving().size(); receiver++) {
       probe(receiver);

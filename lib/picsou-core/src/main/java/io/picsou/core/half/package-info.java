@@ -1,11 +1,9 @@
 /**
- * What both halves of a link share, whatever its strategy.
+ * The base classes for the two halves of a link, which Picsou and the baseline strategies share.
  *
- * <pre>
- * class          what it is for                                             docs/protocol.md
- * LinkHalf       messages, epochs and evidence of one replica               8, 10, 12
- * SendingHalf    sends entries and counts them                              10
- * ReceivingHalf  stores, delivers and acknowledges entries                  4, 5
- * </pre>
+ * <p>{@code AbstractProtocol} rejects messages from other epochs, and queues outgoing messages and
+ * evidence (docs/protocol.md, sections 8, 10 and 12). {@code AbstractSender} adds sending and
+ * probing. {@code AbstractReceiver} adds the store, ordered delivery and acknowledgments (sections
+ * 4 and 5). Both keep the counters, so that all strategies are measured in the same way.
  */
 package io.picsou.core.half;

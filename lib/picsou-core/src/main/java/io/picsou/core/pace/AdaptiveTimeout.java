@@ -1,14 +1,13 @@
 package io.picsou.core.pace;
 
 /**
- * A patience that learns: doubled whenever help turns out to be needless, and halved again after a
- * long time without. The shortest reordering window of senders is one (docs/protocol.md, section
- * 6), the age at which a receiver fetches an entry another (section 4). So a machine or network
- * with long pauses soon causes no needless work, while losses are still repaired quickly elsewhere.
- * Not thread-safe.
+ * A timeout that doubles whenever it triggers a spurious repair, and halves after a long time
+ * without one. Machines or networks with long pauses therefore soon stop causing needless work,
+ * while losses are still repaired quickly elsewhere. Examples are the minimum reordering window and
+ * the delay before a receiver fetches an entry. Not thread-safe.
  */
 public final class AdaptiveTimeout {
-  /** After how many windows without needless resends it is halved. */
+  /** The timeout halves after this many multiples of itself without a spurious repair. */
   static final int DECAY_PERIODS = 256;
 
   private final long minNanos;
@@ -19,8 +18,8 @@ public final class AdaptiveTimeout {
   private boolean raised;
 
   /**
-   * @param minNanos what it starts with and returns to
-   * @param maxNanos what it never exceeds
+   * @param minNanos the initial and minimum timeout
+   * @param maxNanos the maximum timeout
    */
   public AdaptiveTimeout(long minNanos, long maxNanos) {
     this.minNanos = minNanos;
@@ -28,13 +27,14 @@ public final class AdaptiveTimeout {
     this.nanos = minNanos;
   }
 
-  /** How long to wait now. */
+  /** Returns the current timeout. */
   public long nanos() {
     return nanos;
   }
 
   /**
-   * Help was given for entries that were only late. Counts once per window: they come in crowds.
+   * Records a repair of entries that were only late. The timeout doubles at most once per period of
+   * its own length, because such reports come in bursts.
    */
   public void onSpurious(long nowNanos) {
     quietSinceNanos = nowNanos;
@@ -45,7 +45,7 @@ public final class AdaptiveTimeout {
     }
   }
 
-  /** Time has passed. */
+  /** Halves the timeout if there has been no spurious repair for long enough. */
   public void decay(long nowNanos) {
     if (nanos > minNanos && nowNanos - quietSinceNanos >= DECAY_PERIODS * nanos) {
       quietSinceNanos = nowNanos;

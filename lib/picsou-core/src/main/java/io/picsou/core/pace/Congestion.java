@@ -1,17 +1,18 @@
 package io.picsou.core.pace;
 
 /**
- * For how long too much has waited for one peer, and so whether whoever makes entries should pause
- * for it (docs/protocol.md, section 7): dead and stuck ones hold a link up once, slow ones as often
- * as they come on. Not thread-safe.
+ * Tracks how long one peer's outgoing queue has been congested, to decide whether the producer of
+ * entries should pause for it (docs/protocol.md, section 7). A dead or stuck peer causes one pause
+ * only. A slow peer can cause another pause each time it has made progress. Not thread-safe.
  */
 public final class Congestion {
-  /** How long a peer may be congested before it is left behind. */
+  /** How long the producer pauses for a congested peer. */
   public static final long PATIENCE_NANOS = 1_000_000_000;
 
   /**
-   * Which part of a full queue slow ones must take before there is new patience with them. So liars
-   * that hold the link up leave it that much in every {@link #PATIENCE_NANOS}.
+   * A peer must drain the queue's capacity divided by this number before it can cause another
+   * pause. A Byzantine peer that holds up the link must therefore accept that much in every {@link
+   * #PATIENCE_NANOS}.
    */
   public static final int STEPS = 16;
 
@@ -22,17 +23,17 @@ public final class Congestion {
   private long drainedSinceBytes;
 
   /**
-   * @param capacityBytes of the peer's queue
+   * @param capacityBytes the capacity of the peer's queue
    */
   public Congestion(long capacityBytes) {
     this.capacityBytes = capacityBytes;
   }
 
   /**
-   * To be called again and again while {@link #lasts}.
+   * Records the state of the queue. Call this regularly while {@link #lasts} is true.
    *
-   * @param congested whether too much waits
-   * @param drainedBytes what has left the queue since the last call
+   * @param congested whether the queue is congested now
+   * @param drainedBytes how many bytes have left the queue since the last call
    */
   public void observe(boolean congested, long drainedBytes, long nowNanos) {
     drainedSinceBytes += drainedBytes;
@@ -44,26 +45,27 @@ public final class Congestion {
     }
   }
 
-  /** Whether the peer was congested and has not taken enough since. */
+  /** Returns whether the peer became congested and has not recovered since. */
   public boolean lasts() {
     return sinceNanos != NEVER;
   }
 
-  /** Since when, if it {@link #lasts}. */
+  /** Returns when the congestion began. It is valid only while {@link #lasts} is true. */
   public long sinceNanos() {
     return sinceNanos;
   }
 
   /**
-   * Whether a pause is of use: the peer is slow, but was not for {@link #PATIENCE_NANOS} on end.
+   * Returns whether to pause: the queue is congested, and the congestion began less than {@link
+   * #PATIENCE_NANOS} ago.
    *
-   * @param congested whether too much waits now
+   * @param congested whether the queue is congested now
    */
   public boolean isWorthAPause(boolean congested, long nowNanos) {
     return congested && (sinceNanos == NEVER || nowNanos - sinceNanos < PATIENCE_NANOS);
   }
 
-  /** When {@link #isWorthAPause} changes by itself, or {@link Long#MAX_VALUE}. */
+  /** Returns when the current pause times out, or {@link Long#MAX_VALUE} if there is none. */
   public long deadlineNanos(boolean congested, long nowNanos) {
     boolean ends = sinceNanos != NEVER && isWorthAPause(congested, nowNanos);
     return ends ? sinceNanos + PATIENCE_NANOS : Long.MAX_VALUE;

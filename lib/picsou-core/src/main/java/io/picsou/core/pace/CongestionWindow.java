@@ -3,34 +3,39 @@ package io.picsou.core.pace;
 import io.picsou.core.protocol.LinkOptions;
 
 /**
- * How many bytes a sender may have in flight: sent by any sender, and not QUACKed yet
- * (docs/protocol.md, section 6, "The congestion window"). It grows while entries are QUACKed in
- * time and shrinks while they are late, because longer queues make nothing faster and late entries
+ * A delay-based limit on the bytes in flight, which are those that any sender has sent and that are
+ * not QUACKed yet (docs/protocol.md, section 6). It grows while entries are QUACKed in time, and
+ * shrinks while they are late. Longer queues would add no throughput, and would make late entries
  * look lost. Not thread-safe.
  */
 public final class CongestionWindow {
-  /** The shortest window. */
+  /** The minimum window, unless the configured send window is smaller. */
   static final long FLOOR_BYTES = 1 << 20;
 
-  /** The window changes by this part of the bytes that are QUACKed. */
+  /** The window changes by the QUACKed bytes divided by this number. */
   static final int CHANGE_DIVISOR = 4;
 
-  /** Entries are in time within so many acknowledgment rounds and so many path delays. */
+  /**
+   * An entry is in time if it is QUACKed within this many acknowledgment rounds plus this many path
+   * delays.
+   */
   static final int DELAY_FACTOR = 4;
 
-  /** So many rounds count even if they take longer than the reordering window. */
+  /** This many rounds are allowed even if they take longer than the reordering window. */
   static final int MIN_ROUNDS = 2;
 
-  /** How often the path delay is measured anew: the path may have become longer. */
+  /** How often the minimum delay is measured again, because the path may have become slower. */
   static final long PERIOD_NANOS = 10_000_000_000L;
 
-  /** The window has room for so many runs of every sender, or receivers sit idle. */
+  /**
+   * The window has room for this many runs from every sender. Otherwise receivers would sit idle.
+   */
   static final int RUNS_PER_SENDER = 3;
 
-  /** Such runs take at most this part of the configured window. */
+  /** The room for those runs is at most the configured send window divided by this number. */
   static final int RUNS_DIVISOR = 2;
 
-  /** The usual size of a run is an average of about so many. */
+  /** The approximate number of runs in the moving average of their size. */
   static final int AVERAGED_RUNS = 16;
 
   private static final long UNKNOWN = Long.MAX_VALUE;
@@ -43,7 +48,7 @@ public final class CongestionWindow {
 
   private final long roundsNanos;
 
-  /** What the window has beyond its floor. */
+  /** The size of the window above {@link #FLOOR_BYTES}. */
   private long grownBytes;
 
   private double averageRunBytes;
@@ -53,7 +58,7 @@ public final class CongestionWindow {
   private long periodEndNanos;
 
   /**
-   * @param senders how many senders share the stream, and hear from each receiver in turn
+   * @param senders the number of senders, to which each receiver acknowledges in rotation
    */
   public CongestionWindow(int senders, LinkOptions options) {
     this.senders = senders;
@@ -64,20 +69,20 @@ public final class CongestionWindow {
         Math.max(MIN_ROUNDS * roundNanos, Math.min(DELAY_FACTOR * roundNanos, reorderNanos));
   }
 
-  /** The window now. */
+  /** Returns the current size of the window. */
   public long bytes() {
     long runs =
         (long) Math.min(maxBytes / RUNS_DIVISOR, RUNS_PER_SENDER * senders * averageRunBytes);
     return Math.min(maxBytes, Math.max(runs, FLOOR_BYTES + grownBytes));
   }
 
-  /** Entries were offered together. */
+  /** Updates the average run size. */
   public void onOffered(long bytes) {
     averageRunBytes =
         averageRunBytes == 0 ? bytes : averageRunBytes + (bytes - averageRunBytes) / AVERAGED_RUNS;
   }
 
-  /** Entries that were offered together are QUACKed. */
+  /** Grows or shrinks the window, depending on how long a run took to be QUACKed. */
   public void onQuacked(long bytes, long offeredAtNanos, long nowNanos) {
     long delayNanos = nowNanos - offeredAtNanos;
     if (!started || nowNanos - periodEndNanos >= 0) {
@@ -86,14 +91,15 @@ public final class CongestionWindow {
       previousMinDelayNanos = minDelayNanos;
       minDelayNanos = UNKNOWN;
     }
-    if (2 * bytes >= averageRunBytes) { // a short run would make whole turns look late
+    // Short runs are not measured, because their low delay would make full stripes look late.
+    if (2 * bytes >= averageRunBytes) {
       minDelayNanos = Math.min(minDelayNanos, delayNanos);
     }
     long change = (delayNanos <= allowedNanos() ? bytes : -bytes) / CHANGE_DIVISOR;
     grownBytes = Math.max(0, Math.min(maxBytes, grownBytes + change));
   }
 
-  /** Entries that take no longer are in time. */
+  /** Returns the longest delay that still counts as in time. */
   long allowedNanos() {
     long minDelay = Math.min(minDelayNanos, previousMinDelayNanos);
     long pathNanos = minDelay == UNKNOWN ? 0 : Math.max(0, minDelay - roundNanos);

@@ -1,14 +1,14 @@
 package io.picsou.core.pace;
 
 /**
- * Remembers when a growing value was first seen to have reached what. Holds at most {@link
- * #MAX_POINTS} points: closer ones are merged, and when it is full every second one goes, so that
- * an answer is late rather than wrong.
+ * Records when an increasing value first reached each level. It keeps at most {@link #MAX_POINTS}
+ * points: close points are merged, and every second point is dropped when it is full. Both can make
+ * a reported time later than the real one, but never earlier.
  */
 public final class ProgressTimeline {
   static final int MAX_POINTS = 64;
 
-  /** The answer for a value that was not reached. */
+  /** The time that is reported for a value that has not been reached. */
   public static final long NEVER = Long.MAX_VALUE;
 
   private final long resolutionNanos;
@@ -20,7 +20,7 @@ public final class ProgressTimeline {
     this.resolutionNanos = resolutionNanos;
   }
 
-  /** The value is now seen to be at least this. */
+  /** Records that the value is now at least this high. */
   public void record(long value, long nowNanos) {
     if (size > 0 && value - values[size - 1] <= 0) {
       return;
@@ -34,7 +34,7 @@ public final class ProgressTimeline {
     seenAtNanos[size++] = nowNanos;
   }
 
-  /** Since when the value has been at least this, or {@link #NEVER}. */
+  /** Returns since when the value has been at least this high, or {@link #NEVER}. */
   public long sinceNanos(long value) {
     for (int i = 0; i < size; i++) {
       if (values[i] - value >= 0) {
@@ -44,7 +44,7 @@ public final class ProgressTimeline {
     return NEVER;
   }
 
-  /** What had been reached a while ago, or 0. */
+  /** Returns the value that had been reached {@code agoNanos} ago, or 0. */
   public long valueAt(long agoNanos, long nowNanos) {
     for (int i = size - 1; i >= 0; i--) {
       if (nowNanos - seenAtNanos[i] >= agoNanos) {

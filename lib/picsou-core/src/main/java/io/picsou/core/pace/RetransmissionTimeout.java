@@ -1,8 +1,8 @@
 package io.picsou.core.pace;
 
 /**
- * How long entries may take, learnt from how long they took: the smoothed delay plus four times its
- * variation, as TCP computes its retransmission time-out. Not bounded; not thread-safe.
+ * Estimates a timeout from measured delays as TCP does: the smoothed delay plus four times its
+ * variation. The caller must bound the result. Not thread-safe.
  */
 public final class RetransmissionTimeout {
   private double smoothed;
@@ -10,14 +10,14 @@ public final class RetransmissionTimeout {
   private boolean measured;
 
   /**
-   * @param initialNanos the time-out before anything was measured
+   * @param initialNanos the timeout before anything was measured
    */
   public RetransmissionTimeout(long initialNanos) {
     smoothed = initialNanos / 3.0;
     variation = smoothed / 2;
   }
 
-  /** Takes in the delay of an entry that was sent once only. */
+  /** Adds the delay of an entry that was sent only once. */
   public void sample(long delayNanos) {
     if (!measured) {
       measured = true;
@@ -33,7 +33,7 @@ public final class RetransmissionTimeout {
     return measured;
   }
 
-  /** Loses half of its patience. */
+  /** Halves the estimate. */
   public void halve() {
     smoothed /= 2;
     variation /= 2;

@@ -5,13 +5,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which senders a receiver has heard of lately: that they transmit anything, whether it was here
- * already or not (docs/protocol.md, section 6, "Dead paths"). Not thread-safe.
+ * Tracks which senders have recently sent entries to this receiver, including duplicates.
+ * Acknowledgments report them, so that senders can detect dead paths (docs/protocol.md, section 6).
+ * Not thread-safe.
  */
 public final class SenderActivityTracker {
   /**
-   * What is longer ago is forgotten. Acknowledgments may be late or lost for most of that, or who
-   * is heard now and then would seem not to be.
+   * How long a sender counts as active. It is long because acknowledgments may be late or lost, and
+   * a sender that rarely sends must not look dead.
    */
   static final long EXPIRY_NANOS = 1_000_000_000;
 
@@ -21,7 +22,7 @@ public final class SenderActivityTracker {
     lastNanos.put(sender, nowNanos);
   }
 
-  /** One bit for every sender, as {@link BitSet#toLongArray} has them. */
+  /** Returns one bit per sender, in the format of {@link BitSet#toLongArray}. */
   public long[] activeSenders(long nowNanos) {
     lastNanos.values().removeIf(last -> nowNanos - last >= EXPIRY_NANOS);
     BitSet active = new BitSet();

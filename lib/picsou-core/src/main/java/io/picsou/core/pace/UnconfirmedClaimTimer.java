@@ -1,12 +1,15 @@
 package io.picsou.core.pace;
 
 /**
- * Tells lies and losses from news that are under way: messages overtake each other, and another
- * replica may well know of something first. But what is claimed and not borne out for a whole
- * patience is wrong. Not thread-safe.
+ * Treats a replica's claim as false if it stays unconfirmed past a timeout. The delay is needed
+ * because messages are reordered, and another replica may simply learn of something first. Not
+ * thread-safe.
  */
 public final class UnconfirmedClaimTimer {
-  /** So often it has to be made: the clock may jump. */
+  /**
+   * The claim must also be made this many times, so that a clock jump alone cannot trigger the
+   * timer.
+   */
   static final int MIN_REPETITIONS = 3;
 
   private final long timeoutNanos;
@@ -19,10 +22,11 @@ public final class UnconfirmedClaimTimer {
   }
 
   /**
-   * Takes in what is claimed now.
+   * Records a claim.
    *
-   * @param confirmed what may be claimed as far as others are to be believed
-   * @return whether earlier claims, too, are still not borne out; true once per patience
+   * @param confirmed the highest value that other sources confirm
+   * @return whether an earlier claim has stayed unconfirmed past the timeout; true at most once per
+   *     timeout
    */
   public boolean check(long claim, long confirmed, long nowNanos) {
     if (claim <= confirmed) {
@@ -31,9 +35,12 @@ public final class UnconfirmedClaimTimer {
       pendingClaim = claim;
       sinceNanos = nowNanos;
       repetitions = 1;
-    } else if (++repetitions >= MIN_REPETITIONS && nowNanos - sinceNanos >= timeoutNanos) {
-      sinceNanos = nowNanos;
-      return true;
+    } else {
+      repetitions++;
+      if (repetitions >= MIN_REPETITIONS && nowNanos - sinceNanos >= timeoutNanos) {
+        sinceNanos = nowNanos;
+        return true;
+      }
     }
     return false;
   }

@@ -1,2 +1,13 @@
-/** Patience: how long to wait, for whom, and when to believe. Nothing here knows of quorums. */
+/**
+ * Timers, estimators and flow control. Each class is independent of the others, takes the time as
+ * an argument, and knows nothing about quorums.
+ *
+ * <p>{@code RetransmissionTimeout} estimates a timeout from measured delays, and {@code
+ * AdaptiveTimeout} grows after false alarms. {@code UnconfirmedClaimTimer} distinguishes a false
+ * claim from a reordered message. {@code ProgressTimeline} records since when an entry has been
+ * known, and {@code SenderActivityTracker} which senders are active.
+ *
+ * <p>{@code CongestionWindow} limits a sender's bytes in flight, and {@code Congestion} limits how
+ * long a full outgoing queue may pause the link.
+ */
 package io.picsou.core.pace;

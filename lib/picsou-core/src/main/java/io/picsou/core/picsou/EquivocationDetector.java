@@ -7,15 +7,18 @@ import io.picsou.core.proof.ProofVerifier;
 import java.nio.ByteBuffer;
 
 /**
- * Finds entries that differ from those held under the same sequence. Their commit proofs may
- * differ: other replicas may have signed.
+ * Finds entries that differ from the stored entries with the same sequence numbers. Commit proofs
+ * are ignored, because different replicas may have signed the same entry.
  */
 final class EquivocationDetector {
   static final long NONE = 0;
 
   private EquivocationDetector() {}
 
-  /** The first sequence of a frame that is held with another content, or {@link #NONE}. */
+  /**
+   * Returns the first sequence number in a frame that is stored with different content, or {@link
+   * #NONE}.
+   */
   static long find(Frame frame, EntryStore store) {
     for (long next = frame.first(); next <= frame.last(); ) {
       Frame held = store.find(next);

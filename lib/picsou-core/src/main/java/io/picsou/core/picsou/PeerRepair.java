@@ -14,29 +14,31 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Decides which entries a receiver fetches from which local peer (docs/protocol.md, sections 4 and
- * 7): those that have been known to exist for a while, because something later is here, or peers or
- * senders with an honest one among them say so. As soon as a request is answered the next one
- * follows, so that a receiver that was left behind catches up; an unanswered one is repeated with
- * the next peer.
+ * Decides which missing entries a receiver fetches from which peer (docs/protocol.md, sections 4
+ * and 7).
+ *
+ * <p>An entry is fetched once it has been known to exist for a while. It is known to exist if a
+ * later entry has arrived, or if peers or senders with a stake of r + 1 report it. The next request
+ * follows immediately after a response, so that a lagging receiver catches up. An unanswered
+ * request is retried with the next peer.
  */
 final class PeerRepair {
-  /** How long an entry that a peer has may stay away before it is fetched: it may be on its way. */
+  /** The initial delay before a missing entry is fetched, because it may still be in flight. */
   static final long FETCH_DELAY_NANOS = 100_000_000;
 
   /**
-   * Where machines or networks are slow, entries come late again and again; up to so late. Peers
-   * still have time to help before senders do, after {@link Backfill#START_DELAY_NANOS}.
+   * The delay grows up to this limit if entries keep arriving late. It stays below {@link
+   * Backfill#START_DELAY_NANOS}, so that peers can repair a loss before senders do.
    */
   static final long MAX_FETCH_DELAY_NANOS = 16 * FETCH_DELAY_NANOS;
 
-  /** How long a request may stay unanswered; longer where all that comes takes longer. */
+  /** How long a request may stay unanswered before it is retried. */
   static final long TIMEOUT_NANOS = 500_000_000;
 
-  /** The most gaps that are fetched at a time. */
+  /** The maximum number of gaps that are fetched at a time. */
   static final int MAX_GAPS = 64;
 
-  /** Where requests go. */
+  /** Sends fetch requests. */
   @FunctionalInterface
   interface Output {
     void fetch(int peer, long first, long last);
@@ -51,19 +53,25 @@ final class PeerRepair {
   private final long[] watermarks;
   private final Quorum senderQuorum;
 
-  /** When the highest sequence that exists was seen to be what. */
+  /** Records since when each sequence number has been known to exist. */
   private final ProgressTimeline highestTimeline = new ProgressTimeline(FETCH_DELAY_NANOS / 8);
 
   private final AdaptiveTimeout fetchDelay =
       new AdaptiveTimeout(FETCH_DELAY_NANOS, MAX_FETCH_DELAY_NANOS);
 
-  /** What senders with a stake of r + 1 say is QUACKed: one of them is honest. */
+  /**
+   * The highest QUACK that senders with a stake of r + 1 have reported. At least one of them is
+   * honest.
+   */
   private long quacked;
 
-  /** What senders cannot give any more. One peer is enough to say that it has it. */
+  /**
+   * An entry that senders can no longer supply. The claim of a single peer is enough to fetch it
+   * from that peer.
+   */
   private long unavailable;
 
-  /** What was asked for last. */
+  /** The range of the last request. */
   private long requestedFrom;
 
   private long requestedUpTo;
@@ -95,12 +103,15 @@ final class PeerRepair {
     }
   }
 
-  /** Senders no longer have an entry: any peer that may have it is asked. */
+  /** Records that senders no longer have an entry, so that any peer that may have it is asked. */
   void onUnavailable(long sequence) {
     unavailable = sequence;
   }
 
-  /** A peer has sent known entries. If they were fetched, they had only been late. */
+  /**
+   * Records duplicates from a peer. If they were fetched, the originals were only late, and the
+   * fetch delay grows.
+   */
   void onDuplicate(long first, long last, long nowNanos) {
     if (first <= requestedUpTo && last >= requestedFrom) {
       fetchDelay.onSpurious(nowNanos);
@@ -108,24 +119,24 @@ final class PeerRepair {
   }
 
   /**
-   * Whether a peer can use new entries. One that may be down, and lacks what nobody here retains,
-   * needs help from senders first.
+   * Returns whether new entries should be forwarded to a peer. A silent peer that lacks entries
+   * that are no longer retained here needs a backfill first.
    */
   boolean isReachable(int peer, long nowNanos) {
     return !peers[peer].isSilent(nowNanos) || peers[peer].ack().durable() >= store.retainedAfter();
   }
 
-  /** Whether all peers have reported lately that they lack an entry. */
+  /** Returns whether all peers have recently reported that they lack an entry. */
   boolean allPeersLack(long sequence, long nowNanos) {
     return others().allMatch(peer -> peers[peer].lacks(sequence, nowNanos));
   }
 
-  /** Whether senders still wait for receivers that lack something before an entry. */
+  /** Returns whether the QUACK has not yet reached the entry before this one. */
   boolean isAheadOfQuack(long sequence) {
     return quacked < sequence - 1;
   }
 
-  /** What a peer reported last. */
+  /** Returns the last acknowledgment that arrived from a peer. */
   Ack ack(int peer) {
     return peers[peer].lastReceived();
   }
@@ -135,8 +146,9 @@ final class PeerRepair {
   }
 
   /**
-   * What is behind this must be retained for peers as far as the retention reaches. Who lacks what
-   * is not retained any more cannot go on with it, but gets from senders what these say is QUACKed.
+   * Returns the sequence number after which entries should be retained for peers. For a peer that
+   * lacks entries that are already discarded, only entries after the QUACK count. Senders backfill
+   * the older ones.
    */
   long retainAfter() {
     long needed = Long.MAX_VALUE;
@@ -153,8 +165,8 @@ final class PeerRepair {
   }
 
   /**
-   * Whether this receiver stands before an entry that senders cannot give any more. If all
-   * receivers have lost it, nobody can bear out what was QUACKed.
+   * Returns whether this receiver lacks an entry that senders can no longer supply. If all
+   * receivers have lost it, none of them can confirm a sender's QUACK.
    */
   boolean lacksUnavailableEntry() {
     return unavailable > store.held();
@@ -165,7 +177,7 @@ final class PeerRepair {
     return highest() > store.held();
   }
 
-  /** Asks for what has been missing for too long. */
+  /** Fetches entries that have been missing for longer than the fetch delay. */
   void run(long nowNanos, Output output) {
     for (ReceiverProgress peer : peers) {
       peer.expectAck(store.held(), nowNanos);
@@ -173,7 +185,8 @@ final class PeerRepair {
     highestTimeline.record(highest(), nowNanos);
     fetchDelay.decay(nowNanos);
     long arrived = store.arrived();
-    if (arrived > previousArrived) { // an answer is coming in
+    // Entries are arriving, so the rest of the response should follow soon.
+    if (arrived > previousArrived) {
       previousArrived = arrived;
       retryAtNanos = Math.min(retryAtNanos, nowNanos + fetchDelay.nanos());
     }
@@ -186,7 +199,7 @@ final class PeerRepair {
     }
   }
 
-  /** When {@link #run} may have something to do. */
+  /** Returns when {@link #run} is due next. */
   long deadlineNanos(long nowNanos) {
     if (highest() <= store.arrived()) {
       return Long.MAX_VALUE;
@@ -196,7 +209,10 @@ final class PeerRepair {
     return store.arrived() < requestedUpTo && due - nowNanos <= 0 ? retryAtNanos : due;
   }
 
-  /** Asks for as much as one answer has and the window takes; returns its end. */
+  /**
+   * Requests as many missing entries as fit into one response and into the window. Returns the last
+   * requested sequence number.
+   */
   private long fetchGaps(long first, long last, Output output) {
     long bytes = Math.min(PicsouReceiver.FETCH_BYTES, store.freeBytes());
     long left = Math.max(1, bytes / store.entryBytes());
@@ -206,7 +222,8 @@ final class PeerRepair {
       end = store.gapEnd(from, last - from < left ? last : from + left - 1);
       fetchRange(from, end, output);
       if (end == last) {
-        return end; // which may be the highest number there is, if somebody lies
+        // Returning here avoids an overflow if a Byzantine replica has claimed Long.MAX_VALUE.
+        return end;
       }
       left -= end - from + 1;
       from = store.nextMissing(end + 1);
@@ -236,20 +253,22 @@ final class PeerRepair {
     return end;
   }
 
-  /** The highest sequence that exists as far as is known here. */
+  /** Returns the highest sequence number that this receiver knows to exist. */
   long highest() {
     return Math.max(unavailable, Math.max(reportedByQuorum(), store.highest()));
   }
 
-  /** The highest sequence that exists for all that peers, or senders, with an honest one say. */
+  /**
+   * Returns the highest sequence number that peers or senders with a stake of r + 1 have reported.
+   */
   long reportedByQuorum() {
     return Math.max(quacked, peerQuorum.reached(this::held, receivers.honestStake()));
   }
 
   /**
-   * The highest sequence that some receiver says it has, or senders with an honest one among them
-   * that it is QUACKed. After a change of the clusters fewer than r + 1 receivers may have what was
-   * QUACKed before, so one is enough where nothing but evidence depends on it.
+   * Returns the highest QUACK that a sender can plausibly claim: one that any receiver's position,
+   * or senders with a stake of r + 1, confirm. One receiver is enough, because fewer than r + 1 may
+   * have the QUACKed entries after a reconfiguration, and only evidence depends on the result.
    */
   long confirmed() {
     return others().mapToLong(this::held).reduce(Math.max(quacked, store.held()), Math::max);

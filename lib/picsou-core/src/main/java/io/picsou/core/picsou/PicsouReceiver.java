@@ -18,21 +18,24 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One replica's receiving half of a link (docs/protocol.md, sections 4, 5 and 7). It stores
- * entries, forwards those from the sending cluster to its peers, delivers them in order,
- * acknowledges them, and fetches missing ones from peers.
+ * The Picsou protocol at one receiver (docs/protocol.md, sections 4, 5 and 7). It stores entries,
+ * forwards those from senders to its peers, delivers them in order, acknowledges them, and fetches
+ * missing ones from peers.
  */
 public final class PicsouReceiver extends AbstractReceiver {
-  /** The most that one fetch is answered with. */
+  /** The approximate maximum size of the response to one fetch. */
   static final int FETCH_BYTES = 4 << 20;
 
-  /** Peers get acknowledgments so many times as rarely as senders: forwards carry them too. */
+  /**
+   * Acknowledgments to peers are this many times less frequent than those to senders, because
+   * forwarded entries carry them too.
+   */
   static final int PEER_INTERVALS = 5;
 
   private final LinkOptions options;
   private final ReceiverVouching vouching;
 
-  // The next fields belong to one configuration of the link.
+  // The following fields are replaced when the link is reconfigured.
   private PeerRepair repair;
   private AckPacer senderAcks;
   private AckPacer peerAcks;
@@ -40,13 +43,16 @@ public final class PicsouReceiver extends AbstractReceiver {
   private UnconfirmedClaimTimer[] watermarkTimers;
   private SkipRule skips;
 
-  /** By sender: where snapshots start behind what this receiver lacks. */
+  /**
+   * For each sender, the snapshot starts that it has reported after this receiver's first missing
+   * entry.
+   */
   private long[][] starts;
 
-  /** By sender: the end of its first transmissions so far. */
+  /** For each sender, the highest sequence number that it has sent here as a first attempt. */
   private long[] lastFirstSent;
 
-  /** The newest acknowledgment that was sent to anyone, and when. */
+  /** The last acknowledgment that was sent to any replica, and its time. */
   private Ack lastAck;
 
   private long lastAckAtNanos;
@@ -74,8 +80,8 @@ public final class PicsouReceiver extends AbstractReceiver {
     lastFirstSent = new long[senders];
     starts = new long[senders][0];
     lastAck = null;
-    // If all receivers have rolled back, only the sender that knows of a QUACK can prove it, by
-    // helping when its turn comes.
+    // If all receivers have rolled back, a sender can prove its QUACK only by a backfill. That may
+    // take until every sender has had its round.
     long backfillRoundNanos = (senders + 1) * Backfill.START_DELAY_NANOS;
     long inFlightNanos = 2 * options.maxReorderWindow().toNanos();
     long claimTimeoutNanos = Math.max(inFlightNanos, backfillRoundNanos);
@@ -160,7 +166,9 @@ public final class PicsouReceiver extends AbstractReceiver {
         forwardToPeers(part, false, nowNanos);
       }
     }
-    if (data.resend()) { // a known entry too: this may be a peer's only path to it
+    // A resend is forwarded even if it is a duplicate here, because this may be a peer's only path
+    // to it.
+    if (data.resend()) {
       forwardToPeers(data.frame(), true, nowNanos);
     }
   }
@@ -177,9 +185,9 @@ public final class PicsouReceiver extends AbstractReceiver {
   }
 
   /**
-   * Counts entries that came twice because a late sender was taken for dead: a resend of a known
-   * entry, or a first transmission after its resend. Copies by the network do not count, nor does
-   * help with QUACKed entries.
+   * Counts entries that arrived twice because a late sender was considered dead. These are resends
+   * of known entries, and first attempts that arrive after their resend. Duplicates made by the
+   * network and backfills of QUACKed entries do not count.
    */
   private void countSpuriousResends(int sender, Message.Data data, boolean known) {
     Frame frame = data.frame();
@@ -201,7 +209,10 @@ public final class PicsouReceiver extends AbstractReceiver {
     }
   }
 
-  /** No sender may be further ahead of its QUACK than a window of the smallest entries. */
+  /**
+   * A correct sender is never further ahead of its QUACK than one window of the smallest possible
+   * entries.
+   */
   private boolean isFlood(Message.Data data) {
     long window = Math.max(options.sendWindowBytes(), options.receiveWindowBytes());
     long ahead = data.frame().last() - data.quacked() - data.frame().count();
@@ -223,7 +234,8 @@ public final class PicsouReceiver extends AbstractReceiver {
     } else if (message instanceof Message.Acknowledge acknowledge) {
       repair.onPeerAck(id, acknowledge.ack(), nowNanos);
       if (acknowledge.ack().held() < store.held()) {
-        peerAcks.changed(); // it may have missed what this replica reported
+        // The peer may have missed this receiver's last acknowledgment.
+        peerAcks.changed();
       }
     } else if (message instanceof Message.Fetch fetch) {
       repair.onPeerAck(id, fetch.ack(), nowNanos);
@@ -266,7 +278,10 @@ public final class PicsouReceiver extends AbstractReceiver {
     return lastAck;
   }
 
-  /** At most an interval old. Small frames would otherwise pay for a φ-list each. */
+  /**
+   * Returns an acknowledgment that is at most one interval old. Building a φ-list for every small
+   * frame would be too expensive.
+   */
   private Ack recentAck(long nowNanos) {
     boolean recent = lastAck != null && nowNanos - lastAckAtNanos < options.ackInterval().toNanos();
     return recent ? lastAck : newAck(nowNanos);

@@ -26,9 +26,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One replica's sending half of a link (docs/protocol.md, sections 3, 5, 6 and 7). It sends its
- * share of the stream, counts acknowledgments into QUACKs, resends lost entries when its turn
- * comes, helps receivers that lack old ones, and forgets what is QUACKed.
+ * The Picsou protocol at one sender (docs/protocol.md, sections 3, 5, 6 and 7). It is offered the
+ * whole log, and sends its own stripes. It computes the QUACK from acknowledgments, resends lost
+ * entries when the schedule selects it, backfills receivers that lack old entries, and discards
+ * QUACKed entries.
  */
 public final class PicsouSender extends AbstractSender {
   private final int phi;
@@ -36,18 +37,19 @@ public final class PicsouSender extends AbstractSender {
   private final ProbeTimer probes;
   private final SenderVouching vouching;
 
-  /** What this sender's log lacks, whatever the configuration. */
+  /** The gaps in this sender's log. They survive reconfigurations. */
   private final LogGaps gaps = new LogGaps();
 
   private long nowNanos;
 
-  /** Whether it has refused the next entries of its log. */
+  /** Whether the last call of {@link #offer} was refused. */
   private boolean offerRefused;
 
-  /** When acknowledgments last showed something new. */
+  /** When acknowledgments last showed progress. */
   private long progressAtNanos;
 
-  // The next fields belong to one configuration of the link: first what the paper has.
+  // The following fields are replaced when the link is reconfigured or the sender resumes after a
+  // gap. These implement the protocol of the paper.
   private ReceiverProgress[] receivers;
   private Stripes stripes;
   private Schedule schedule;
@@ -55,7 +57,7 @@ public final class PicsouSender extends AbstractSender {
   private QuackTracker quacks;
   private LossDetector losses;
   private Backfill backfill;
-  // And what makes it faster.
+  // These only improve throughput.
   private ReorderWindows windows;
   private DeadPathDetector deadPaths;
   private SlowReceiverThrottle throttle;
@@ -73,7 +75,10 @@ public final class PicsouSender extends AbstractSender {
     reset(after, after);
   }
 
-  /** Starts under a configuration with an empty log that continues after a sequence. */
+  /**
+   * Resets all state for the current configuration, with an empty log that starts after the given
+   * sequence number.
+   */
   private void reset(long quacked, long after) {
     int senders = link.sending().size();
     stripes = Stripes.of(senders, options.stripe(), options.stripeBytes(), phi);
@@ -83,7 +88,8 @@ public final class PicsouSender extends AbstractSender {
     receivers = new ReceiverProgress[link.receiving().size()];
     Arrays.setAll(receivers, this::newProgress);
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
-    boolean fromLists = !link.toleratesLies(); // or receivers list what they may drop again
+    // With Byzantine replicas, entries in a φ-list may be forged and dropped again.
+    boolean fromLists = !link.toleratesLies();
     quacks = new QuackTracker(link.receiving(), fromMemory, fromLists, quacked, receivers, log);
     windows = new ReorderWindows(link, self, options, receivers);
     losses = new LossDetector(phi, quacks, windows, schedule, this::onLost);
@@ -131,19 +137,25 @@ public final class PicsouSender extends AbstractSender {
     return true;
   }
 
-  /** Goes on behind a gap, as if opened anew, once receivers have what others had there. */
+  /**
+   * Resumes after a gap as if restarted, once the QUACK has reached the end of the gap. Until then
+   * other senders may supply the entries. Returns whether it has resumed.
+   */
   private boolean resumeAfterGap(long start) {
     boolean passed = quacks.quacked() >= start - 1;
     if (passed) {
       reset(quacks.quacked(), start - 1);
       probeAll();
     }
-    probes.onOffered(
-        nowNanos, windows.timeoutNanos()); // and until then receivers hear of the start
+    // While this sender waits, its probes report the snapshot start to the receivers.
+    probes.onOffered(nowNanos, windows.timeoutNanos());
     return passed;
   }
 
-  /** Cuts a run into turns, and sends those that are this sender's. */
+  /**
+   * Cuts a frame into stripes, appends them to the log, and sends those that are assigned to this
+   * sender.
+   */
   private void dispatch(Frame run, boolean resend) {
     vouching.onOffered(run, nowNanos);
     run.cut(
@@ -155,18 +167,23 @@ public final class PicsouSender extends AbstractSender {
   private void sendIfAssigned(Run run, boolean resend) {
     Frame frame = run.frame();
     if (frame.last() <= quacks.arrived() || quacks.showsAll(frame.first(), frame.last())) {
-      return; // others were quicker
+      // A quorum already has these entries from faster senders.
+      return;
     }
     int sender = schedule.sender(run.stripe(), 0);
     int receiver = schedule.receiver(run.stripe(), 0);
-    if (frame.last() <= quacks.arrived() + phi) { // acknowledgments show when it arrives
+    // The delay is measured only within the φ-list, where acknowledgments show the arrival.
+    if (frame.last() <= quacks.arrived() + phi) {
       windows.onOffered(sender, receiver, frame.last(), run.offeredAtNanos());
     }
-    boolean skipReceiver = // it may be down, and will need older entries first when it returns
+    // A silent receiver may be down, and needs a backfill first when it returns.
+    boolean skipReceiver =
         receivers[receiver].isSilent(nowNanos)
             && log.needsHistory(receivers[receiver].ack().durable());
     if (sender == self && !skipReceiver) {
-      entriesResent += resend ? frame.count() : 0;
+      if (resend) {
+        entriesResent += frame.count();
+      }
       send(receiver, frame, resend, quacked());
     }
     int attempt = deadPaths.firstAlive(run.stripe(), 0, nowNanos);
@@ -184,7 +201,8 @@ public final class PicsouSender extends AbstractSender {
   private int onLost(Run run, Frame part, int attempt) {
     windows.onLost(schedule.sender(run.stripe(), attempt), nowNanos);
     log.onLost(run);
-    probes.onProgress(nowNanos, windows.timeoutNanos(), false); // a new attempt has its own time
+    // The new attempt gets a full timeout.
+    probes.onProgress(nowNanos, windows.timeoutNanos(), false);
     int next = deadPaths.firstAlive(run.stripe(), attempt + 1, nowNanos);
     if (schedule.sender(run.stripe(), next) == self) {
       resend(run, part, next);
@@ -216,18 +234,21 @@ public final class PicsouSender extends AbstractSender {
   }
 
   /**
-   * Believes an acknowledgment, learns from it, then acts. An overtaken one must teach nothing. And
-   * whether an entry is lost, who resends it and what may be forgotten depend on all that is known,
-   * this acknowledgment included.
+   * Validates an acknowledgment, updates the estimates, and then acts. The order matters: a
+   * reordered acknowledgment must not affect the estimates, and loss detection, resends and garbage
+   * collection must see the effect of this one.
    */
   private void onAck(Peer peer, Message.Acknowledge message) {
-    if (acksReceived++ == 0) {
-      progressAtNanos = nowNanos; // a clock may begin anywhere, even below zero
+    acksReceived++;
+    if (acksReceived == 1) {
+      // The clock's origin is arbitrary, so the default of 0 is not a valid time.
+      progressAtNanos = nowNanos;
     }
     int receiver = peer.replica();
     long before = quacks.arrived() + quacks.quacked();
     if (!quacks.onAck(receiver, message.ack(), nowNanos)) {
-      probes.onOffered(nowNanos, windows.timeoutNanos()); // soon shows whether it has rolled back
+      // An early probe reveals whether the receiver has rolled back.
+      probes.onOffered(nowNanos, windows.timeoutNanos());
       return;
     }
     if (quacks.arrived() + quacks.quacked() > before) {
@@ -240,8 +261,11 @@ public final class PicsouSender extends AbstractSender {
     updateEstimates(receiver, message);
     losses.onAck(receiver, nowNanos);
     int senders = link.sending().size();
-    if (backfill.onAck(receivers[receiver], self, senders, quacks.arrived(), nowNanos)) {
-      if (offerRefused) { // and does not learn of later starts by what it is offered
+    boolean reportGap =
+        backfill.onAck(receivers[receiver], self, senders, quacks.arrived(), nowNanos);
+    if (reportGap) {
+      // While offers are refused, this sender cannot learn of later snapshot starts from them.
+      if (offerRefused) {
         backfill.searchStarts(receivers[receiver], link.toleratesLies());
       }
       probe(receiver);
@@ -251,9 +275,10 @@ public final class PicsouSender extends AbstractSender {
   }
 
   /**
-   * The highest sequence that a receiver can have. Others may be ahead of this replica, but no
-   * sender is further ahead of a QUACK than a window. Only where others stand still for long, a
-   * receiver may have gone on before they do, behind what all of them lack.
+   * Returns the highest sequence number that a correct receiver can acknowledge. Other senders may
+   * be ahead of this one, but by at most one window past a QUACK. There is no bound after a
+   * rollback, or while other receivers have been stalled for a long time, because one receiver may
+   * skip a gap before the others do.
    */
   private long highestPossibleSequence() {
     boolean progress = nowNanos - progressAtNanos < 2 * options.maxReorderWindow().toNanos();
@@ -269,7 +294,7 @@ public final class PicsouSender extends AbstractSender {
         .anyMatch(each -> each.isStalledAtOrBefore(quacks.quacked(), nowNanos));
   }
 
-  /** Updates how long entries take, which paths are dead and how far other senders are. */
+  /** Updates the reordering windows, the dead paths and the known progress of other senders. */
   private void updateEstimates(int receiver, Message.Acknowledge message) {
     windows.onSpuriousResends(receiver, message.needless(), nowNanos);
     windows.onAck(receiver, losses, quacks.arrived(), nowNanos);
@@ -281,8 +306,10 @@ public final class PicsouSender extends AbstractSender {
     long needed = Long.MAX_VALUE;
     for (ReceiverProgress receiver : receivers) {
       long durable = receiver.ack().durable();
-      // A receiver that needs history gets everything from there until it is close.
-      needed = log.needsHistory(durable) ? needed : Math.min(needed, durable);
+      // Nothing is retained for a receiver that is served from history anyway.
+      if (!log.needsHistory(durable)) {
+        needed = Math.min(needed, durable);
+      }
     }
     log.release(quacked(), needed, nowNanos);
   }
@@ -291,11 +318,13 @@ public final class PicsouSender extends AbstractSender {
   protected Message.Probe probeFor(int receiver) {
     long firstMissing = receivers[receiver].ack().held() + 1;
     boolean unavailable = gaps.isUnavailable(firstMissing);
-    return unavailable
-            || link.toleratesLies() // then it may be of no use that one sender has an entry
-        ? new Message.Probe(
-            quacked(), offered(), unavailable ? firstMissing : 0, gaps.startsAfter(firstMissing))
-        : super.probeFor(receiver);
+    // With Byzantine replicas the snapshot starts are always listed, because one sender's copy of
+    // an entry may lack vouchers.
+    if (!unavailable && !link.toleratesLies()) {
+      return super.probeFor(receiver);
+    }
+    return new Message.Probe(
+        quacked(), offered(), unavailable ? firstMissing : 0, gaps.startsAfter(firstMissing));
   }
 
   @Override

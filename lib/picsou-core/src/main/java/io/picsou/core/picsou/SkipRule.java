@@ -5,17 +5,19 @@ import io.picsou.core.cluster.Link;
 import java.util.Arrays;
 
 /**
- * Decides when a receiver gives up entries that nobody can give it any more, and at which start it
- * goes on (docs/protocol.md, section 7). Senders that cannot be counted on are outnumbered, and who
- * still has the entry gets time to bring it: a liar can neither cause that nor prevent it for ever.
- * That time is short if all senders and receivers say that they lack it, as in a new link whose
- * first entries were gone before.
+ * Decides when a receiver skips entries that no replica can supply, and at which snapshot start it
+ * resumes (docs/protocol.md, section 7, "Gaps").
+ *
+ * <p>All senders except a stake of u must report the entry as unavailable, and any replica that
+ * still has it then gets time to supply it. A Byzantine replica can therefore neither cause a skip
+ * nor prevent one forever. The wait is short if all senders and receivers report that they lack the
+ * entry, as on a new link whose first entries were already deleted.
  */
 final class SkipRule {
-  /** How long others may take to bring an entry when enough senders have said that it is gone. */
+  /** The usual minimum wait after enough senders have reported an entry as unavailable. */
   static final long MIN_WAIT_NANOS = 30_000_000_000L;
 
-  /** The most starts that are believed to exist. */
+  /** The maximum number of snapshot starts that are accepted from one sender. */
   static final int MAX_STARTS = 1 << 10;
 
   static final long NONE = 0;
@@ -26,26 +28,32 @@ final class SkipRule {
   private final long inFlightNanos;
   private final long extensionNanos;
 
-  /** By sender: the starts that it can give behind {@link #gone}; null if it has said nothing. */
+  /**
+   * For each sender, the snapshot starts that it lists after {@link #unavailable}, or null if it
+   * has not reported that entry.
+   */
   private final long[][] starts;
 
-  /** The entry that senders say is gone. */
+  /** The entry that senders report as unavailable. */
   private long unavailable = NONE;
 
-  /** Until when others may still bring it; {@link #NEVER} while too few say so. */
+  /** The end of the wait, or {@link #NEVER} while too few senders have reported the entry. */
   private long skipAtNanos = NEVER;
 
-  /** Whether everybody seemed to lack it, and whether a peer seemed to have it after that. */
+  /**
+   * Whether all replicas once appeared to lack the entry, and whether the wait was extended because
+   * a peer later appeared to have it.
+   */
   private boolean lackedByAll;
 
   private boolean extended;
 
-  /** The first start behind it that an honest sender can give, or {@link #NONE}. */
+  /** The first snapshot start that senders with a stake of r + 1 list, or {@link #NONE}. */
   private long skipTarget = NONE;
 
   /**
-   * @param backfillNanos how long it takes at most until every sender has tried to help
-   * @param inFlightNanos how long a message may be under way
+   * @param backfillNanos the longest time until every sender has tried a backfill
+   * @param inFlightNanos the longest time that a message may be in flight
    */
   SkipRule(Link link, long backfillNanos, long inFlightNanos) {
     this.senders = link.sending();
@@ -56,15 +64,16 @@ final class SkipRule {
   }
 
   /**
-   * A sender says that the entry that this receiver lacks is gone.
+   * Records a sender's report that this receiver's first missing entry is unavailable.
    *
-   * @param laterStarts the starts behind it that the sender can give, in order
-   * @param allPeersLack whether all other receivers lack it, too. They may give it up before this
-   *     one does, and then look as if they had it, so what counts is whether this was ever so. But
-   *     where replicas may lie, a peer may have it without anybody to vouch for it until late. So
-   *     the first that seems to have it gets time to hand it on.
-   * @param aheadOfQuack whether the QUACK is still before it. A sender that has the entry may have
-   *     to wait until slower receivers give up something themselves.
+   * @param laterStarts the snapshot starts after the entry that the sender can supply, in order
+   * @param allPeersLack whether all other receivers lack the entry too. It is enough that this was
+   *     true once, because peers that skip first then appear to have the entry. With Byzantine
+   *     replicas, however, a peer may really have it and get its vouchers late, so the wait is
+   *     extended once.
+   * @param aheadOfQuack whether the QUACK has not reached the entry. This doubles the wait, because
+   *     a sender that has the entry may be waiting for slower receivers to skip entries of their
+   *     own.
    */
   void onUnavailable(
       int sender,
@@ -86,7 +95,8 @@ final class SkipRule {
     if (skipAtNanos == NEVER && isEnough(reportingStake)) {
       skipAtNanos = nowNanos + (aheadOfQuack ? 2 : 1) * waitNanos;
     }
-    if (allPeersLack && reportingStake == senders.totalStake()) { // nobody is left to bring it
+    // If no replica has the entry, only messages in flight can still supply it.
+    if (allPeersLack && reportingStake == senders.totalStake()) {
       skipAtNanos = Math.min(skipAtNanos, nowNanos + inFlightNanos);
       lackedByAll = true;
     } else if (lackedByAll && !allPeersLack && !extended) {
@@ -96,17 +106,20 @@ final class SkipRule {
     skipTarget = isUnavailable(firstMissing) ? oldestAgreedStart() : NONE;
   }
 
-  /** Whether enough senders say that an entry is gone. */
+  /** Returns whether enough senders have reported an entry as unavailable. */
   boolean isUnavailable(long firstMissing) {
     return skipAtNanos != NEVER && unavailable == firstMissing;
   }
 
-  /** The start to go on at instead of waiting for an entry any longer, or {@link #NONE}. */
+  /**
+   * Returns the snapshot start to skip to now, or {@link #NONE} if the receiver should keep
+   * waiting.
+   */
   long dueSkipTarget(long firstMissing, long nowNanos) {
     return isUnavailable(firstMissing) && hasWaitEnded(nowNanos) ? skipTarget : NONE;
   }
 
-  /** When {@link #dueSkipTarget} may have another answer, though nobody says anything. */
+  /** Returns when the wait ends, or {@link Long#MAX_VALUE} if no wait is running. */
   long deadlineNanos(long firstMissing, long nowNanos) {
     return isUnavailable(firstMissing) && !hasWaitEnded(nowNanos) ? skipAtNanos : Long.MAX_VALUE;
   }
@@ -115,7 +128,10 @@ final class SkipRule {
     return nowNanos - skipAtNanos >= 0;
   }
 
-  /** Whether all senders that work are among them. */
+  /**
+   * Returns whether this much stake could be all correct senders, so that no further reports can be
+   * expected.
+   */
   private boolean isEnough(long stake) {
     return stake >= senders.totalStake() - senders.thresholds().u();
   }
@@ -125,7 +141,8 @@ final class SkipRule {
     for (long[] reported : starts) {
       for (int i = 0; reported != null && i < reported.length; i++) {
         if (oldest != NONE && reported[i] >= oldest) {
-          break; // as all that follow, unless it lies
+          // A correct sender lists its starts in order, so the remaining ones are later too.
+          break;
         }
         if (reported[i] > unavailable && stakeListing(reported[i]) >= senders.honestStake()) {
           oldest = reported[i];

@@ -1,2 +1,17 @@
-/** Picsou: the sending and the receiving half of a link, and rules that one of them alone has. */
+/**
+ * The Picsou protocol, which docs/protocol.md specifies. Start with {@code PicsouSender} and {@code
+ * PicsouReceiver}. They handle the messages, and delegate each decision to a smaller class.
+ *
+ * <p>A sender appends the log to a {@code SentLog}, and sends the stripes that the package {@code
+ * schedule} assigns to it. It passes acknowledgments to the package {@code quack}, which decides
+ * what to discard, resend or backfill.
+ *
+ * <p>A receiver puts entries into an {@code EntryStore}, forwards them to its peers, and
+ * acknowledges them. {@code PeerRepair} fetches missing entries from peers, and {@code SkipRule}
+ * decides when to skip entries that no replica has any more.
+ *
+ * <p>If replicas may be Byzantine, {@code SenderVouching} sends digests of the log, and {@code
+ * ReceiverVouching} holds entries back until enough digests match. It uses {@code
+ * EquivocationDetector} to find conflicting copies of an entry.
+ */
 package io.picsou.core.picsou;

@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Signs blocks of entries in the name of replicas whose private keys it was given: for replicated
- * state machines that do not sign by themselves, and for tests. A real one would collect a
- * signature from each replica instead (docs/protocol.md, section 2). Immutable and thread-safe.
+ * Signs blocks of entries on behalf of the replicas whose private keys it holds (docs/protocol.md,
+ * section 2). It serves tests, and replicated state machines that do not sign their own logs. A
+ * Byzantine fault-tolerant system would collect a signature from each replica instead. Immutable
+ * and thread-safe.
  */
 public final class CommitProver {
-  /** The most entries of one block. */
+  /** The maximum number of entries in one block. */
   public static final int MAX_BLOCK = Proof.MAX_COUNT;
 
   private final String rsm;
@@ -40,10 +41,10 @@ public final class CommitProver {
   }
 
   /**
-   * The same entries, each with its proof as its last header.
+   * Returns copies of the entries, each with its proof as its last header.
    *
    * @param block consecutive entries without proofs, at least 1 and at most {@link #MAX_BLOCK}
-   * @throws IllegalArgumentException if they are not that
+   * @throws IllegalArgumentException if the block does not meet these conditions
    */
   public List<Entry> prove(List<Entry> block) {
     if (block.isEmpty() || block.size() > MAX_BLOCK) {

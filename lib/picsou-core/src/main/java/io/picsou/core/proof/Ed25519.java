@@ -16,12 +16,12 @@ public final class Ed25519 {
   /** Bytes of a signature. */
   public static final int SIGNATURE_BYTES = 64;
 
-  /** Bytes of a public key without its X.509 frame. */
+  /** Bytes of a public key without its X.509 prefix. */
   public static final int RAW_KEY_BYTES = 32;
 
   private static final String NAME = "Ed25519";
 
-  /** What X.509 writes in front of the raw key. */
+  /** The bytes that precede the raw key in the X.509 encoding. */
   private static final byte[] X509_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
   private Ed25519() {}
@@ -65,7 +65,8 @@ public final class Ed25519 {
       signature.update(message);
       return signature.verify(signed);
     } catch (java.security.SignatureException e) {
-      return false; // not even the form of one
+      // The signature is malformed.
+      return false;
     } catch (GeneralSecurityException e) {
       throw missing(e);
     }

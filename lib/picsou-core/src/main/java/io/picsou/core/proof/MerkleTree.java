@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * A binary tree of SHA-256 digests over a block of entries. Leaves and inner nodes are hashed with
- * different first bytes, so that neither can pass for the other; a node without a sibling moves up
- * as it is. Where a leaf's path goes follows from its index and the number of leaves alone.
+ * different prefixes, so that one cannot be passed off as the other. A node without a sibling moves
+ * up unchanged. The shape of a leaf's path depends only on its index and the number of leaves.
  */
 final class MerkleTree {
   static final int HASH_BYTES = 32;
@@ -17,7 +17,7 @@ final class MerkleTree {
   private static final byte LEAF = 0;
   private static final byte NODE = 1;
 
-  /** The leaves first, the root alone in the last one. */
+  /** The levels of the tree, from the leaves to the root. */
   private final List<byte[][]> levels = new ArrayList<>();
 
   MerkleTree(List<byte[]> leaves, MessageDigest sha) {
@@ -38,7 +38,7 @@ final class MerkleTree {
     return levels.get(levels.size() - 1)[0];
   }
 
-  /** The siblings from a leaf up to the root, one behind the other. */
+  /** Returns the concatenated siblings from a leaf up to the root. */
   byte[] path(int index) {
     ByteBuffer path = ByteBuffer.allocate(HASH_BYTES * levels.size());
     int at = index;
@@ -51,7 +51,7 @@ final class MerkleTree {
     return Arrays.copyOf(path.array(), path.position());
   }
 
-  /** The root that a leaf and its path lead to; null if the path is longer or shorter. */
+  /** Computes the root from a leaf and its path. Returns null if the path has the wrong length. */
   static byte[] rootFromPath(
       byte[] leaf, int index, int leaves, ByteBuffer path, MessageDigest sha) {
     byte[] hash = leaf;

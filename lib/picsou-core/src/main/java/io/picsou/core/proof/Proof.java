@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The value of an entry's last header, {@link #HEADER}: who signed which block of entries, and the
- * entry's place in it.
+ * A commit proof, which is the value of an entry's last header, {@link #HEADER}. It contains the
+ * signatures of a block of entries, and the entry's Merkle path in that block.
  *
  * <pre>
  *   0  uint8   version, 1
@@ -25,10 +25,10 @@ final class Proof {
   /** The header's name. No other header may follow it. */
   static final String HEADER = "picsou.proof";
 
-  /** The most entries that one block may have. */
+  /** The maximum number of entries in one block. */
   static final int MAX_COUNT = 1 << 16;
 
-  /** The most signatures that one proof may have. */
+  /** The maximum number of signatures in one proof. */
   static final int MAX_SIGNATURES = 1 << 10;
 
   private static final byte VERSION = 1;
@@ -36,8 +36,9 @@ final class Proof {
   private static final int SIGNED_BYTES = Short.BYTES + Ed25519.SIGNATURE_BYTES;
   private static final byte[] DOMAIN = "picsou commit proof 1".getBytes(StandardCharsets.US_ASCII);
 
-  /** One replica's word for a block. */
-  @SuppressWarnings("ArrayRecordComponent") // frozen, and never compared
+  /** One replica's signature of a block. */
+  // The array is never modified, and the records are never compared.
+  @SuppressWarnings("ArrayRecordComponent")
   record Signed(int replica, byte[] signature) {}
 
   private final ByteBuffer bytes;
@@ -49,9 +50,9 @@ final class Proof {
   }
 
   /**
-   * Reads the value of a header; shares its bytes.
+   * Parses a header value without copying it.
    *
-   * @return null if it has not the form of a proof
+   * @return null if the proof is malformed
    */
   static Proof read(ByteBuffer value) {
     if (value.limit() < FIXED_BYTES || value.get(0) != VERSION) {
@@ -83,7 +84,10 @@ final class Proof {
     return out.put(path).array();
   }
 
-  /** What a replica signs for a block: nothing else in the world has this form. */
+  /**
+   * Returns the bytes that a replica signs for a block. The domain prefix keeps the signature from
+   * being valid for any other purpose.
+   */
   static byte[] statement(String rsm, long epoch, long first, int count, byte[] root) {
     byte[] name = rsm.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(DOMAIN.length + 4 + name.length + 20 + root.length)
@@ -113,7 +117,7 @@ final class Proof {
     return signatures;
   }
 
-  /** Who gave a signature. */
+  /** Returns the ID of the replica that made a signature. */
   int replica(int signature) {
     return Short.toUnsignedInt(bytes.getShort(FIXED_BYTES + signature * SIGNED_BYTES));
   }
@@ -133,7 +137,9 @@ final class Proof {
     return bytes.slice(pathAt(), bytes.limit() - pathAt());
   }
 
-  /** Everything that is the same for all entries of the block, followed by their root. */
+  /**
+   * Returns the part of the proof that all entries of the block share, followed by the Merkle root.
+   */
   ByteBuffer cacheKey(byte[] root) {
     int end = pathAt();
     return ByteBuffer.allocate(end + root.length).put(bytes.slice(0, end)).put(root).flip();

@@ -15,36 +15,39 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Decides whether the sending cluster committed an entry (docs/protocol.md, section 2). The verdict
- * depends on the entry's bytes and the keys alone, never on what was seen before, so that all
- * correct receivers agree on it and none forwards what another refuses.
+ * Verifies the commit proofs of entries (docs/protocol.md, section 2). The result depends only on
+ * the entry's bytes and the keys, and not on earlier entries. All correct receivers therefore
+ * agree, and none forwards an entry that another rejects.
  *
- * <p>Signatures of a block are verified with its first entry; the last {@link #MAX_BLOCKS} good
- * blocks are remembered, to the letter, so that the others cost hashes only. Were the root enough,
- * a liar could make one receiver accept an entry that its peers refuse. Of one frame at most {@link
- * #MAX_FORGERIES} bad signatures are looked at; what has to be verified beyond that is refused
- * unseen. Thread-safe.
+ * <p>A block's signatures are verified with its first entry. The last {@link #MAX_BLOCKS} valid
+ * blocks are cached, so that their other entries cost only hashes. The cache key includes the
+ * signatures. If it were only the root, a Byzantine sender could make one receiver accept an entry
+ * that its peers reject.
+ *
+ * <p>After {@link #MAX_FORGERIES} invalid signatures in one frame, the frame's other uncached
+ * entries are rejected without verification. Thread-safe.
  */
 public final class ProofVerifier {
-  /** How many good blocks are remembered. */
+  /** The number of valid blocks that are cached. */
   public static final int MAX_BLOCKS = 1 << 10;
 
-  /** How many epochs' keys may be known, the present one's included. */
+  /** The maximum number of epochs with known keys, including the current one. */
   public static final int MAX_EPOCHS = 8;
 
-  /** How many bad signatures of one frame are verified. */
+  /** The maximum number of invalid signatures that are verified per frame. */
   public static final int MAX_FORGERIES = 4;
 
   /** A rule that an entry breaks. */
   public record Breach(Evidence.Rule rule, long sequence) {}
 
   /**
-   * The sound entries of a frame or a message, and why the verifier has refused the others.
+   * The valid entries of a frame or message, and the reasons for rejecting the others.
    *
-   * @param sound the frame or message itself, or one for each sound run of its entries
-   * @param breaches one for each entry that was refused; the peer is whoever sent the message
-   * @param unjudged how many entries were refused because the keys of their epoch are not known:
-   *     the sender need not be a liar, this replica may lag
+   * @param sound the input itself, or one frame or message for each valid range of its entries
+   * @param breaches one for each invalid entry; the replica that sent the message is responsible
+   * @param unjudged how many entries were rejected because the keys of their epoch are unknown.
+   *     This is no evidence against the sender, because this replica's configuration may be out of
+   *     date.
    */
   public record Result<T>(List<T> sound, List<Breach> breaches, int unjudged) {
     private <S> Result<S> map(Function<T, S> change) {
@@ -55,7 +58,7 @@ public final class ProofVerifier {
   private final String rsm;
   private final TreeMap<Long, SigningCluster> epochs = new TreeMap<>();
 
-  /** Good blocks with their signatures and roots, compared byte by byte. */
+  /** The cache of valid blocks, keyed by their signatures and Merkle root. */
   private final Map<ByteBuffer, Boolean> verified =
       Collections.synchronizedMap(
           new LinkedHashMap<>() {
@@ -84,8 +87,9 @@ public final class ProofVerifier {
   }
 
   /**
-   * Judges the entries of a message; a message without entries passes. The transport asks before a
-   * receiver sees the message, so no receiver stores, acknowledges or forwards an unsound entry.
+   * Verifies the entries of a message. A message without entries is always valid. The transport
+   * calls this before the receiver sees the message, so no receiver stores, acknowledges or
+   * forwards an invalid entry.
    */
   public Result<Message> verify(Message message) {
     if (message instanceof Message.Data data) {
@@ -96,7 +100,7 @@ public final class ProofVerifier {
     return new Result<>(List.of(message), List.of(), 0);
   }
 
-  /** Judges each entry of a frame, whose checksums and sequences are right. */
+  /** Verifies each entry of a frame whose checksums and sequence numbers are already verified. */
   public Result<Frame> verify(Frame frame) {
     FrameCheck pass = new FrameCheck();
     List<Frame> sound = new ArrayList<>();
@@ -119,13 +123,16 @@ public final class ProofVerifier {
     return new Result<>(sound, pass.breaches, pass.unjudged);
   }
 
-  /** Where the part of an encoded entry ends that its proof is about. */
+  /**
+   * Returns the offset at which an encoded entry's proof header starts, or the entry's end if it
+   * has none.
+   */
   public static int contentEnd(ByteBuffer bytes, int at, int size) {
     int header = EntryCodec.lastHeaderAt(bytes, at, size, Proof.HEADER);
     return header < 0 ? at + size : header;
   }
 
-  /** One walk over a frame. */
+  /** The state of verifying one frame. */
   private final class FrameCheck {
     private final MessageDigest sha = Ed25519.sha256();
     private final List<Breach> breaches = new ArrayList<>();
@@ -153,10 +160,12 @@ public final class ProofVerifier {
       byte[] leaf = MerkleTree.leaf(bytes.slice(from, header - from), sha);
       int index = (int) (sequence - proof.first());
       byte[] root = MerkleTree.rootFromPath(leaf, index, proof.count(), proof.path(), sha);
-      return (root != null
-              && hasEnoughStake(proof, signers)
-              && hasValidSignatures(proof, signers, root))
-          || reject(Evidence.Rule.FORGED_PROOF, sequence);
+      if (root == null
+          || !hasEnoughStake(proof, signers)
+          || !hasValidSignatures(proof, signers, root)) {
+        return reject(Evidence.Rule.FORGED_PROOF, sequence);
+      }
+      return true;
     }
 
     private boolean reject(Evidence.Rule rule, long sequence) {
@@ -178,7 +187,7 @@ public final class ProofVerifier {
     }
   }
 
-  /** Whether different members with enough stake claim to have signed. */
+  /** Returns whether the listed signers are distinct members with enough stake. */
   private static boolean hasEnoughStake(Proof proof, SigningCluster signers) {
     long stake = 0;
     int previous = -1;
@@ -193,7 +202,7 @@ public final class ProofVerifier {
     return stake >= signers.needed();
   }
 
-  /** Whether every signature is right; a correct prover writes no wrong one. */
+  /** Returns whether every signature is valid. A correct prover never includes an invalid one. */
   private boolean verifySignatures(Proof proof, SigningCluster signers, byte[] root) {
     byte[] statement = Proof.statement(rsm, proof.epoch(), proof.first(), proof.count(), root);
     for (int i = 0; i < proof.signatures(); i++) {

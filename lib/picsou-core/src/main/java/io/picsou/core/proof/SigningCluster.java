@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Who may sign for a sending cluster under one of its epochs. Immutable and thread-safe.
+ * The replicas that may sign for a sending cluster in one epoch. Immutable and thread-safe.
  *
  * @param keys Ed25519 public keys by replica id; all different
  * @param stakes by replica id
@@ -15,9 +15,9 @@ import java.util.List;
  */
 public record SigningCluster(long epoch, List<PublicKey> keys, List<Long> stakes, long needed) {
   /**
-   * Checks that each replica has one key of its own and that all together suffice.
+   * Checks that each replica has its own key, and that the total stake reaches the required stake.
    *
-   * @throws IllegalArgumentException saying what is wrong
+   * @throws IllegalArgumentException if a check fails
    */
   public SigningCluster {
     keys = List.copyOf(keys);

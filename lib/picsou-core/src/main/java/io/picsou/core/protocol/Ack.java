@@ -1,13 +1,13 @@
 package io.picsou.core.protocol;
 
 /**
- * What one receiver has, as it tells senders and local peers (docs/protocol.md, section 5).
+ * An acknowledgment: the entries that one receiver has, as it reports them to senders and peers
+ * (docs/protocol.md, section 5).
  *
- * @param durable everything up to here survives the receiver's own crash; this is what a QUACK
- *     counts
- * @param held everything up to here has arrived; at least {@code durable}
- * @param phi the φ-list: bit i (of word i/64) says whether {@code held + 1 + i} has arrived too.
- *     Shared, not copied: treat it as frozen. Never null.
+ * @param durable all entries up to this one survive a crash of the receiver; a QUACK counts this
+ * @param held all entries up to this one have arrived; at least {@code durable}
+ * @param phi the φ-list: bit i (in word i/64) is set if entry {@code held + 1 + i} has arrived too.
+ *     It is never null, is not copied, and must not be modified.
  */
 public record Ack(long durable, long held, long[] phi) {
   public Ack {
@@ -31,7 +31,10 @@ public record Ack(long durable, long held, long[] phi) {
     return at > last || at + Long.numberOfTrailingZeros(~word(at)) > last;
   }
 
-  /** Whether it shows all that the receiver has shown before, up to an entry. */
+  /**
+   * Returns whether this acknowledgment still shows all entries up to {@code last} that an earlier
+   * one showed.
+   */
   public boolean keeps(Ack before, long last) {
     if (held >= last) {
       return true;
@@ -45,7 +48,10 @@ public record Ack(long durable, long held, long[] phi) {
     return true;
   }
 
-  /** What the receiver says of 64 entries: bit i is whether it has {@code from + i}. */
+  /**
+   * Returns a bitmap of 64 entries, in which bit i is set if the receiver has entry {@code from +
+   * i}.
+   */
   public long word(long from) {
     long bit = from - held - 1;
     if (bit < 0) {
@@ -60,7 +66,10 @@ public record Ack(long durable, long held, long[] phi) {
     return phi[index] >>> bit | (whole ? 0 : phi[index + 1] << -bit);
   }
 
-  /** As many ones as a word that starts so far before the φ-list has bits of the part held. */
+  /**
+   * Returns the bits of a word that {@code held} covers, if the word starts {@code -bit} entries
+   * before the φ-list.
+   */
   private static long cumulative(long bit) {
     return bit <= -Long.SIZE ? -1 : -1L >>> bit;
   }

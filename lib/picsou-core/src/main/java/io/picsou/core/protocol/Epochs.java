@@ -11,7 +11,7 @@ public record Epochs(long sending, long receiving) {
     return new Epochs(link.sending().epoch(), link.receiving().epoch());
   }
 
-  /** Whether either cluster has gone further than in another configuration. */
+  /** Returns whether either cluster has a higher epoch than in the other configuration. */
   public boolean isNewerThan(Epochs other) {
     return sending > other.sending || receiving > other.receiving;
   }

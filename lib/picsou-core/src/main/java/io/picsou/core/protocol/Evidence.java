@@ -1,43 +1,40 @@
 package io.picsou.core.protocol;
 
 /**
- * Something a correct replica would not have done.
+ * A protocol violation, which a correct replica never commits.
  *
- * @param peer who did it
- * @param rule which rule it broke
- * @param sequence the entry it was about, 0 if none
+ * @param peer the replica that committed it
+ * @param rule the rule that it violated
+ * @param sequence the affected entry, or 0 if there is none
  */
 public record Evidence(Peer peer, Rule rule, long sequence) {
-  /**
-   * The rules of the protocol whose breach can be seen by one replica alone (docs/protocol.md,
-   * section 12).
-   */
+  /** The violations that one replica can detect on its own (docs/protocol.md, section 12). */
   public enum Rule {
-    /** Sent a message that its role does not send, or that no replica of that number sends. */
+    /** Sent a message that its role never sends, or used a replica ID that is not valid here. */
     WRONG_ROLE,
     /** Sent an entry that is corrupt: wrong checksum or form, or sequences with gaps. */
     WRONG_PAYLOAD,
     /** Sent an entry without a commit proof where one is required. */
     MISSING_PROOF,
-    /** Sent an entry with a commit proof that does not hold. */
+    /** Sent an entry with an invalid commit proof. */
     FORGED_PROOF,
-    /** Sent an entry with the commit proof of others. */
+    /** Sent an entry with the commit proof of other entries. */
     WRONG_SEQUENCE,
-    /** Sent another entry than the one held under the same sequence. */
+    /** Sent an entry that differs from the stored entry with the same sequence number. */
     EQUIVOCATION,
     /** Sent an entry that differs from what honest senders vouch for. */
     FORGED_ENTRY,
     /** Sent an entry further ahead than a sender's window reaches. */
     FLOOD,
-    /** Claimed, for long, a QUACK that neither enough senders nor any receiver know of. */
+    /** Kept claiming a QUACK that neither enough senders nor any receiver confirm. */
     FALSE_WATERMARK,
-    /** Acknowledged, for long, what neither this sender nor enough receivers know of. */
+    /** Kept acknowledging entries that neither this sender nor enough receivers know of. */
     ACK_BEYOND_SENT,
     /**
-     * Withdrew a durable acknowledgment for long. Never reported: a receiver whose offsets were
-     * lost does so honestly, and is helped.
+     * Withdrew a durable acknowledgment. This is never reported, because a correct receiver does
+     * the same after losing its offsets, and is then backfilled.
      *
-     * @deprecated no evidence of anything
+     * @deprecated a rollback is not a protocol violation
      */
     @Deprecated
     ACK_WENT_BACK

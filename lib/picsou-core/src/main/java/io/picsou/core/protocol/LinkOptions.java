@@ -4,22 +4,24 @@ import java.time.Duration;
 
 /**
  * The settings of a link that the protocol itself needs. Both ends should agree on {@code phi} and
- * {@code acks}; the senders must agree on {@code stripe}, {@code stripeBytes} and {@code phi}.
+ * {@code acks}. The senders must agree on {@code stripe}, {@code stripeBytes} and {@code phi}.
  *
- * @param stripe the most consecutive entries that one sender's turn has; 1 is the paper's k mod n.
- *     Rounded down to a power of two; never so long that the turns of all senders exceed {@code
- *     phi}
- * @param stripeBytes the most bytes of a turn of several entries, rounded down to a power of two
- * @param phi how many entries behind the first missing one an acknowledgment describes; 0 and up
- * @param acks whether receivers acknowledge what is durable or what is in memory
- * @param sendWindowBytes how much a sender holds that is not QUACKed yet; at least one entry always
- *     fits
- * @param receiveWindowBytes how much a receiver holds that is not delivered yet; at least twice the
- *     send window
- * @param retentionBytes how much a replica holds for peers that are behind, beyond its window
- * @param ackInterval the pause between two acknowledgments of one receiver while something changes
- * @param minReorderWindow the shortest time after which a missing entry may be complained about
- * @param maxReorderWindow the longest such time, and the longest pause between probes
+ * @param stripe the maximum number of entries in a stripe; 1 gives the paper's k mod n. It is
+ *     rounded down to a power of two, and limited so that one stripe of every sender fits into
+ *     {@code phi} entries.
+ * @param stripeBytes the maximum size of a stripe of several entries, rounded down to a power of
+ *     two
+ * @param phi how many entries after the cumulative position an acknowledgment describes; at least 0
+ * @param acks whether receivers acknowledge entries once they are durable, or once they are in
+ *     memory
+ * @param sendWindowBytes the limit for entries that a sender holds and that are not QUACKed yet;
+ *     one entry always fits
+ * @param receiveWindowBytes the limit for entries that a receiver holds and has not delivered yet;
+ *     at least twice the send window
+ * @param retentionBytes how much a replica retains for lagging receivers, in addition to its window
+ * @param ackInterval the interval between a receiver's acknowledgments while its state changes
+ * @param minReorderWindow the minimum time before a missing entry can count as lost
+ * @param maxReorderWindow the maximum of that time, and the longest interval between probes
  */
 public record LinkOptions(
     int stripe,
@@ -37,7 +39,10 @@ public record LinkOptions(
   public enum Acks {
     /** The entry survives the receiver's own crash. */
     DURABLE,
-    /** The entry has arrived. As the paper's prototype does; for benchmarks. */
+    /**
+     * The entry has arrived in memory. This is what the paper's prototype does, and is meant for
+     * benchmarks.
+     */
     MEMORY
   }
 
@@ -64,9 +69,9 @@ public record LinkOptions(
   }
 
   /**
-   * How long a send window may be, given a receive window. A receiver keeps half of its own for
-   * what is due soon; what senders have under way has to fit the other half, or it is dropped, sent
-   * again and dropped again behind every gap.
+   * Returns the largest send window that a receive window allows. A receiver reserves half of its
+   * window for the entries that are due next. The entries in flight must fit into the other half,
+   * or they would be dropped and resent repeatedly after every gap.
    */
   public static long roomFor(long receiveWindowBytes) {
     return receiveWindowBytes / 2;

@@ -3,49 +3,49 @@ package io.picsou.core.protocol;
 import io.picsou.core.entry.Frame;
 import java.util.List;
 
-/** Everything that travels on a link or between the receivers of one cluster. */
+/** The messages between senders and receivers, and between the receivers of one cluster. */
 public sealed interface Message {
   /**
-   * Sender to receiver: entries.
+   * Sender to receiver: carries entries.
    *
-   * @param resend whether this is not the first attempt
-   * @param quacked the sender's highest contiguous QUACK (docs/protocol.md, section 7); of a
-   *     one-shot sender, which has no QUACKs, the last entry that it sent before
+   * @param resend whether this is a later attempt than the first
+   * @param quacked the sender's QUACK, also called its watermark (docs/protocol.md, section 7). A
+   *     one-shot sender has no QUACK, and gives the last entry that it sent before this frame.
    */
   record Data(Frame frame, boolean resend, long quacked) implements Message {}
 
   /**
-   * Sender to receiver, or leading receiver to its peers: asks for an acknowledgment at once, and
-   * tells what exists.
+   * Sender to receiver, or the leader of LL to its peers: requests an immediate acknowledgment, and
+   * reports the sender's position.
    *
-   * @param quacked the sender's highest contiguous QUACK
-   * @param offered the highest sequence of the sender's log so far
-   * @param gone an entry that this receiver lacks and the sender cannot give any more, or 0
-   * @param starts where snapshots start behind what this receiver lacks, as far as the sender can
-   *     give them; in order, and not to be changed
+   * @param quacked the sender's QUACK
+   * @param offered the highest sequence number in the sender's log so far
+   * @param gone an entry that this receiver lacks and the sender can no longer supply, or 0
+   * @param starts the snapshot starts after the receiver's first missing entry that the sender can
+   *     supply, in order; must not be modified
    */
   record Probe(long quacked, long offered, long gone, long[] starts) implements Message {
     private static final long[] NONE = {};
 
-    /** Of a sender that can give all that this receiver lacks. */
+    /** Creates a probe that reports no unavailable entry. */
     public Probe(long quacked, long offered) {
       this(quacked, offered, 0, NONE);
     }
   }
 
   /**
-   * Receiver to sender, or receiver to local peer: what the receiver has.
+   * Receiver to sender or peer: reports which entries the receiver has.
    *
-   * @param needless how many entries senders have sent again, since the receiver started, that were
-   *     only late (docs/protocol.md, section 6)
-   * @param heard one bit for every sender, as {@link java.util.BitSet#toLongArray} has them:
-   *     whether it has lately transmitted anything to this receiver ("Dead paths" in section 6);
-   *     may be shorter than there are senders, or longer if it is a lie; not to be changed
+   * @param needless how many entries arrived twice since the receiver started, because they were
+   *     resent when they were only late (docs/protocol.md, section 6)
+   * @param heard one bit per sender, in the format of {@link java.util.BitSet#toLongArray}, which
+   *     is set if that sender has recently sent entries to this receiver. The array may be too
+   *     short for all senders, or too long if the receiver is Byzantine. It must not be modified.
    */
   record Acknowledge(Ack ack, long needless, long[] heard) implements Message {
     private static final long[] NOBODY = {};
 
-    /** Of a receiver that tells nothing about senders. */
+    /** Creates an acknowledgment that reports nothing about senders. */
     public Acknowledge(Ack ack) {
       this(ack, 0, NOBODY);
     }
@@ -54,52 +54,54 @@ public sealed interface Message {
   /**
    * Receiver to local peer: entries from the sending cluster, or the answer to a {@link Fetch}.
    *
-   * @param ack what the forwarding receiver has, riding along
+   * @param ack a piggybacked acknowledgment from the forwarding receiver
    */
   record Forward(Frame frame, Ack ack) implements Message {}
 
   /**
-   * Receiver to local peer, or in some strategies to a sender: asks for the entries of a range that
-   * the other has; both ends included.
+   * Receiver to peer, or to a sender in some strategies: requests an inclusive range of entries.
    *
-   * @param ack what the asking receiver has
+   * @param ack a piggybacked acknowledgment from the requesting receiver
    */
   record Fetch(long first, long last, Ack ack) implements Message {}
 
   /**
    * Receiver to sender, in OTU: which sender the receiver wants to lead.
    *
-   * @param view counts the changes of the leader; sender {@code view mod n} is meant
+   * @param view the number of leader changes; the leader is sender {@code view mod n}
    */
   record View(long view) implements Message {}
 
   /**
-   * Sender to receiver, or receiver to local peer: the log has such entries, whoever brings them
-   * (docs/protocol.md, section 4).
+   * Sender to receiver, or receiver to peer: vouches for entries by their digests, no matter which
+   * replica sends the entries themselves (docs/protocol.md, section 4).
    *
-   * @param runs at least one, each beginning behind the one before
+   * @param runs at least one, in ascending order
    */
   record Vouch(List<Run> runs) implements Message {
-    /** The first entry of all. */
+    /** Returns the first entry of the first run. */
     public long first() {
       return runs.get(0).first();
     }
 
-    /** The last entry of all. */
+    /** Returns the last entry of the last run. */
     public long last() {
       return runs.get(runs.size() - 1).last();
     }
   }
 
   /**
-   * Some consecutive entries; both ends included.
+   * The digest of an inclusive range of entries.
    *
-   * @param digest the SHA-256 of them as they are encoded; not to be changed
+   * @param digest the SHA-256 of the encoded entries; must not be modified
    */
-  // An array, because nobody compares the runs themselves.
+  // An array is safe here, because runs are never compared with equals.
   @SuppressWarnings("ArrayRecordComponent")
   record Run(long first, long last, byte[] digest) {}
 
-  /** Receiver to sender, or to local peer: asks for a {@link Vouch} of as many of the entries. */
+  /**
+   * Receiver to sender or peer: requests a {@link Vouch} for as much of an inclusive range as the
+   * other replica can answer.
+   */
   record Doubt(long first, long last) implements Message {}
 }

@@ -3,21 +3,21 @@ package io.picsou.core.protocol;
 import io.picsou.core.cluster.Link;
 
 /**
- * One replica's half of a link as a pure state machine: events and the current time go in, messages
- * and the next deadline come out. Whoever drives it calls {@code handle}, {@code tick} and the
- * methods of {@link SenderProtocol} or {@link ReceiverProtocol}, and after each call drains {@link
- * #poll}.
+ * One replica's end of a link, as a pure state machine. Events and the current time go in, and
+ * messages and the next deadline come out. The driver calls {@link #handle}, {@link #tick} and the
+ * methods of {@link SenderProtocol} or {@link ReceiverProtocol}, and drains {@link #poll} after
+ * each call.
  *
- * <p>Not thread-safe: one driver per instance. Times are nanoseconds of any monotonic clock and are
- * only ever subtracted. Messages may be lost, delayed, repeated and reordered.
+ * <p>Not thread-safe: each instance has one driver. Times are nanoseconds of a monotonic clock with
+ * an arbitrary origin. Messages may be lost, delayed, duplicated and reordered.
  */
 public interface Protocol {
-  /** Takes in a message. Never throws for what a peer sent; see {@link #pollEvidence}. */
+  /** Handles a message. An invalid message never causes an exception; see {@link #pollEvidence}. */
   void handle(Envelope envelope, long nowNanos);
 
   /**
-   * Lets time pass; to be called once at the start and then when {@link #nextDeadlineNanos} is
-   * reached. Harmless at any time.
+   * Runs the timers. Call this once at the start, and then whenever {@link #nextDeadlineNanos} is
+   * reached. Additional calls are harmless.
    */
   void tick(long nowNanos);
 
@@ -27,18 +27,22 @@ public interface Protocol {
   /** The next message to transmit, or null if there is none for now. */
   Envelope poll();
 
-  /** The next piece of evidence against a peer, or null. At most a bounded number is kept. */
+  /**
+   * Returns the next protocol violation by another replica, or null. The queue is bounded, and
+   * drops new evidence while it is full.
+   */
   Evidence pollEvidence();
 
   /**
-   * Goes on under another configuration of the link (docs/protocol.md, section 8). This replica
-   * keeps its id; one whose id changes is opened anew. What was QUACKed or delivered stays so; what
-   * was not QUACKed is scheduled again; acknowledgments count anew. Messages that were not polled
-   * yet are dropped.
+   * Switches to another configuration of the link (docs/protocol.md, section 8). QUACKed and
+   * delivered entries stay so, entries that are not QUACKed are scheduled again, and
+   * acknowledgments are counted from scratch. Messages that were not polled yet are dropped. This
+   * replica keeps its ID. A replica whose ID changes must be restarted.
    *
-   * @param next as {@link Link#requireSuccessor} wants it
-   * @throws IllegalArgumentException if it is not, or this replica is no member of it
-   * @throws UnsupportedOperationException if the strategy cannot: open it anew
+   * @param next a configuration that {@link Link#requireSuccessor} accepts
+   * @throws IllegalArgumentException if it is not a valid successor, or does not include this
+   *     replica
+   * @throws UnsupportedOperationException if the strategy must be restarted instead
    */
   default void reconfigure(Link next, long nowNanos) {
     throw new UnsupportedOperationException(
@@ -46,10 +50,10 @@ public interface Protocol {
   }
 
   /**
-   * A peer has introduced itself. Until it has, it is taken for one that vouches.
+   * Reports the handshake of another replica. Until then, that replica is assumed to vouch.
    *
-   * @param vouches whether a sender vouches for entries, or a receiver wants that and does it for
-   *     its peers (docs/protocol.md, section 4)
+   * @param vouches for a sender, whether it vouches for entries; for a receiver, whether it wants
+   *     digests and vouches to its peers (docs/protocol.md, section 4)
    */
   default void greeted(Peer peer, boolean vouches) {}
 

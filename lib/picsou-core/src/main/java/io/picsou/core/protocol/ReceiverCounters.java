@@ -5,7 +5,7 @@ package io.picsou.core.protocol;
  *
  * @param entriesReceived new entries that came from a sender
  * @param entriesFromPeers new entries that came from a local peer
- * @param duplicates entries that were there already
+ * @param duplicates entries that had arrived before
  * @param dropped entries that came too far ahead of the window and were left to repair
  * @param entriesForwarded copies of entries sent to local peers
  * @param fetches requests for entries sent to local peers

@@ -1,13 +1,13 @@
 package io.picsou.core.protocol;
 
 /**
- * What one sender did since it started; all are totals.
+ * The totals of one sender since it started.
  *
- * @param entriesSent copies of entries sent across, resends included
- * @param bytesSent encoded bytes of those
+ * @param entriesSent copies of entries sent to receivers, including resends
+ * @param bytesSent the encoded size of those copies
  * @param entriesResent the part of {@code entriesSent} that was not a first attempt
- * @param entriesFromHistory the part of {@code entriesSent} that helped a receiver that was away
- * @param acksReceived acknowledgments taken in
+ * @param entriesFromHistory the part of {@code entriesSent} that was a backfill
+ * @param acksReceived acknowledgments received
  * @param probesSent requests for an acknowledgment
  */
 public record SenderCounters(

@@ -2,50 +2,51 @@ package io.picsou.core.protocol;
 
 import io.picsou.core.entry.Frame;
 
-/** The sending half of a link at one replica of the sending cluster. */
+/** A sender: one replica's end of a link in the sending cluster. */
 public interface SenderProtocol extends Protocol {
   /**
-   * Appends committed entries to the stream. Every sender of the cluster is offered every entry;
-   * which of them it transmits is the protocol's business.
+   * Appends committed entries. Every sender is offered every entry, and the protocol decides which
+   * of them it sends.
    *
-   * @param run starts at {@code offered() + 1}; or, if the strategy is Picsou, behind a gap, and
-   *     then with an entry that {@link io.picsou.core.entry.Entry#isStart starts a snapshot}. Each
-   *     such entry should begin a run, or receivers do not learn that they can go on there
-   * @return false if the window is full or a slow receiver is waited for: nothing was taken, offer
-   *     the same run again after the next call of {@link #handle} or {@link #tick}
-   * @throws IllegalArgumentException if the run starts elsewhere
+   * @param run must start at {@code offered() + 1}. With the Picsou strategy it may also follow a
+   *     gap, if it begins with a {@link io.picsou.core.entry.Entry#isStart snapshot start}. Every
+   *     snapshot start should begin a frame, or receivers do not learn that they can resume there.
+   * @return false if the window is full or the sender is pausing for a slow receiver. Nothing was
+   *     appended then. Offer the same frame again after the next call of {@link #handle} or {@link
+   *     #tick}.
+   * @throws IllegalArgumentException if the frame starts anywhere else
    */
   boolean offer(Frame run, long nowNanos);
 
-  /** The highest sequence taken so far. */
+  /** Returns the highest sequence number that {@link #offer} has accepted. */
   long offered();
 
   /**
-   * The link's progress as this sender knows it: every entry up to here is held by at least one
-   * correct receiver, durably unless the link acknowledges from memory. Under OST, where nobody
-   * acknowledges, what was handed to the transport.
+   * Returns the QUACK as this sender knows it. Every entry up to it is held by at least one correct
+   * receiver, durably unless the link acknowledges from memory. OST has no acknowledgments, and
+   * returns the last entry that was handed to the transport.
    */
   long quacked();
 
   /**
-   * The first of the old entries that a receiver needs and this sender no longer holds, or 0. The
-   * driver then reads the log again from there and passes it to {@link #history}.
+   * Returns the first entry that a receiver needs and this sender no longer holds in memory, or 0.
+   * The driver then rereads the log from there, and passes the entries to {@link #history}.
    */
   long historyWanted();
 
-  /** Takes entries that {@link #historyWanted} asked for; entries nobody asked for are ignored. */
+  /** Supplies entries that {@link #historyWanted} asked for. Other entries are ignored. */
   void history(Frame run, long nowNanos);
 
   /**
-   * Says that the log no longer has an entry that {@link #historyWanted} asked for. Strategies that
-   * never let receivers go on behind a gap ignore it.
+   * Reports that the log no longer has an entry that {@link #historyWanted} asked for. Strategies
+   * that cannot skip gaps ignore this.
    *
-   * @param starts the entries behind it that the log has and that {@link
-   *     io.picsou.core.entry.Entry#isStart start a snapshot}, in order: the first of them at least,
-   *     and all if senders may lie
+   * @param starts the {@link io.picsou.core.entry.Entry#isStart snapshot starts} after that entry
+   *     that the log has, in order. It must include the first one, and all of them if senders may
+   *     be Byzantine.
    */
   default void historyGone(long sequence, long[] starts, long nowNanos) {}
 
-  /** What was counted since the start. */
+  /** Returns the totals since the start. */
   SenderCounters counters();
 }

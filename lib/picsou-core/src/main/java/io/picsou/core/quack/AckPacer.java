@@ -1,12 +1,13 @@
 package io.picsou.core.quack;
 
 /**
- * When a receiver tells what it has, and whom (docs/protocol.md, section 5): one acknowledgment per
- * interval, going round the others, until each of them knows the newest state. The cost is constant
- * per time, however many others there are; when nothing changes and nothing is missing it is zero.
+ * Decides when a receiver sends an acknowledgment, and to which replica (docs/protocol.md, section
+ * 5). It sends one per interval, to the targets in rotation, until each knows the latest state. The
+ * rate does not depend on the number of targets, and is zero while nothing changes and nothing is
+ * missing.
  *
- * <p>Acknowledgments by bytes instead of time come too rarely, and send windows collapse. Fewer of
- * them in larger clusters limit throughput where every replica has a machine of its own.
+ * <p>Pacing by bytes instead of time makes acknowledgments so rare that send windows collapse. A
+ * lower rate in larger clusters limits throughput if each replica has its own machine.
  */
 public final class AckPacer {
   private final int targets;
@@ -18,8 +19,8 @@ public final class AckPacer {
   private boolean started;
 
   /**
-   * @param targets how many replicas to tell
-   * @param refreshNanos the pause between two rounds while something is missing
+   * @param targets the number of replicas that get acknowledgments
+   * @param refreshNanos the pause between two rounds while an entry is missing
    */
   public AckPacer(int targets, long intervalNanos, long refreshNanos) {
     this.targets = targets;
@@ -28,12 +29,12 @@ public final class AckPacer {
     this.pending = targets;
   }
 
-  /** The state has changed: everyone is to hear it. */
+  /** Starts a new round, because the receiver's state has changed. */
   public void changed() {
     pending = targets;
   }
 
-  /** The replica to tell now, or -1. */
+  /** Returns the index of the target to acknowledge to now, or -1. */
   public int poll(long nowNanos, boolean missing) {
     if (!started) {
       started = true;
@@ -54,7 +55,7 @@ public final class AckPacer {
     return next;
   }
 
-  /** When {@link #poll} may have an answer again. */
+  /** Returns when {@link #poll} is due next. */
   public long deadlineNanos(long nowNanos, boolean missing) {
     if (targets == 0 || (pending == 0 && !missing)) {
       return Long.MAX_VALUE;

@@ -11,27 +11,33 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Gives receivers old entries that they lack, a chunk at a time (docs/protocol.md, section 7): from
- * the sent log or, where that reaches back too little, from the log of the replicated state
- * machine, which the driver reads again. Not thread-safe.
+ * Sends old entries to receivers that lack them, one chunk at a time (docs/protocol.md, section 7).
+ * The entries come from the {@link SentLog} or, if it has discarded them, from history, which means
+ * that the driver rereads the source log. Not thread-safe.
  */
 public final class Backfill {
-  /** How long a receiver stays stuck before a sender helps: its peers come first. */
+  /**
+   * How long a receiver must be stalled before a sender starts a backfill. Its peers get the first
+   * chance to repair it.
+   */
   public static final long START_DELAY_NANOS = 3_000_000_000L;
 
-  /** The pause between two messages to a receiver that what it lacks is gone. */
+  /** The interval between reports to a receiver that its missing entry is unavailable. */
   private static final long REPORT_INTERVAL_NANOS = 1_000_000_000L;
 
-  /** The most that one receiver is given at a time; less if its window has no room for so much. */
+  /** The maximum size of a chunk. Chunks are smaller if the receive window requires it. */
   static final int MAX_CHUNK_BYTES = 4 << 20;
 
   /**
-   * How many times a receiver is given the same entries at full speed. An honest one needs them
-   * again each time that it rolls back.
+   * How many times a receiver gets the same entries at full speed. A correct receiver needs them
+   * again after each rollback.
    */
   static final int MAX_FULL_SPEED_COPIES = 8;
 
-  /** No log has so many entries: what lies so far apart has a gap between. */
+  /**
+   * No log has this many entries, so sequence numbers that are further apart must have a gap
+   * between them.
+   */
   private static final long MIN_JUMP = 1L << 40;
 
   private final SentLog log;
@@ -39,13 +45,13 @@ public final class Backfill {
   private final long chunkBytes;
 
   /**
-   * The receivers that wait for history, in the order of asking. Otherwise a receiver that asks
-   * again and again would be first.
+   * The streams that wait for history, in the order of their first request. This keeps a receiver
+   * that asks repeatedly from starving the others.
    */
   private final Set<Stream> waiting = new LinkedHashSet<>();
 
   /**
-   * @param gaps what the log lacks
+   * @param gaps the entries that the source log lacks
    */
   public Backfill(SentLog log, LogGaps gaps, LinkOptions options) {
     this.log = log;
@@ -54,13 +60,16 @@ public final class Backfill {
   }
 
   /**
-   * A receiver has reported. Gives it what it lacks if it has taken in what it was given, or makes
-   * no progress and a sender's turn has come. Nobody complains about entries at a quorum, but some
-   * receivers of it may be gone since. When every sender has had a turn, it gives the others, too:
-   * other senders may lack them, and this one may always be due to send them to a dead receiver.
+   * Sends the next chunk to a receiver that has just acknowledged, if it has received the previous
+   * chunk, or if it is stalled and the rotation selects this sender.
    *
-   * @param arrived everything up to here is at a quorum
-   * @return whether to tell the receiver that what it lacks is gone
+   * <p>Loss detection ignores entries that have reached a quorum, although members of that quorum
+   * may have failed since. A backfill covers these entries. After a full round of senders it also
+   * covers later ones, because other senders may lack them, and the schedule may always pair this
+   * sender with a dead receiver.
+   *
+   * @param arrived all entries up to this one have reached a quorum
+   * @return whether to report to the receiver that its missing entry is unavailable
    */
   public boolean onAck(
       ReceiverProgress receiver, int self, int senders, long arrived, long nowNanos) {
@@ -81,10 +90,11 @@ public final class Backfill {
   }
 
   /**
-   * Has the log read on, once in a while, for starts at which a receiver can go on.
+   * Periodically makes the driver read ahead in the log, to find snapshot starts at which a stalled
+   * receiver can resume.
    *
-   * @param all whether one is not enough: where replicas may lie, several senders have to name the
-   *     same
+   * @param all whether to continue although one start is known. With Byzantine replicas, several
+   *     senders must list the same one.
    */
   public void searchStarts(ReceiverProgress receiver, boolean all) {
     long firstMissing = receiver.ack().held() + 1;
@@ -94,7 +104,7 @@ public final class Backfill {
     }
   }
 
-  /** A receiver asks for digests of entries, be they old or new. */
+  /** Answers a receiver's request for the digests of a range, from memory or from history. */
   public void onDoubt(ReceiverProgress receiver, long first, long last, long nowNanos) {
     boolean available = first >= 1 && first <= log.offered() && !gaps.isUnavailable(first);
     if (available && !receiver.digests.isThrottled(nowNanos)) {
@@ -102,42 +112,44 @@ public final class Backfill {
     }
   }
 
-  /** How much one receiver is given at a time. */
   public long chunkBytes() {
     return chunkBytes;
   }
 
-  /** The next entry wanted from history, or 0. */
+  /** Returns the next entry that is needed from history, or 0. */
   public long historyWanted() {
     return waiting.isEmpty() ? 0 : waiting.iterator().next().from;
   }
 
-  /** Takes in history and passes it on to whom it is for. */
+  /** Passes reread entries to the streams that wait for them. */
   public void history(Frame run) {
     gaps.learnStarts(run);
     List.copyOf(waiting).forEach(stream -> stream.history(run));
   }
 
   /**
-   * The log no longer has an entry that was wanted: nobody waits for it any more.
+   * Records that the log no longer has a requested entry, and cancels the requests for it.
    *
-   * @param starts as {@link LogGaps#onUnavailable} has them
+   * @param starts as in {@link LogGaps#onUnavailable}
    */
   public void onUnavailable(long sequence, long[] starts) {
     gaps.onUnavailable(sequence, starts);
     waiting.removeIf(stream -> stream.from == sequence);
   }
 
-  /** What one receiver is given. */
+  /** The backfill of one receiver, with either entries or their digests. */
   public final class Stream {
     private final Consumer<List<Frame>> output;
 
-    /** The end of what was sent last and is not acknowledged; -1 for nothing. */
+    /** The end of the last chunk while it is unacknowledged, and otherwise -1. */
     private long sentUpTo = -1;
 
     private long sentAtNanos;
 
-    /** What it waits for, if it does; some of what it asked for may have come. */
+    /**
+     * The range from {@code start} to {@code to} was requested from history, and {@code from} is
+     * its first entry that has not been read yet.
+     */
     private long start;
 
     private long from;
@@ -145,7 +157,10 @@ public final class Backfill {
     private long to;
     private int historyBytes;
 
-    /** How many entries it was given in all, the first and last of them, and gaps between. */
+    /**
+     * For throttling: the total number of entries sent, the range that they span, and the size of
+     * the gaps in that range.
+     */
     private long sentEntries;
 
     private long lowestSent;
@@ -160,10 +175,10 @@ public final class Backfill {
     }
 
     /**
-     * Sends a chunk of a range at once, or remembers what must come from history first, unless that
-     * is awaited already.
+     * Sends the first chunk of a range from memory. If it is no longer in memory, this requests it
+     * from history, unless such a request is already pending.
      *
-     * @return the bytes sent at once
+     * @return the number of bytes that were sent immediately
      */
     public int send(long first, long last, long nowNanos) {
       sentAtNanos = nowNanos;
@@ -184,7 +199,8 @@ public final class Backfill {
     }
 
     private void awaitHistory(long first, long last) {
-      if (waiting.add(this) || first < start) {
+      boolean isNewRequest = waiting.add(this);
+      if (isNewRequest || first < start) {
         start = first;
         from = first;
         to = last;
@@ -215,29 +231,34 @@ public final class Backfill {
       }
       sentEntries += sentUpTo - first + 1;
       long gap = Math.max(first - highestSent, lowestSent - sentUpTo);
-      gaps += gap > MIN_JUMP ? gap - 1 : 0;
+      if (gap > MIN_JUMP) {
+        gaps += gap - 1;
+      }
       lowestSent = Math.min(lowestSent, first);
       highestSent = Math.max(highestSent, sentUpTo);
     }
 
     /**
-     * The receiver has everything up to here, and waits for no part of it any more.
+     * Records that the receiver has all entries up to {@code held}, and cancels a history request
+     * that this makes obsolete.
      *
-     * @return whether that is the first to show that all that was sent has arrived
+     * @return whether this is the first acknowledgment that covers the last chunk
      */
     public boolean onAcknowledged(long held) {
       if (held >= from) {
         waiting.remove(this);
       }
       boolean done = sentUpTo >= 0 && held >= sentUpTo;
-      sentUpTo = done ? -1 : sentUpTo;
+      if (done) {
+        sentUpTo = -1;
+      }
       return done;
     }
 
     /**
-     * Whether the next chunk has to wait: something was sent lately, and the same entries more than
-     * {@link #MAX_FULL_SPEED_COPIES} times on average. A liar could have the whole log sent again
-     * for ever.
+     * Returns whether the next chunk must wait, because one was sent recently and each entry was
+     * already sent {@link #MAX_FULL_SPEED_COPIES} times on average. Otherwise a Byzantine receiver
+     * could have the whole log resent forever.
      */
     public boolean isThrottled(long nowNanos) {
       long distinct = highestSent - lowestSent + 1 - gaps;

@@ -6,23 +6,21 @@ import io.picsou.core.quack.ReceiverProgress.Path;
 import io.picsou.core.schedule.Schedule;
 
 /**
- * Which paths from a sender to a receiver lead nowhere, as all paths of a dead replica do
- * (docs/protocol.md, section 6, "Dead paths"). To wait for what is due on such a path is in vain.
- * Receivers tell which senders they hear; what they do not tell counts once they should have. An
- * arrival does not prove that the first path works, because another sender may have brought the
- * entry. Not thread-safe.
+ * Detects dead paths from a sender to a receiver, such as all paths of a crashed replica, so that
+ * senders need not wait for attempts on them (docs/protocol.md, section 6, "Dead paths").
+ *
+ * <p>Receivers report which senders they have heard from. A sender's absence from a report counts
+ * only once its stripes should have reached that receiver. The arrival of an entry does not prove
+ * that its first path works, because another sender may have resent it. Not thread-safe.
  */
 public final class DeadPathDetector {
-  /** So many turns have to have arrived without being heard. */
+  /** A path is dead only after this many of its stripes have arrived by other paths. */
   static final int MIN_UNHEARD_STRIPES = 2;
 
-  /**
-   * And so much time to have passed, with what {@link io.picsou.core.pace.SenderActivityTracker}
-   * remembers.
-   */
+  /** This much time must also have passed since the first of those stripes arrived. */
   static final long TIMEOUT_NANOS = 200_000_000;
 
-  /** Where all that is heard is late, living paths look dead again and again; up to so late. */
+  /** The timeout grows up to this limit on slow networks, where live paths repeatedly look dead. */
   static final long MAX_TIMEOUT_NANOS = 64 * TIMEOUT_NANOS;
 
   private final Schedule schedule;
@@ -30,7 +28,7 @@ public final class DeadPathDetector {
   private final ReceiverProgress[] receivers;
   private final AdaptiveTimeout timeout = new AdaptiveTimeout(TIMEOUT_NANOS, MAX_TIMEOUT_NANOS);
 
-  /** Everything up to here has arrived, and was looked at. */
+  /** Stripes up to this sequence number have arrived and have been counted. */
   private long countedUpTo;
 
   public DeadPathDetector(Schedule schedule, QuackTracker quacks) {
@@ -41,11 +39,13 @@ public final class DeadPathDetector {
   }
 
   /**
-   * The first attempt of a turn from one on that is not due on a dead path; that one if all are.
-   * After a round of attempts dead paths are tried again, or the link can stall for ever.
+   * Returns the first attempt at or after {@code from} whose path is not dead, or {@code from} if
+   * there is none within the first round. After a full round of attempts dead paths are tried
+   * again, because the link could otherwise stall forever.
    *
-   * <p>The next living sender always stands in for a dead one. If stand-ins took turns, each would
-   * have to learn the losses alone, and some paths would stay unknown for thousands of turns.
+   * <p>It is always the next live sender that takes over from a dead one. If that role rotated,
+   * each sender would have to detect the losses separately, and some paths would stay unknown for
+   * thousands of stripes.
    */
   public int firstAlive(long stripe, int from, long nowNanos) {
     for (int attempt = from; attempt < receivers[0].paths.length + receivers.length; attempt++) {
@@ -62,32 +62,38 @@ public final class DeadPathDetector {
   }
 
   /**
-   * Whether receivers with an honest one among them do not hear a sender. If one receiver alone
-   * were believed where r > 0, a liar could cause resends.
+   * Returns whether receivers with a stake of r + 1 consider a sender dead. If fewer were enough, a
+   * Byzantine receiver could cause resends.
    */
   private boolean isDead(int sender) {
     return quacks.cluster.stakeOf(id -> receivers[id].paths[sender].dead)
         >= quacks.cluster.honestStake();
   }
 
-  /** Turns have arrived since the last time, so their senders should have been heard. */
+  /**
+   * Counts newly arrived stripes against their first paths, if the receiver has not heard from the
+   * sender.
+   */
   void countUnheardStripes(long nowNanos) {
     for (Run run : quacks.log.runs(countedUpTo + 1, quacks.arrived())) {
       Path path =
           receivers[schedule.receiver(run.stripe(), 0)].paths[schedule.sender(run.stripe(), 0)];
-      if (run.frame().last() <= quacks.arrived() && !path.heard && path.unheardStripes++ == 0) {
-        path.sinceNanos = nowNanos;
+      if (run.frame().last() <= quacks.arrived() && !path.heard) {
+        if (path.unheardStripes == 0) {
+          path.sinceNanos = nowNanos;
+        }
+        path.unheardStripes++;
       }
     }
     countedUpTo = Math.max(countedUpTo, quacks.arrived());
   }
 
   /**
-   * A receiver tells which senders it hears. Only that proves that a path works: what has arrived
-   * may have come by another attempt. What a liar tells of paths to itself makes others wait for
-   * what is lost on these.
+   * Handles a receiver's report of the senders that it has heard from. Only such a report proves
+   * that a path works. A Byzantine receiver can make its own dead paths look alive, and senders
+   * then wait for normal loss detection on them.
    *
-   * @param heard one bit for each sender
+   * @param heard one bit per sender
    */
   public void onActivityReport(int receiver, long[] heard, long nowNanos) {
     timeout.decay(nowNanos);
@@ -100,7 +106,8 @@ public final class DeadPathDetector {
         boolean wasDead = path.dead && isDead(sender);
         path.dead = false;
         if (wasDead && !isDead(sender)) {
-          timeout.onSpurious(nowNanos); // it was late
+          // The sender was only late.
+          timeout.onSpurious(nowNanos);
         }
       } else if (path.unheardStripes >= MIN_UNHEARD_STRIPES
           && nowNanos - path.sinceNanos >= timeout.nanos()) {

@@ -10,26 +10,30 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Notices lost runs from what acknowledgments do not show (docs/protocol.md, section 6). A receiver
- * complains about a run when its acknowledgments have shown something that was sent later for as
- * long as the reordering window, and still lack some of the run; or, at the end of the stream, when
- * a time-out is over. Complaints with a stake of r + 1 include an honest one: the run is lost, and
- * its next attempt is due.
+ * Detects lost runs from the gaps in acknowledgments (docs/protocol.md, section 6).
+ *
+ * <p>A receiver complains about a run if it still lacks part of it after it has shown a later entry
+ * for a whole reordering window. At the end of the log there is no later entry, so a timeout
+ * applies instead. Complaints with a stake of r + 1 include an honest one. The run is then lost,
+ * and its next attempt is due.
  */
 public final class LossDetector {
-  /** Is told of losses. */
+  /** Handles losses. */
   @FunctionalInterface
   public interface Output {
     /**
-     * An attempt of a run was lost.
+     * Called when an attempt of a run is lost.
      *
-     * @param part what no quorum has of it
-     * @return the later attempt that is due now
+     * @param part the part of the run after the entries that have reached a quorum
+     * @return the number of the next attempt
      */
     int onLost(Run run, Frame part, int attempt);
   }
 
-  /** The latest attempt of a run, if it is not the first or somebody complains about it. */
+  /**
+   * The current attempt of a run. It is tracked only after a complaint, or if it is not the first
+   * attempt.
+   */
   private static final class Attempt {
     final Run run;
     final BitSet complaining = new BitSet();
@@ -42,7 +46,10 @@ public final class LossDetector {
     }
   }
 
-  /** How often per shortest window a receiver's acknowledgments are searched for gaps, at most. */
+  /**
+   * The maximum number of times per shortest window that a receiver's acknowledgments are scanned
+   * for gaps.
+   */
   static final int SCANS_PER_WINDOW = 8;
 
   private final int phi;
@@ -51,7 +58,7 @@ public final class LossDetector {
   private final Schedule schedule;
   private final Output output;
 
-  /** By the first entry of the run. */
+  /** Keyed by the first sequence number of the run. */
   private final TreeMap<Long, Attempt> attempts = new TreeMap<>();
 
   public LossDetector(
@@ -63,7 +70,7 @@ public final class LossDetector {
     this.output = output;
   }
 
-  /** A receiver has reported what it has. */
+  /** Looks for losses after a receiver's acknowledgment. */
   public void onAck(int id, long nowNanos) {
     ReceiverProgress receiver = quacks.receivers[id];
     Ack ack = receiver.ack();
@@ -83,7 +90,7 @@ public final class LossDetector {
         .removeIf(attempt -> attempt.run.frame().last() <= quacks.arrived());
   }
 
-  /** Considers every run that the receiver lacks and could have. */
+  /** Checks every run that the receiver lacks and that lies within its φ-list. */
   private void scan(int id, long nowNanos) {
     ReceiverProgress receiver = quacks.receivers[id];
     Ack ack = receiver.ack();
@@ -93,7 +100,8 @@ public final class LossDetector {
       long first = Math.max(run.frame().first(), known + 1);
       long last = Math.min(run.frame().last(), ack.held() + phi);
       if (first > overtaken && nowNanos - run.offeredAtNanos() < windows.timeoutNanos()) {
-        return; // it is not late yet, nor is what follows
+        // Neither this run nor any later one is overdue yet.
+        return;
       }
       if (!ack.showsAll(first, last)
           && !quacks.showsAll(first, last)
@@ -130,7 +138,7 @@ public final class LossDetector {
   }
 
   /**
-   * A run starts with a later attempt than the first, because those before it would be in vain.
+   * Records that a run starts with a later attempt, because the earlier ones are on dead paths.
    *
    * @param nowNanos when that attempt is sent
    */
@@ -141,7 +149,10 @@ public final class LossDetector {
     attempts.put(run.frame().first(), attempt);
   }
 
-  /** The attempt that an entry is at; 0 if nobody took it for lost, or it has arrived. */
+  /**
+   * Returns the current attempt of an entry. It is 0 if the entry was never considered lost, or has
+   * arrived.
+   */
   int attempt(long sequence) {
     Map.Entry<Long, Attempt> attempt = attempts.floorEntry(sequence);
     boolean matches = attempt != null && attempt.getValue().run.frame().last() >= sequence;

@@ -1,9 +1,9 @@
 package io.picsou.core.quack;
 
 /**
- * When a sender asks the receivers for acknowledgments (docs/protocol.md, sections 5 and 6): after
- * a time-out without progress while something is unQUACKed, then ever more rarely; on an idle link
- * only as a slow heartbeat.
+ * Decides when a sender probes the receivers for acknowledgments (docs/protocol.md, sections 5 and
+ * 6). While entries are not QUACKed, it probes after a timeout without progress, with exponential
+ * backoff. On an idle link it probes only as a slow heartbeat.
  */
 public final class ProbeTimer {
   private final long maxPauseNanos;
@@ -16,7 +16,7 @@ public final class ProbeTimer {
     this.maxPauseNanos = maxPauseNanos;
   }
 
-  /** Something was offered. */
+  /** Starts the timeout, unless it is already running. */
   public void onOffered(long nowNanos, long timeoutNanos) {
     if (idle) {
       idle = false;
@@ -24,13 +24,19 @@ public final class ProbeTimer {
     }
   }
 
-  /** Acknowledgments have made progress; idle if nothing is left to acknowledge. */
+  /**
+   * Restarts the timeout after progress, or returns to the heartbeat if nothing is left to
+   * acknowledge.
+   */
   public void onProgress(long nowNanos, long timeoutNanos, boolean nowIdle) {
     idle = nowIdle;
     schedule(idle ? maxPauseNanos : timeoutNanos, nowNanos);
   }
 
-  /** The first call starts the heartbeat: receivers may have lost what was QUACKed before. */
+  /**
+   * Returns whether to probe now. The first call starts the heartbeat, because receivers may have
+   * lost entries that were QUACKed before this sender started.
+   */
   public boolean isDue(long nowNanos) {
     if (!armed) {
       schedule(maxPauseNanos, nowNanos);
@@ -38,7 +44,7 @@ public final class ProbeTimer {
     return nowNanos - nextNanos >= 0;
   }
 
-  /** Probes went out; the next pause is twice as long. */
+  /** Doubles the interval after probes were sent. */
   public void onSent(long nowNanos) {
     schedule(2 * pauseNanos, nowNanos);
   }

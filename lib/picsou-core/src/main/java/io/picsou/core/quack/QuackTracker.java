@@ -6,12 +6,13 @@ import io.picsou.core.gc.SentLog.Run;
 import io.picsou.core.protocol.Ack;
 
 /**
- * Turns the receivers' acknowledgments into quorum acknowledgments (docs/protocol.md, section 5):
- * what receivers with a stake of u + 1 say they have, at least one correct receiver really has.
+ * Computes quorum acknowledgments from the receivers' acknowledgments (docs/protocol.md, section
+ * 5). If receivers with a stake of u + 1 acknowledge an entry, at least one correct receiver has
+ * it.
  *
- * <p>Two progresses are kept apart. {@link #quacked} counts what survives a crash and allows the
- * sender to forget; {@link #arrived} counts what is in memory at least and only serves to notice
- * losses early.
+ * <p>It tracks two positions. {@link #quacked} covers entries that survive a crash, which the
+ * sender may discard. {@link #arrived} also covers entries that are only in memory, and serves to
+ * detect losses early.
  */
 public final class QuackTracker {
   final Cluster cluster;
@@ -23,14 +24,17 @@ public final class QuackTracker {
   private long quacked;
   private long arrived;
 
-  /** What a quorum has at present; less than the QUACK after receivers have rolled back. */
+  /**
+   * The position that a quorum acknowledges now. It is below the QUACK after receivers have rolled
+   * back.
+   */
   private long held;
 
   private long highestConfirmed;
 
   /**
    * @param fromMemory whether an entry counts as acknowledged once it has arrived
-   * @param fromLists whether it then does so even if something before it is missing
+   * @param fromLists whether entries in φ-lists count too; used only with {@code fromMemory}
    * @param after the sequence up to which everything is known to be QUACKed
    */
   public QuackTracker(
@@ -51,10 +55,10 @@ public final class QuackTracker {
   }
 
   /**
-   * Takes in what one receiver has now. QUACKed entries stay QUACKed even if it has rolled back,
-   * because senders have told their own log so.
+   * Records an acknowledgment. The QUACK never decreases, even if the receiver has rolled back,
+   * because senders have already committed their offsets.
    *
-   * @return whether it is believed
+   * @return false if the acknowledgment was ignored as stale
    */
   public boolean onAck(int id, Ack ack, long nowNanos) {
     Ack before = receivers[id].ack();
@@ -78,32 +82,29 @@ public final class QuackTracker {
   }
 
   /**
-   * Whether receivers have rolled back so far that no quorum has what is QUACKed. Others may then
-   * be ahead of all that this sender can know of.
+   * Returns whether receivers have rolled back so far that no quorum has all QUACKed entries. Other
+   * receivers may then be further ahead than this sender can verify.
    */
   public boolean isCatchingUp() {
     return held < quacked;
   }
 
-  /**
-   * The highest contiguous QUACK. May lie beyond what this sender knows of: other senders are
-   * ahead.
-   */
+  /** Returns the QUACK. It may be past the end of this sender's log, if other senders are ahead. */
   public long quacked() {
     return quacked;
   }
 
   /**
-   * Like {@link #quacked}, but counting entries that are not durable yet, which crashes may take
-   * back.
+   * Like {@link #quacked}, but includes entries that are not durable yet. It can decrease when
+   * receivers crash.
    */
   public long arrived() {
     return arrived;
   }
 
   /**
-   * What receivers with a stake of r + 1, one of them honest, have said they have, gaps or not. It
-   * exists, even if they have rolled back since.
+   * Returns the highest entry that receivers with a stake of r + 1 have ever shown, ignoring gaps.
+   * One of them is honest, so the entry exists even if they have rolled back since.
    */
   public long highestConfirmed() {
     return highestConfirmed;
@@ -115,9 +116,10 @@ public final class QuackTracker {
   }
 
   /**
-   * Where the contiguous arrivals end: by the cumulative parts first, then run by run.
+   * Returns the end of the contiguous entries that have reached a quorum. It starts from the
+   * cumulative positions, and continues run by run through the φ-lists.
    *
-   * @param known everything up to here has arrived for certain
+   * @param known all entries up to this one are already known to have arrived
    */
   private long contiguousArrivals(long known) {
     long held = quorum.reached(id -> receivers[id].ack().held(), cluster.quackStake());

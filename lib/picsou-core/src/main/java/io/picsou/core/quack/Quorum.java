@@ -4,7 +4,8 @@ import io.picsou.core.cluster.Cluster;
 import java.util.function.IntToLongFunction;
 
 /**
- * Finds what replicas with enough stake have reached. Not thread-safe; allocates nothing per call.
+ * Computes the highest value that replicas with a given stake have all reached. It allocates
+ * nothing per call. Not thread-safe.
  */
 public final class Quorum {
   private final Cluster cluster;
@@ -36,7 +37,10 @@ public final class Quorum {
     return 0;
   }
 
-  /** Insertion sort, highest first: the order hardly changes between two calls. */
+  /**
+   * Sorts in descending order. Insertion sort is fast here, because the order rarely changes
+   * between calls.
+   */
   private void sort(IntToLongFunction value) {
     for (int i = 1; i < order.length; i++) {
       int replica = order[i];

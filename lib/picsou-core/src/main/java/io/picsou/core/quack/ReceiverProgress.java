@@ -9,39 +9,45 @@ import io.picsou.core.protocol.LinkOptions;
 import java.util.Arrays;
 
 /**
- * What another replica knows of one receiver: a sender of each receiver, and a receiver of each of
- * its peers. The rules of this package read it and note here what they conclude. Reports and other
- * events change it, questions do not. Not thread-safe.
+ * One receiver's progress, as a sender or a peer sees it. The other classes of this package read
+ * it, and keep their per-receiver state in its package-private fields. Only acknowledgments and
+ * other events change it, and queries never do. Not thread-safe.
  */
 public final class ReceiverProgress {
-  /** How a receiver is doing; the last that applies. */
+  /** The health of a receiver. If several states apply, the last one counts. */
   enum State {
-    /** It has nearly all that a quorum has. */
+    /** It has nearly all entries that a quorum has. */
     CURRENT,
-    /** It has not reported yet, or lacks so much that its peers may soon have let it go. */
+    /**
+     * It has not acknowledged yet, or lacks so much that its peers may soon discard the entries
+     * that it needs.
+     */
     LAGGING,
-    /** It was caught lying. */
+    /** It has kept acknowledging entries that cannot exist. */
     BYZANTINE,
-    /** It has owed a report for {@link #SILENCE_NANOS}, and may be down. */
+    /** An expected acknowledgment has not arrived for {@link #SILENCE_NANOS}, so it may be down. */
     SILENT
   }
 
-  /** How long a receiver may owe a report. */
+  /** How long an expected acknowledgment may take before the receiver counts as silent. */
   public static final long SILENCE_NANOS = 1_000_000_000;
 
-  /** How long a receiver reports less than before until it is believed. */
+  /** How long a receiver must acknowledge less than before until that is accepted as a rollback. */
   public static final long ROLLBACK_NANOS = 1_000_000_000;
 
-  /** A sender as this receiver hears it. */
+  /** The state of the path from one sender to this receiver. */
   static final class Path {
     boolean heard;
 
-    /** How many of the sender's turns have arrived without being heard, and since when. */
+    /**
+     * How many stripes of this path have arrived while the receiver did not hear from the sender,
+     * and when the first one did.
+     */
     int unheardStripes;
 
     long sinceNanos;
 
-    /** Whether the receiver has told that it does not hear the sender though it should. */
+    /** Whether the receiver has not heard from the sender although it should have. */
     boolean dead;
   }
 
@@ -51,53 +57,66 @@ public final class ReceiverProgress {
   private boolean reported;
   private long reportedAtNanos;
 
-  /** When it reported before the last time; the first report counts as that, too. */
+  /**
+   * The time of the acknowledgment before the last one. After the first acknowledgment, it is the
+   * time of that one.
+   */
   long previousReportAtNanos;
 
-  /** When it was first seen to have as much as now. */
+  /** When its cumulative position last changed. */
   long progressAtNanos;
 
-  /** Whether and since when it owes a report. */
+  /** Whether an acknowledgment is expected, and since when. */
   private boolean ackExpected;
 
   private long ackExpectedSinceNanos;
 
-  /** That it still has what it has acknowledged, and that this exists. */
+  /** Fires if the receiver keeps acknowledging less than before. */
   private final UnconfirmedClaimTimer rollbackTimer = new UnconfirmedClaimTimer(ROLLBACK_NANOS);
 
+  /** Fires if the receiver keeps acknowledging entries that cannot exist. */
   private final UnconfirmedClaimTimer impossibleAckTimer;
+
   private boolean byzantine;
 
-  /** Old entries that a sender gives it, and digests of those that it doubts; null for a peer. */
+  /**
+   * The backfill streams for entries and for requested digests. They are null if a peer tracks this
+   * receiver.
+   */
   final Backfill.Stream entries;
 
   final Backfill.Stream digests;
 
-  /** When it was seen to have which sequence, and something that was resent when. */
+  /**
+   * When it first showed each sequence number, and when it first showed a resend with each send
+   * time.
+   */
   ProgressTimeline highest;
 
   ProgressTimeline resent;
   long scannedAtNanos;
 
-  /** What the asking sender's own entries need, queues included. */
+  /** The delay of this sender's own entries to the receiver, including queueing. */
   final RetransmissionTimeout timeout;
 
-  /** How many entries it has had twice, and how many of them were not reacted to yet. */
+  /** Its total of spurious resends, and how many of them have not been acted on yet. */
   long spuriousResends;
 
   long newSpuriousResends;
 
-  /** By sender. */
+  /** Indexed by sender. */
   final Path[] paths;
 
+  /** Whether it lacks too much of the retention buffer, for {@link SlowReceiverThrottle}. */
   boolean lags = true;
+
   final Congestion lag;
   long heldBytes;
 
   /**
-   * One of the asking receiver's peers.
+   * Tracks a peer on behalf of another receiver.
    *
-   * @param durable what it is taken to have before it reports
+   * @param durable the position that is assumed until its first acknowledgment
    */
   public ReceiverProgress(LinkOptions options, long durable) {
     this(0, options, null, null);
@@ -105,7 +124,7 @@ public final class ReceiverProgress {
     this.lastReceived = ack;
   }
 
-  /** One of a link with so many senders, as one of these sees it. */
+  /** Tracks a receiver on behalf of a sender. */
   public ReceiverProgress(
       int senders, LinkOptions options, Backfill.Stream entries, Backfill.Stream digests) {
     this.options = options;
@@ -120,10 +139,11 @@ public final class ReceiverProgress {
   }
 
   /**
-   * Takes in a report. One that shows less than before proves nothing, because messages overtake
-   * each other. But a receiver that goes on like that has rolled back, and begins anew.
+   * Records an acknowledgment. One that is lower than the previous one is ignored, because messages
+   * can be reordered. If the receiver keeps sending lower ones, it has rolled back, and tracking
+   * starts from scratch.
    *
-   * @return whether it is believed
+   * @return whether the acknowledgment was accepted
    */
   public boolean onAck(Ack next, long nowNanos) {
     ackExpected = false;
@@ -149,7 +169,10 @@ public final class ReceiverProgress {
     return true;
   }
 
-  /** Everything up to here has arrived elsewhere, so a receiver that lacks some of it reports. */
+  /**
+   * Starts to expect an acknowledgment if the receiver lacks entries up to {@code upTo}, which have
+   * arrived elsewhere.
+   */
   public void expectAck(long upTo, long nowNanos) {
     if (!ackExpected && ack.held() < upTo) {
       ackExpected = true;
@@ -158,9 +181,9 @@ public final class ReceiverProgress {
   }
 
   /**
-   * Compares what it acknowledges with the highest sequence that may exist.
+   * Marks the receiver as Byzantine if it keeps acknowledging entries that cannot exist.
    *
-   * @return whether it goes on lying; true once in a while
+   * @return whether it was caught now; true at most once per timeout
    */
   public boolean checkForImpossibleAck(long highestPossible, long nowNanos) {
     boolean caught = impossibleAckTimer.check(ack.highest(), highestPossible, nowNanos);
@@ -181,22 +204,27 @@ public final class ReceiverProgress {
     return ackExpected && nowNanos - ackExpectedSinceNanos >= SILENCE_NANOS;
   }
 
-  /** What it reported last, as far as that is believed. */
+  /** Returns the last accepted acknowledgment. */
   public Ack ack() {
     return ack;
   }
 
-  /** What it reported last, believed or not: peers ask and help by it at once. */
+  /**
+   * Returns the last acknowledgment, even if it was not accepted. Peer repair uses it without
+   * waiting for a rollback to be confirmed.
+   */
   public Ack lastReceived() {
     return lastReceived;
   }
 
-  /** Whether it lacks an entry, as it has reported lately. */
+  /** Returns whether a recent acknowledgment shows that the receiver lacks an entry. */
   public boolean lacks(long sequence, long nowNanos) {
     return hasReportedRecently(nowNanos) && !lastReceived.shows(sequence);
   }
 
-  /** Whether it goes no further than an entry, as it has reported lately. */
+  /**
+   * Returns whether a recent acknowledgment shows that the receiver has not advanced past an entry.
+   */
   public boolean isStalledAtOrBefore(long sequence, long nowNanos) {
     return hasReportedRecently(nowNanos) && lastReceived.held() <= sequence;
   }
@@ -206,9 +234,10 @@ public final class ReceiverProgress {
   }
 
   /**
-   * Counts periods without progress, for what is to be done once in each.
+   * Counts periods without progress, for actions that should run once per period.
    *
-   * @return how many have passed if the last report is the first since then; otherwise -1
+   * @return the number of whole periods without progress, if the last acknowledgment is the first
+   *     in its period; otherwise -1
    */
   public long stalledPeriods(long periodNanos) {
     long periods = (reportedAtNanos - progressAtNanos) / periodNanos;

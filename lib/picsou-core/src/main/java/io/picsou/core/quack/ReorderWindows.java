@@ -8,25 +8,26 @@ import io.picsou.core.protocol.LinkOptions;
 import java.util.Arrays;
 
 /**
- * The reordering windows of all senders of a link as one of them sees them (docs/protocol.md,
- * section 6): how long a sender's entry may be missing at a receiver that has later ones already. A
- * sender that starts late or lags is not a loss, so each has a window of its own that includes its
- * lag. One whose entries are lost again and again, with none arriving in between, loses half of its
- * credit each time, down to what this sender's own entries need.
+ * One sender's estimates of the reordering windows of all senders (docs/protocol.md, section 6). A
+ * window is how long a sender's entry may be missing at a receiver that already has later entries.
  *
- * <p>Only the receiver that an entry is first sent to teaches a window. Total delays, arrivals at a
- * quorum and entries beyond the φ-list contain repairs: with a dead replica, windows learnt from
- * them grow to seconds.
+ * <p>Each sender has its own window, which includes its lag, because a late start or a slow sender
+ * is not a loss. Repeated losses without an arrival in between halve the window each time, down to
+ * the window of this sender's own entries.
+ *
+ * <p>Only the delay at an entry's first receiver is measured. Total delays, arrivals at a quorum
+ * and entries beyond the φ-list include repair times. With a dead replica, windows that were
+ * estimated from those would grow to seconds.
  */
 public final class ReorderWindows {
-  /** The shortest time-out, in units of the shortest window. */
+  /** The minimum timeout, as a multiple of the minimum window. */
   public static final int TIMEOUT_FACTOR = 4;
 
-  /** One sender, as this one sees it. */
+  /** The window of one sender, and the measurement in progress. */
   private static final class Sender {
     final RetransmissionTimeout window;
 
-    /** The entry of it that is being timed, 0 for none. */
+    /** The entry whose delay is being measured, or 0. */
     long sampledSequence;
 
     int sampledReceiver;
@@ -54,7 +55,8 @@ public final class ReorderWindows {
     this.quorum = new Quorum(link.receiving());
     this.honestStake = link.receiving().honestStake();
     this.maxNanos = options.maxReorderWindow().toNanos();
-    // Senders that wait for room hear of it one after another, within two rounds.
+    // Senders with a full window learn one after another that they can continue. That takes up to
+    // two acknowledgment rounds.
     long roundNanos = link.sending().size() * options.ackInterval().toNanos();
     long minNanos = Math.max(options.minReorderWindow().toNanos(), 2 * roundNanos);
     this.floor = new AdaptiveTimeout(Math.min(minNanos, maxNanos), maxNanos);
@@ -65,7 +67,7 @@ public final class ReorderWindows {
     this.self = senders[self];
   }
 
-  /** Every window and time-out before anything was measured. */
+  /** Returns the value of all windows and timeouts before the first measurement. */
   public static long initialNanos(LinkOptions options) {
     return 20 * options.minReorderWindow().toNanos();
   }
@@ -80,14 +82,18 @@ public final class ReorderWindows {
     return Math.min(maxNanos, Math.max(floor.nanos(), self.window.nanos()));
   }
 
-  /** How long an entry may take, queues included, when nothing later tells that it is late. */
+  /**
+   * Returns how long an entry may take, including queueing, if no later entry shows that it is
+   * late.
+   */
   public long timeoutNanos() {
     return Math.min(maxNanos, Math.max(TIMEOUT_FACTOR * floor.nanos(), timeoutNanos));
   }
 
   /**
-   * What receivers with a stake of r + 1 need at least, once 2r + 1 were measured: then honest ones
-   * need no less and no more, whatever liars pretend. So many are correct and will be measured.
+   * Returns the timeout that receivers with a stake of r + 1 need, once a stake of 2r + 1 has been
+   * measured. The result then lies between the values of honest receivers, whatever Byzantine ones
+   * pretend. Correct receivers alone have enough stake to reach that point.
    */
   private long honestTimeoutNanos() {
     boolean enough = quorum.reached(this::timeoutNanos, 2 * honestStake - 1) > 0;
@@ -99,7 +105,10 @@ public final class ReorderWindows {
     return timeout.isMeasured() ? Math.max(1, timeout.nanos()) : 0;
   }
 
-  /** An entry was offered to the stream, to be sent by one of the senders to a receiver. */
+  /**
+   * Starts to measure the delay of an entry, unless another entry of the same sender is being
+   * measured.
+   */
   public void onOffered(int sender, int receiver, long sequence, long nowNanos) {
     if (senders[sender].sampledSequence == 0) {
       senders[sender].sampledSequence = sequence;
@@ -109,11 +118,11 @@ public final class ReorderWindows {
   }
 
   /**
-   * Looks whether a report shows entries that are being timed. Only the receiver that an entry was
-   * first sent to tells its delay: what others have may have come by a resend that another sender
-   * was quicker to make, and such delays would feed on each other.
+   * Completes the measurements of entries that an acknowledgment shows. Only an entry's first
+   * receiver counts. Other receivers may have it from another sender's resend, and such delays
+   * would inflate each other.
    *
-   * @param arrived everything up to here is at a quorum
+   * @param arrived all entries up to this one have reached a quorum
    */
   public void onAck(int id, LossDetector losses, long arrived, long nowNanos) {
     floor.decay(nowNanos);
@@ -139,8 +148,8 @@ public final class ReorderWindows {
   }
 
   /**
-   * A receiver reports how many entries it has had twice, since it started, because they were only
-   * late. Every window grows if an honest receiver has had more; liars alone change nothing.
+   * Handles a receiver's total of spurious resends. The minimum of all windows grows if receivers
+   * with a stake of r + 1 report new ones, so Byzantine receivers alone cannot change it.
    */
   public void onSpuriousResends(int id, long count, long nowNanos) {
     receivers[id].newSpuriousResends += Math.max(0, count - receivers[id].spuriousResends);
@@ -153,7 +162,7 @@ public final class ReorderWindows {
     }
   }
 
-  /** An entry of a sender was lost. */
+  /** Halves another sender's window after a loss, at most once per window. */
   public void onLost(int sender, long nowNanos) {
     Sender lossy = senders[sender];
     boolean halvedRecently = lossy.halved && nowNanos - lossy.halvedAtNanos < nanos(sender);

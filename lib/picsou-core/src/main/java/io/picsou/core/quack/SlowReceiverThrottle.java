@@ -5,20 +5,30 @@ import io.picsou.core.gc.SentLog;
 import io.picsou.core.pace.Congestion;
 
 /**
- * Pauses a sender for slow receivers, which would otherwise need entries that nobody retains
- * (docs/protocol.md, section 7, "Slow receivers", says for whom and how long). Not thread-safe.
+ * Pauses a sender for slow receivers, which would otherwise fall so far behind that no peer retains
+ * the entries that they need. The table in docs/protocol.md, section 7, gives the conditions and
+ * durations. Not thread-safe.
  *
- * <p>A long pause for any single receiver would halve the throughput of large clusters, and a liar
- * could use it.
+ * <p>A long pause for any single receiver would halve the throughput of large clusters, and a
+ * Byzantine receiver could abuse it.
  */
 public final class SlowReceiverThrottle {
-  /** The pause for a receiver that makes progress while more than u lag. */
+  /**
+   * How long to pause for a receiver that makes progress, while receivers with a stake above u are
+   * lagging or faulty.
+   */
   static final long LONG_PAUSE_NANOS = 30 * Congestion.PATIENCE_NANOS;
 
-  /** The most that a receiver may lack, as a part of the retention, before it lags. */
+  /**
+   * A receiver lags at the latest when it lacks more than the retention buffer divided by this
+   * number.
+   */
   static final int MAX_LAG_DIVISOR = 2;
 
-  /** The least: some receivers always lack a little. */
+  /**
+   * A receiver never lags while it lacks at most the retention buffer divided by this number,
+   * because some receivers always trail a little.
+   */
   static final int MIN_LAG_DIVISOR = 8;
 
   private final QuackTracker quacks;
@@ -32,7 +42,7 @@ public final class SlowReceiverThrottle {
     this.retentionBytes = retentionBytes;
   }
 
-  /** A receiver has reported. */
+  /** Updates whether a receiver lags, after its acknowledgment. */
   public void onAck(int id, long nowNanos) {
     SentLog log = quacks.log;
     ReceiverProgress receiver = quacks.receivers[id];
@@ -45,16 +55,23 @@ public final class SlowReceiverThrottle {
     receiver.heldBytes = bytes;
   }
 
-  /** Bytes in flight will be QUACKed during a pause too, and peers must still retain the rest. */
+  /**
+   * The limit is lower while much data is in flight. That data is QUACKed even during a pause, and
+   * peers must retain it too.
+   */
   private long limitBytes(long inFlightBytes) {
     long max = Math.min(retentionBytes / MAX_LAG_DIVISOR, retentionBytes - inFlightBytes);
     return Math.max(retentionBytes / MIN_LAG_DIVISOR, max);
   }
 
-  /** Until when to pause, if no receiver reports before; {@link Long#MAX_VALUE} for no pause. */
+  /**
+   * Returns when the pause ends unless another acknowledgment arrives, or {@link Long#MAX_VALUE} if
+   * there is no pause.
+   */
   public long pauseEndNanos(long nowNanos) {
     Tally lagging = new Tally(quacks.cluster);
-    Tally faulty = new Tally(quacks.cluster); // or lagging
+    // Lagging receivers count as faulty too.
+    Tally faulty = new Tally(quacks.cluster);
     long end = nowNanos;
     long longEnd = nowNanos;
     for (int id = 0; id < quacks.receivers.length; id++) {
@@ -71,7 +88,8 @@ public final class SlowReceiverThrottle {
         longEnd = Math.max(longEnd, Math.max(start, progress) + Congestion.PATIENCE_NANOS);
       }
     }
-    if (faulty.stake() > quacks.cluster.thresholds().u()) { // one of them is correct
+    // If more than u appear faulty, at least one of them is correct.
+    if (faulty.stake() > quacks.cluster.thresholds().u()) {
       end = longEnd;
     } else if (!lagging.isWorthAPause()) {
       return Long.MAX_VALUE;

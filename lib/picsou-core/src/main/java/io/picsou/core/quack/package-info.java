@@ -1,6 +1,17 @@
 /**
- * Acknowledgments, and what senders conclude from them: who has what, what is lost, and who is slow
- * or gone. {@link io.picsou.core.quack.ReceiverProgress} has what is known of one receiver; the
- * other classes are the rules that read it.
+ * Acknowledgments, and what senders conclude from them (docs/protocol.md, sections 5 to 7).
+ *
+ * <p>{@code AckPacer} decides when a receiver acknowledges, and {@code ProbeTimer} when a sender
+ * asks for that. A sender keeps one {@code ReceiverProgress} per receiver, which the other classes
+ * read. It passes each acknowledgment to them in this order:
+ *
+ * <ol>
+ *   <li>{@code QuackTracker} advances the QUACK, using {@code Quorum}.
+ *   <li>{@code ReorderWindows} updates how long an entry may be late.
+ *   <li>{@code DeadPathDetector} updates which attempts are not worth waiting for.
+ *   <li>{@code LossDetector} finds lost entries, and triggers their next attempt.
+ *   <li>{@code Backfill} sends old entries to a receiver that is stalled.
+ *   <li>{@code SlowReceiverThrottle} decides whether to pause for lagging receivers.
+ * </ol>
  */
 package io.picsou.core.quack;

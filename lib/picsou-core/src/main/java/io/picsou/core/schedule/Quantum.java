@@ -6,32 +6,37 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * One cluster's shares of a quantum of turns: as many turns for each replica as Hamilton's method
- * gives it by stake, spread evenly. The j-th of c turns of a replica has its ideal place at (j + ½)
- * / c of the quantum, and turns are dealt out in the order of these places. Nothing of the size of
- * the quantum is kept: the owner of a turn is found by search.
+ * Divides a quantum of stripes among the replicas of one cluster. Hamilton's method gives each
+ * replica a count in proportion to its stake, and its stripes are spread evenly.
+ *
+ * <p>A replica with c stripes has c slots. Slot j has the ideal position (j + ½) / c in the
+ * quantum, and stripes are assigned in the order of these positions. The owner of a stripe is found
+ * by search, so memory use does not depend on the length of the quantum.
  */
 final class Quantum {
-  /** Below this, products of two counts fit a long. */
+  /** Up to this limit, the product of two counts fits into a long. */
   static final int MAX_STRIPES = 1 << 30;
 
   private final int length;
 
-  /** How many turns each replica has. */
+  /** How many stripes each replica has. */
   final long[] counts;
 
   /**
-   * @param length how many turns the quantum has, at most {@link #MAX_STRIPES}
+   * @param length how many stripes the quantum has, at most {@link #MAX_STRIPES}
    */
   Quantum(Cluster cluster, int length) {
     this.length = length;
     this.counts = hamilton(cluster, length);
   }
 
-  /** The replica whose turn it is: the one that has a place with as many places in front. */
+  /**
+   * Returns the owner of a stripe, which is the replica with a slot that has exactly {@code stripe}
+   * slots before it.
+   */
   int owner(int stripe) {
     for (int replica = 0; replica < counts.length; replica++) {
-      // Places lie at most half of the number of replicas off the even spread.
+      // A slot deviates from the even spread by at most half the number of replicas.
       long slot = Math.max(0, (stripe - counts.length) * counts[replica] / length);
       while (slot < counts[replica] && slotsBefore(replica, slot) < stripe) {
         slot++;
@@ -43,7 +48,10 @@ final class Quantum {
     throw new IllegalStateException("no replica owns stripe " + stripe + " of " + length);
   }
 
-  /** How many places are in front of a replica's place, of which the first has number 0. */
+  /**
+   * Returns how many slots of all replicas precede the given slot. A replica's slots are numbered
+   * from 0.
+   */
   private long slotsBefore(int replica, long slot) {
     long count = counts[replica];
     long sum = 0;
@@ -54,7 +62,10 @@ final class Quantum {
     return sum;
   }
 
-  /** The whole part of each exact share, and one more for the largest remainders. */
+  /**
+   * Gives each replica the integer part of its exact share, and one more stripe to those with the
+   * largest remainders.
+   */
   private static long[] hamilton(Cluster cluster, int length) {
     BigInteger total = BigInteger.valueOf(cluster.totalStake());
     long[] counts = new long[cluster.size()];

@@ -4,16 +4,19 @@ import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 
 /**
- * Which sender repeats a turn towards which receiver (docs/protocol.md, section 6). Both clusters'
- * stakes lie on circles of the same length Λ, a common multiple of their totals; each attempt
- * covers the smaller of what is left of its sender's and its receiver's part, and then whoever is
- * used up makes room for the next. Faulty replicas take up u·Λ/Δ of their circle, so once more than
- * both clusters' u·Λ/Δ together is covered, a correct sender has met a correct receiver.
+ * Selects the sender and the receiver of each resend of a stripe (docs/protocol.md, section 6).
  *
- * <p>Ends of parts are compared as fractions of their circle, so Λ itself is never computed.
+ * <p>The stakes of each cluster are laid out as arcs on a circle. Both circles have the same length
+ * Λ, a common multiple of the total stakes. Each attempt advances to the nearer end of the current
+ * sender's and the current receiver's arc, and the replica whose arc has ended is replaced by the
+ * next one. In a cluster with the total stake Δ, faulty replicas cover at most u·Λ/Δ. Once the walk
+ * has covered more than the sum of that for both clusters, a correct sender has been paired with a
+ * correct receiver.
+ *
+ * <p>The ends of arcs are compared as fractions of their circle, so Λ is never computed.
  */
 final class ResendWalk {
-  /** One attempt. */
+  /** The sender and the receiver of one attempt. */
   record Pair(int sender, int receiver) {}
 
   private final Cluster sending;
@@ -32,14 +35,15 @@ final class ResendWalk {
   Pair at(int firstSender, int firstReceiver, int attempt) {
     int sender = firstSender;
     int receiver = firstReceiver;
-    // Where their parts end, in stake from where the walk started.
+    // The ends of the current arcs, measured in stake from the start of the walk.
     long senderEnd = sending.stake(sender);
     long receiverEnd = receiving.stake(receiver);
     int left = attempt;
     for (int steps = 1; left > 0; steps++, left--) {
       int order = compareProducts(senderEnd, receivingTotal, receiverEnd, sendingTotal);
       if (order == 0 && senderEnd == sendingTotal) {
-        left = (left - 1) % steps + 1; // round the circle; every further round is the same
+        // The walk has completed the circle, and every further round is the same.
+        left = (left - 1) % steps + 1;
         steps = 0;
         senderEnd = 0;
         receiverEnd = 0;
@@ -56,7 +60,7 @@ final class ResendWalk {
     return new Pair(sender, receiver);
   }
 
-  /** Compares a·b with c·d, none of them negative, whatever their size. */
+  /** Compares a·b with c·d without overflow. All arguments must be non-negative. */
   private static int compareProducts(long a, long b, long c, long d) {
     int high = Long.compare(Math.multiplyHigh(a, b), Math.multiplyHigh(c, d));
     return high != 0 ? high : Long.compareUnsigned(a * b, c * d);

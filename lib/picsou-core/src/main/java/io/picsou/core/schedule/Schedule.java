@@ -4,18 +4,18 @@ import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 
 /**
- * Who sends which turn to whom, attempt by attempt (docs/protocol.md, sections 3 and 6). Every
- * replica computes the same answers from the link's description alone; the size of stakes costs
- * nothing. Immutable and thread-safe.
+ * Assigns a sender and a receiver to every attempt of every stripe (docs/protocol.md, sections 3
+ * and 6). All replicas compute the same assignment from the link's configuration alone, at a cost
+ * that does not depend on the size of the stakes. Immutable and thread-safe.
  *
- * <p>Where all have equal shares, turns go round the senders, and the receiver moves on by one each
- * round, so that every sender meets every receiver.
+ * <p>With equal stakes, stripes rotate through the senders. The receiver shifts by one in each
+ * round, so that every sender is paired with every receiver.
  */
 public final class Schedule {
   private final int senders;
   private final int receivers;
 
-  /** Null where all have equal shares. */
+  /** Null if both clusters have equal stakes. */
   private final SharewiseDispatch shares;
 
   private final ResendWalk resends;
@@ -29,17 +29,17 @@ public final class Schedule {
   }
 
   /**
-   * The replica of the sending cluster whose duty an attempt is.
+   * Returns the sender of an attempt.
    *
-   * @param stripe of {@link Stripes}
-   * @param attempt 0 for the first transmission, then 1, 2, 3 …
+   * @param stripe the number that {@link Stripes} computes
+   * @param attempt 0 for the first transmission, then 1, 2, 3
    */
   public int sender(long stripe, int attempt) {
     int sender = shares == null ? (int) (stripe % senders) : shares.sender(stripe);
     return attempt == 0 ? sender : resends.at(sender, receiver(stripe, 0), attempt).sender();
   }
 
-  /** The replica of the receiving cluster that an attempt goes to. */
+  /** Returns the receiver of an attempt. */
   public int receiver(long stripe, int attempt) {
     int receiver =
         shares == null

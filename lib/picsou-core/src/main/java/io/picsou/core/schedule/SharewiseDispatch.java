@@ -6,14 +6,19 @@ import io.picsou.core.cluster.Replica;
 import java.math.BigInteger;
 
 /**
- * Shares by stake, the paper's Dynamic Sharewise Scheduler: within each quantum both clusters'
- * replicas have their {@link Quantum} shares. The receivers' order is turned by one place from
- * quantum to quantum, so that in time every turn of a sender falls on every turn of a receiver. A
- * quantum may be long; therefore short blocks of the receivers' order are turned within themselves
- * too, or two replicas whose turns keep pace would not meet for a long time.
+ * Assigns first attempts in proportion to stake. This is the paper's Dynamic Sharewise Scheduler:
+ * in each quantum, the replicas of both clusters get their {@link Quantum} shares.
+ *
+ * <p>The receivers' order rotates by one position per quantum, so that every slot of a sender is
+ * eventually paired with every slot of a receiver. A quantum can be long, so short blocks of that
+ * order are also rotated internally. Otherwise two replicas with the same rhythm would not be
+ * paired for a long time.
  */
 final class SharewiseDispatch {
-  /** The longest quantum: what is rounded off a share is below a millionth. */
+  /**
+   * The maximum length of a quantum. At this length, the rounding error of a share is below one
+   * millionth.
+   */
   static final int MAX_QUANTUM = 1 << 20;
 
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
@@ -28,7 +33,7 @@ final class SharewiseDispatch {
   }
 
   /**
-   * @param quantum the length of a quantum in turns, at most {@link Quantum#MAX_STRIPES}
+   * @param quantum the length of a quantum in stripes, at most {@link Quantum#MAX_STRIPES}
    */
   SharewiseDispatch(Link link, int quantum) {
     this.length = quantum;
@@ -50,7 +55,10 @@ final class SharewiseDispatch {
     return receivers.owner(start + (int) ((position - start + shift) % size));
   }
 
-  /** The shortest quantum in which both clusters' shares are whole, if that is short enough. */
+  /**
+   * Returns the shortest quantum in which all shares are integers, but at most {@link
+   * #MAX_QUANTUM}.
+   */
   static int quantum(Link link) {
     BigInteger sending = wholeShares(link.sending());
     BigInteger receiving = wholeShares(link.receiving());

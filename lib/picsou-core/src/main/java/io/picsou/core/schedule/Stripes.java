@@ -1,25 +1,27 @@
 package io.picsou.core.schedule;
 
 /**
- * Shares the stream out in turns of consecutive entries that are bounded by bytes
- * (docs/protocol.md, section 3): small entries have long turns, so that frames are large, and large
- * entries short ones, so that no sender talks for too long. The turn of an entry depends on its own
- * sequence and size alone, and whoever holds the entry knows both; so nothing needs to be agreed
- * upon or remembered. Lengths are powers of two: the turns of one length are made of whole turns of
- * the next shorter one. Immutable and thread-safe.
+ * Divides the log into stripes of consecutive entries, bounded in bytes (docs/protocol.md, section
+ * 3). Small entries get long stripes, so that frames are large. Large entries get short stripes, so
+ * that no sender transmits for too long.
+ *
+ * <p>An entry's stripe depends only on its own sequence number and size, so replicas need no
+ * agreement and no state. Lengths are powers of two, so each stripe consists of whole stripes of
+ * the next shorter length. Immutable and thread-safe.
  */
 public final class Stripes {
-  /** The most that the turns of all senders have together, unless single entries are larger. */
+  /** The maximum total size of one stripe from every sender, unless single entries are larger. */
   private static final int MAX_ROUND_BYTES = 4 << 20;
 
   private final int maxLengthLog;
   private final int bytesLog;
 
   /**
-   * Rounds both bounds down to powers of two.
+   * Rounds both limits down to powers of two.
    *
-   * @param maxEntries the most entries of a turn; with 1 every entry is a turn, as in the paper
-   * @param stripeBytes the most bytes of a turn of more than one entry
+   * @param maxEntries the maximum number of entries in a stripe; with 1, every entry is a stripe,
+   *     as in the paper
+   * @param stripeBytes the maximum size of a stripe of more than one entry
    */
   public Stripes(int maxEntries, int stripeBytes) {
     this.maxLengthLog = floorLog(maxEntries);
@@ -27,8 +29,9 @@ public final class Stripes {
   }
 
   /**
-   * Turns that fit each other. The φ-list must reach over a turn of every sender, or the gaps of a
-   * dead one fill it. And long turns of many senders take longer than reordering windows last.
+   * Applies the limits that depend on the number of senders. The φ-list must cover one stripe of
+   * every sender, or the gaps of a dead sender would fill it. And a round of long stripes from many
+   * senders would outlast the reordering window.
    */
   public static Stripes of(int senders, int maxEntries, int stripeBytes, int phi) {
     return new Stripes(
@@ -37,7 +40,8 @@ public final class Stripes {
   }
 
   /**
-   * The number of an entry's turn, from 0. Entries of different sizes may share it.
+   * Returns the number of an entry's stripe, counted from 0. Entries of different sizes may share
+   * it.
    *
    * @param bytes the encoded size of the entry
    */
@@ -45,12 +49,12 @@ public final class Stripes {
     return (sequence - 1) >>> lengthLog(bytes);
   }
 
-  /** Whether an entry of that size is the first one of its turn. */
+  /** Returns whether an entry of the given size is the first of its stripe. */
   public boolean isFirstOfStripe(long sequence, int bytes) {
     return ((sequence - 1) & ((1L << lengthLog(bytes)) - 1)) == 0;
   }
 
-  /** How many entries of that size the turn has from this one on. */
+  /** Returns how many entries of the given size remain in the stripe, including this one. */
   public long remainingInStripe(long sequence, int bytes) {
     long length = 1L << lengthLog(bytes);
     return length - ((sequence - 1) & (length - 1));

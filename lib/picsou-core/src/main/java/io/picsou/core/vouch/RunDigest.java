@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
 /**
- * The SHA-256 of a run of entries as they are encoded, which grows with the run. Commit proofs do
- * not count, because those of two replicas may differ. Not thread-safe.
+ * The incremental SHA-256 digest of a run of encoded entries. Commit proofs are excluded, because
+ * they can differ between replicas. Not thread-safe.
  */
 public final class RunDigest {
   private final MessageDigest sha;
@@ -27,12 +27,12 @@ public final class RunDigest {
     this.next = next;
   }
 
-  /** Another one that goes on from here. */
+  /** Returns an independent copy of the current state. */
   RunDigest copy() {
     return new RunDigest(copy(sha), next);
   }
 
-  /** The entry that belongs behind those that were added. */
+  /** Returns the sequence number of the next entry to add. */
   public long next() {
     return next;
   }
@@ -55,8 +55,9 @@ public final class RunDigest {
   }
 
   /**
-   * Adds what comes before an entry, and the entry without what depends on its proof. Its length is
-   * negative, so it cannot be taken for an entry that has none.
+   * Hashes the pending bytes before an entry, and then the entry without its proof, length and
+   * checksum. A negative length replaces the latter two, so the result cannot collide with an entry
+   * that has no proof.
    */
   private void addWithoutProof(ByteBuffer bytes, int at, int contentEnd) {
     sha.update(bytes.limit(at));

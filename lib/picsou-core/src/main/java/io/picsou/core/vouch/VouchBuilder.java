@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Vouches for entries, whoever sends them (docs/protocol.md, section 4). Runs begin at the same
- * entries everywhere, so that all who vouch have the same digests. That of a run which may go on is
- * told, too, and that of all of it later. Not thread-safe.
+ * Builds {@link Message.Vouch} messages from entries (docs/protocol.md, section 4). All replicas
+ * start runs at the same entries, so their digests match. A flush also sends the digest of an
+ * incomplete run, and a later flush sends the digest of the longer run. Not thread-safe.
  */
 public final class VouchBuilder {
-  /** The most entries of a run. */
+
   public static final int MAX_RUN_ENTRIES = 1 << 8;
 
-  /** The most runs of a message. */
+  /** The maximum number of runs in one message. */
   private static final int MAX_RUNS = 1 << 10;
 
   private static final Stripes RUNS = new Stripes(MAX_RUN_ENTRIES, 1 << 18);
@@ -25,16 +25,16 @@ public final class VouchBuilder {
 
   private final Stripes runs;
 
-  /** Null if it vouches for all that it is given. */
+  /** Null if this builder vouches for every run. */
   private final VouchingSchedule schedule;
 
   private final Consumer<Message.Vouch> out;
   private List<Message.Run> pending = new ArrayList<>();
 
-  /** Where the run of the last entry begins, as the next one is cut off; 0 at first. */
+  /** The start of the latest run that {@link #runStart} has found while cutting a frame, or 0. */
   private long start;
 
-  /** Null if this replica does not vouch for that run. */
+  /** The digest of the current run, or null if this replica does not vouch for it. */
   private RunDigest run;
 
   private long first;
@@ -48,29 +48,29 @@ public final class VouchBuilder {
   }
 
   /**
-   * Vouches for a sender's share of the runs.
+   * Creates a builder for a sender's share of the runs.
    *
-   * @param out takes what all receivers are to hear
+   * @param out receives the messages for all receivers
    */
   public static VouchBuilder of(Cluster senders, int self, Consumer<Message.Vouch> out) {
     return new VouchBuilder(RUNS, new VouchingSchedule(senders, self), out);
   }
 
   /**
-   * Answers a question. If that is about few entries, each is a run: some of them may be forged, or
-   * others may know only a part of them.
+   * Creates a builder that answers a request. A short range gets one digest per entry, because the
+   * receiver may be looking for a forged entry, or other replicas may have only part of the range.
    */
   public static VouchBuilder answering(Message.Doubt doubt, Consumer<Message.Vouch> out) {
     return new VouchBuilder(
         doubt.last() - doubt.first() < MAX_RUN_ENTRIES ? ENTRIES : RUNS, null, out);
   }
 
-  /** Receivers had to ask: this replica vouches for more from the next run on. */
+  /** Counts a request for digests. Frequent requests make this sender vouch for all later runs. */
   public void onRequest(long nowNanos) {
     schedule.onRequest(nowNanos);
   }
 
-  /** Takes in the next entries of the log. */
+  /** Adds the next entries of the log. */
   public void add(Frame entries, long nowNanos) {
     if (next != entries.first()) {
       flush();
@@ -81,7 +81,7 @@ public final class VouchBuilder {
         this::runStart, runs::remainingInStripe, (piece, begin) -> add(piece, begin, nowNanos));
   }
 
-  /** Where the run of an entry begins, given that of the entry before. */
+  /** Returns the start of an entry's run. It must be called in the order of the entries. */
   private long runStart(long sequence, int bytes) {
     if (start == 0 || runs.isFirstOfStripe(sequence, bytes)) {
       start = sequence;
@@ -112,12 +112,12 @@ public final class VouchBuilder {
     }
   }
 
-  /** Whether {@link #flush} has something to tell. */
+  /** Returns whether {@link #flush} would send a message. */
   public boolean hasPending() {
     return digestChanged || !pending.isEmpty();
   }
 
-  /** Vouches for all that was taken in since the last time. */
+  /** Sends the digests of all entries that were added since the last flush. */
   public void flush() {
     queueDigest();
     if (!pending.isEmpty()) {

@@ -16,15 +16,25 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Compares the entries that a receiver holds with what others vouch for (docs/protocol.md, section
- * 4). What senders, or peers, with an honest one among them say alike is true. So nothing is hashed
- * for a liar, and a run that differs from it has a forged entry. Not thread-safe.
+ * Counts the digests that other replicas vouch with, and verifies a receiver's entries against them
+ * (docs/protocol.md, section 4).
+ *
+ * <p>A digest is agreed once senders with a stake of r + 1, or peers with a stake of r + 1, have
+ * sent it. Entries are hashed only against agreed digests, so a Byzantine replica cannot cause any
+ * hashing on its own. A run that differs from an agreed digest contains a forged entry. Not
+ * thread-safe.
  */
 public final class VouchTally {
-  /** How much one replica may vouch for at a time; what is beyond is asked for later. */
+  /**
+   * The maximum number of pending claims per replica. Further claims are ignored, and requested
+   * again later.
+   */
   static final int MAX_CLAIMS = 1 << 13;
 
-  /** Takes runs that have a forged entry, both ends included; it may be one that was dropped. */
+  /**
+   * Receives inclusive ranges that contain a forged entry. That entry may have been dropped
+   * already.
+   */
   @FunctionalInterface
   public interface ForgeryListener {
     void onForged(long first, long last);
@@ -33,17 +43,20 @@ public final class VouchTally {
   /** A digest of some entries, and the replicas that vouch for it. */
   private record Claim(Message.Run vouched, BitSet voters) {}
 
-  /** The entries from one on. */
+  /**
+   * The state of all digests that start at the same entry. A run can grow, so they may end at
+   * different entries.
+   */
   private static final class Run {
     final long first;
 
-    /** Claims about entries that the receiver has not found to be right yet. */
+    /** The claims about entries that are not verified yet. */
     final List<Claim> claims = new ArrayList<>(1);
 
-    /** By its last entry: each part that enough others know, and that was not found here. */
+    /** The agreed digests, keyed by their last entry. */
     final TreeMap<Long, Message.Run> agreed = new TreeMap<>();
 
-    /** The digest of the entries here that are as others know them; null if none are. */
+    /** The digest of the verified prefix of this run, or null if there is none. */
     RunDigest verified;
 
     Run(long first) {
@@ -54,7 +67,7 @@ public final class VouchTally {
       return verified == null ? first - 1 : verified.next() - 1;
     }
 
-    /** The claims about the entries from the first one up to this one. */
+    /** Returns the claims that end at the given entry. */
     List<Claim> claims(long last) {
       return claims.stream().filter(each -> each.vouched.last() == last).toList();
     }
@@ -67,13 +80,13 @@ public final class VouchTally {
   private final ForgeryListener listener;
   private final TreeMap<Long, Run> runs = new TreeMap<>();
 
-  /** By voter, senders first: how many claims are kept. */
+  /** The number of pending claims of each replica: first the senders, then the receivers. */
   private final int[] claims;
 
   private long upTo;
 
   /**
-   * @param upTo everything up to here needs nobody to vouch for it
+   * @param upTo entries up to this one need no vouchers
    */
   public VouchTally(Link link, EntryStore store, long upTo, ForgeryListener listener) {
     this.sending = link.sending();
@@ -85,12 +98,12 @@ public final class VouchTally {
     this.upTo = upTo;
   }
 
-  /** Enough others vouch for everything up to here. */
+  /** Returns the sequence number up to which all entries are verified. */
   public long upTo() {
     return upTo;
   }
 
-  /** Everything up to here needs nobody to vouch for it any more. */
+  /** Treats all entries up to this one as verified, because they were delivered or skipped. */
   public void advanceTo(long sequence) {
     if (sequence > upTo) {
       upTo = sequence;
@@ -98,7 +111,7 @@ public final class VouchTally {
     }
   }
 
-  /** Somebody vouches for entries. */
+  /** Counts the digests in a message. */
   public void onVouch(Peer peer, Message.Vouch vouch) {
     int voter = peer.side() == Side.SENDING ? peer.replica() : senders + peer.replica();
     for (Message.Run vouched : vouch.runs()) {
@@ -145,7 +158,7 @@ public final class VouchTally {
     return receiving.honestStake();
   }
 
-  /** Whether a sender vouches for an entry, but not enough others do. */
+  /** Returns whether a sender vouches for an entry, but too few others do. */
   public boolean isUnconfirmedVoucher(int sender, long sequence) {
     return sequence > upTo
         && runsCovering(sequence).stream()
@@ -153,18 +166,18 @@ public final class VouchTally {
             .anyMatch(each -> each.vouched.last() >= sequence && each.voters.get(sender));
   }
 
-  /** Whether an entry is here as enough others know it. */
+  /** Returns whether the stored entry matches an agreed digest. */
   public boolean isVerified(long sequence) {
     return sequence <= upTo
         || runsCovering(sequence).stream().anyMatch(run -> run.verifiedUpTo() >= sequence);
   }
 
-  /** The runs that may have an entry. */
+  /** Returns the runs that may contain an entry. */
   private Collection<Run> runsCovering(long sequence) {
     return runs.subMap(sequence - VouchBuilder.MAX_RUN_ENTRIES, false, sequence, true).values();
   }
 
-  /** Entries have arrived. */
+  /** Verifies the runs that newly stored entries may have completed. */
   public void onStored(Frame part) {
     long from = part.first() - VouchBuilder.MAX_RUN_ENTRIES;
     for (Run run : List.copyOf(runs.subMap(from, false, part.last(), true).values())) {
@@ -174,15 +187,20 @@ public final class VouchTally {
     }
   }
 
-  /** Entries are gone; both ends included. Those that come in their place may be others. */
+  /**
+   * Resets the verification of runs that overlap a dropped inclusive range, because its replacement
+   * may differ.
+   */
   public void onDropped(long first, long last) {
     long from = first - VouchBuilder.MAX_RUN_ENTRIES;
     for (Run run : runs.subMap(from, false, last, true).values()) {
-      run.verified = run.verifiedUpTo() >= first ? null : run.verified;
+      if (run.verifiedUpTo() >= first) {
+        run.verified = null;
+      }
     }
   }
 
-  /** Compares the known parts of a run with what is here as soon as they are complete. */
+  /** Verifies a run against each of its agreed digests for which all entries have arrived. */
   private void check(Run run) {
     long before = run.verifiedUpTo();
     for (Message.Run next = nextCompletePart(run); next != null; next = nextCompletePart(run)) {
@@ -202,20 +220,25 @@ public final class VouchTally {
     }
   }
 
-  /** The next known part, if all of it is here. */
+  /**
+   * Returns the next agreed digest of a run if all its entries have arrived, and otherwise null.
+   */
   private Message.Run nextCompletePart(Run run) {
     Map.Entry<Long, Message.Run> next = run.agreed.higherEntry(run.verifiedUpTo());
     boolean here = next != null && store.nextMissing(run.verifiedUpTo() + 1) > next.getKey();
     return here ? next.getValue() : null;
   }
 
-  /** Adds the entries up to one; false if some were delivered, and are not retained. */
+  /**
+   * Adds the entries up to {@code last} to a digest. Returns false if some were delivered and are
+   * no longer retained.
+   */
   private boolean add(RunDigest digest, long last) {
     store.parts(digest.next(), last, Long.MAX_VALUE).forEach(digest::add);
     return digest.next() > last;
   }
 
-  /** Forgets the claims about entries up to one at most. */
+  /** Removes the claims of a run that end at or before {@code last}. */
   private void forget(Run run, long last) {
     run.claims.stream()
         .filter(each -> each.vouched.last() <= last)
@@ -228,13 +251,17 @@ public final class VouchTally {
     for (long next = verifiedEndFrom(upTo + 1); next > upTo; next = verifiedEndFrom(upTo + 1)) {
       upTo = next;
     }
-    // A run may go on behind its known part, so it is kept until it cannot.
+    // A run can grow past its last agreed digest, so it is kept until its maximum length is
+    // verified.
     while (!runs.isEmpty() && runs.firstKey() + VouchBuilder.MAX_RUN_ENTRIES <= upTo + 1) {
       forget(runs.pollFirstEntry().getValue(), Long.MAX_VALUE);
     }
   }
 
-  /** The end of what is right from an entry on, or less than it. */
+  /**
+   * Returns the end of the verified entries that include this one. The result is lower than the
+   * argument if the entry is not verified.
+   */
   private long verifiedEndFrom(long sequence) {
     long end = 0;
     for (Run run : runsCovering(sequence)) {

@@ -3,21 +3,22 @@ package io.picsou.core.vouch;
 import io.picsou.core.cluster.Cluster;
 
 /**
- * For which runs a sender vouches unasked (docs/protocol.md, section 4): as many senders as are
- * enough take turns, or each entry would cost more the more senders there are. Where one of them
- * fails, receivers ask others again and again, who then vouch for all runs. Not thread-safe.
+ * Decides for which runs a sender vouches without a request (docs/protocol.md, section 4). Senders
+ * with a stake of r + 1 vouch for each run, in rotation, so that the cost per entry does not grow
+ * with the cluster. If one of them fails, receivers keep requesting digests from the others, which
+ * then vouch for all runs. Not thread-safe.
  */
 final class VouchingSchedule {
-  /** So many questions show that another sender has failed, and was not only late. */
+  /** This many requests indicate that another sender has failed, and was not just late. */
   static final int REQUEST_THRESHOLD = 5;
 
-  /** Questions that come closer together, as from several receivers, count as one. */
+  /** Requests within this time, such as those of several receivers, count as one. */
   static final long COALESCE_NANOS = 50_000_000;
 
-  /** Those that are further apart have nothing to do with each other. */
+  /** The count restarts after this much time without a request. */
   static final long RESET_NANOS = 10_000_000_000L;
 
-  /** For how long a sender then vouches for all runs. */
+  /** How long after the last request a sender keeps vouching for all runs. */
   static final long VOUCH_ALL_NANOS = 600_000_000_000L;
 
   private final Cluster senders;
@@ -44,7 +45,7 @@ final class VouchingSchedule {
     return requests >= REQUEST_THRESHOLD && nowNanos - lastRequestAtNanos < VOUCH_ALL_NANOS;
   }
 
-  /** Whether this sender vouches for the run of a number. */
+  /** Returns whether this sender vouches for the run with the given number. */
   boolean vouchesFor(long run, long nowNanos) {
     boolean mine = vouchesForAll(nowNanos);
     long stake = 0;

@@ -1,12 +1,10 @@
 /**
- * Vouching: how receivers tell forged entries from committed ones where replicas may lie.
+ * Vouching, with which receivers detect forged entries if replicas may be Byzantine and entries
+ * have no commit proofs (docs/protocol.md, section 4).
  *
- * <pre>
- * class      what it is for                                                 docs/protocol.md
- * Voucher    tells digests of the entries that a replica has                4
- * Duty       says for which runs a sender does so unasked                   4
- * Vouched    compares what a receiver holds with what others vouch for      4
- * RunDigest  the digest of a run of entries                                 4
- * </pre>
+ * <p>On a vouching replica, {@code VouchBuilder} cuts the log into runs and computes a {@code
+ * RunDigest} of each. {@code VouchingSchedule} selects the runs for which a sender does that
+ * without a request. On a receiver, {@code VouchTally} counts the digests, and verifies the stored
+ * entries against those on which enough replicas agree.
  */
 package io.picsou.core.vouch;

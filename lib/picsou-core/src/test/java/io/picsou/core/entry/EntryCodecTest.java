@@ -74,7 +74,7 @@ class EntryCodecTest {
         .isThrownBy(() -> EntryCodec.decodeAt(ByteBuffer.wrap(garbage), 0));
   }
 
-  /** What a liar can do: the checksum is right, the body is anything. */
+  /** A Byzantine replica can send any body with a correct checksum. */
   @Property
   void aRightChecksumOverGarbageStaysWithinItsBounds(@ForAll @Size(max = 120) byte[] body) {
     ByteBuffer sealed = sealed(body);
@@ -128,7 +128,7 @@ class EntryCodecTest {
     assertThat(bytes).endsWith(wanted).startsWith(new byte[3]);
   }
 
-  /** The bytes are on disks: they must not change. */
+  /** Log files store this encoding, so it must not change. */
   @Example
   void theEncodingIsStable() {
     Entry entry =

@@ -24,7 +24,9 @@ class EntryHeadersTest {
     }
   }
 
-  /** What every reader knows stays as it is; ids that look like other types come twice. */
+  /**
+   * The plain header is always written. IDs that look like other types are also written encoded.
+   */
   @Example
   void idsAreWrittenPlainlyAndEncodedWhereNeeded() {
     assertThat(EntryHeaders.rsm("eu-west.1")).isEqualTo(Map.of("picsou.rsm", "eu-west.1"));

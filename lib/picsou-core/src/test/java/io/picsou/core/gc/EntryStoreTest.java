@@ -20,7 +20,8 @@ class EntryStoreTest {
   }
 
   /**
-   * Whoever lags gets what is new and what it lacks at once; the one must not crowd out the other.
+   * A lagging receiver gets new and missing entries at the same time. The new ones must not crowd
+   * out the missing ones.
    */
   @Test
   void entriesFarAheadLeaveRoomForMissingOnes() {
@@ -35,7 +36,7 @@ class EntryStoreTest {
     assertThat(store.held()).isEqualTo(ENTRIES / 2);
   }
 
-  /** Who is a little behind the others must not drop what senders have under way. */
+  /** A receiver that lags slightly must not drop the entries that are in flight. */
   @Test
   void entriesWithinTheWindowFitAfterAGap() {
     for (int sequence = 2; sequence <= ENTRIES; sequence++) {

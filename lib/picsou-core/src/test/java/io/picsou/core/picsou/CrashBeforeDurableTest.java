@@ -13,8 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A receiver shows an entry and dies for good before it is durable; another has let it go already.
- * Nobody complains, as a quorum has shown it, and yet it is not QUACKed.
+ * One receiver acknowledges an entry and dies before it is durable, and another has already
+ * discarded it. No loss is detected, because a quorum has shown the entry, and yet it is not
+ * QUACKed.
  */
 class CrashBeforeDurableTest {
   private static final long[] NONE = {};

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** What tests of single parts of a link start from. */
+/** Shared fixtures for the tests of the protocol's classes. */
 public final class Fixtures {
   private Fixtures() {}
 
@@ -50,7 +50,7 @@ public final class Fixtures {
     return Entry.of(sequence, new byte[20]);
   }
 
-  /** Takes out all that is to be sent; returns whom messages of a kind go to. */
+  /** Drains the outgoing messages, and returns the destinations of those with the given type. */
   public static List<Peer> sentTo(Protocol protocol, Class<? extends Message> kind) {
     List<Peer> peers = new ArrayList<>();
     for (Envelope out = protocol.poll(); out != null; out = protocol.poll()) {

@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A log whose sequences jump, as they do when a source has lost its place. */
+/**
+ * Tests logs with gaps in their sequence numbers, which occur when a source has lost its position.
+ */
 class GapTest {
   private static final Epochs EPOCHS = new Epochs(0, 0);
   private static final long START = 1_766_000_000_000_000L;
@@ -66,7 +68,10 @@ class GapTest {
     assertThat(messages(sender, Message.Probe.class)).as("at once again").isEmpty();
   }
 
-  /** Each of them may stand before another start, and receivers need one that several name. */
+  /**
+   * Each sender may be waiting before a different snapshot start, and receivers need one that
+   * several senders list.
+   */
   @Test
   void byzantineLinksSearchTheLogForSnapshotStarts() {
     Thresholds byzantine = new Thresholds(1, 1);
@@ -88,7 +93,7 @@ class GapTest {
     assertThat(one.historyWanted()).isZero();
   }
 
-  /** The snapshot that a source writes for them may come behind a full window. */
+  /** The snapshot that a source writes for them may lie beyond the sender's full window. */
   @Test
   void aStartIsSearchedForAsLongAsAllReceiversWait() {
     PicsouSender one = new PicsouSender(Fixtures.link(1, 3), 0, Fixtures.options(1, 64), 100);
@@ -101,7 +106,10 @@ class GapTest {
     assertThat(wantedBy(one, 40)).isZero();
   }
 
-  /** What it wants from history after a receiver has lacked an entry for some time. */
+  /**
+   * Returns what the sender requests from history after a receiver has lacked an entry for some
+   * time.
+   */
   private static long wantedBy(PicsouSender one, long fromSecond) {
     for (long second = fromSecond; second < fromSecond + 20; second++) {
       one.handle(has(2, 10), second * SECOND);

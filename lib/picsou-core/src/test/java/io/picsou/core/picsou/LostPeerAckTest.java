@@ -13,8 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a receiver tells its peers may be lost, or come before they know of a change of the
- * clusters. Then only a sender whose word is not enough may tell them what there is to fetch.
+ * A receiver's acknowledgment to its peers may be lost, or arrive before they know of a
+ * reconfiguration. It must be repeated, because their only other source may be a single sender,
+ * whose report is not enough to start a fetch.
  */
 class LostPeerAckTest {
   private static final long SECOND = 1_000_000_000;
@@ -52,7 +53,7 @@ class LostPeerAckTest {
     receiver.handle(new Envelope(Peer.receiver(peer), new Epochs(0, 0), message), 2 * SECOND);
   }
 
-  /** Lets time pass; returns whom the receiver told what it has. */
+  /** Advances the time, and returns the replicas that got an acknowledgment. */
   private List<Peer> toldUntil(long nanos) {
     List<Peer> told = new ArrayList<>();
     while (receiver.nextDeadlineNanos() <= nanos) {

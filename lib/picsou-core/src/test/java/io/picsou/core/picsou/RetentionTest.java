@@ -12,12 +12,15 @@ import io.picsou.core.quack.Backfill;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a sender keeps for a receiver that lags; the others have everything at once. */
+/**
+ * Tests which entries a sender retains for one lagging receiver, while the others acknowledge
+ * immediately.
+ */
 class RetentionTest {
   private static final Epochs EPOCHS = new Epochs(0, 0);
   private static final int ENTRY_BYTES = Frame.of(List.of(Fixtures.entry(1))).sizeBytes();
 
-  /** So many entries are retained at most. */
+  /** The maximum number of retained entries. */
   private static final int RETAINED =
       (int) (Fixtures.options(4, 64).retentionBytes() / ENTRY_BYTES);
 

@@ -20,7 +20,7 @@ class RollbackTest {
   private static final long STEP = 50_000_000;
   private static final int LOG = 20;
 
-  /** By when a receiver that has rolled back is helped. */
+  /** The time within which a backfill starts after a rollback. */
   private static final long SOON =
       ReceiverProgress.ROLLBACK_NANOS + Backfill.START_DELAY_NANOS + 4 * STEP;
 
@@ -63,7 +63,7 @@ class RollbackTest {
     Fixtures.sentTo(sender, Message.class);
   }
 
-  /** Has receivers report the same again and again; returns what the last of them was sent. */
+  /** Makes receivers repeat the same acknowledgment, and returns what the last of them was sent. */
   private List<Long> helpUntil(long nanos, long held, int... receivers) {
     List<Long> given = new ArrayList<>();
     for (long end = now + nanos; now < end; now += STEP) {

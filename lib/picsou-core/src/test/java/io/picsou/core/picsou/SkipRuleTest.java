@@ -7,11 +7,13 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Thresholds;
 import org.junit.jupiter.api.Test;
 
-/** When a receiver gives up an entry, and where it goes on; one of four senders may lie. */
+/**
+ * Tests when a receiver skips an entry, and where it resumes. One of four senders may be Byzantine.
+ */
 class SkipRuleTest {
   private static final Cluster SENDERS = Fixtures.cluster("A", 4, new Thresholds(1, 1));
   private static final long LACKED = 11;
-  private static final long PATIENCE = SkipRule.MIN_WAIT_NANOS;
+  private static final long TIMEOUT = SkipRule.MIN_WAIT_NANOS;
   private static final long UNDER_WAY = 2_000_000_000;
 
   private SkipRule rule = new SkipRule(link(SENDERS), 0, UNDER_WAY);
@@ -24,9 +26,9 @@ class SkipRuleTest {
     gone(2, 5, 20, 30);
 
     assertThat(rule.isUnavailable(LACKED)).isTrue();
-    assertThat(rule.deadlineNanos(LACKED, 5)).isEqualTo(5 + PATIENCE);
-    assertThat(rule.dueSkipTarget(LACKED, 4 + PATIENCE)).isEqualTo(SkipRule.NONE);
-    assertThat(rule.dueSkipTarget(LACKED, 5 + PATIENCE)).isEqualTo(20);
+    assertThat(rule.deadlineNanos(LACKED, 5)).isEqualTo(5 + TIMEOUT);
+    assertThat(rule.dueSkipTarget(LACKED, 4 + TIMEOUT)).isEqualTo(SkipRule.NONE);
+    assertThat(rule.dueSkipTarget(LACKED, 5 + TIMEOUT)).isEqualTo(20);
   }
 
   @Test
@@ -37,7 +39,9 @@ class SkipRuleTest {
     assertThat(rule.dueSkipTarget(LACKED, 3 + UNDER_WAY)).isEqualTo(20);
   }
 
-  /** It has given the entry up, or others have just vouched for what it had all the time. */
+  /**
+   * The peer has either skipped the entry, or had it all along and has only now got its vouchers.
+   */
   @Test
   void extendsTheWaitOnceIfAPeerAppearsToHaveTheEntry() {
     goneEverywhere();
@@ -62,7 +66,7 @@ class SkipRuleTest {
       gone(sender, 0, 20);
     }
 
-    assertThat(rule.deadlineNanos(LACKED, 0)).isEqualTo(PATIENCE);
+    assertThat(rule.deadlineNanos(LACKED, 0)).isEqualTo(TIMEOUT);
   }
 
   @Test
@@ -71,7 +75,7 @@ class SkipRuleTest {
       rule.onUnavailable(sender, new long[] {20}, LACKED, false, true, 0);
     }
 
-    assertThat(rule.deadlineNanos(LACKED, 0)).isEqualTo(2 * PATIENCE);
+    assertThat(rule.deadlineNanos(LACKED, 0)).isEqualTo(2 * TIMEOUT);
   }
 
   @Test
@@ -80,7 +84,7 @@ class SkipRuleTest {
     gone(1, 0, 20);
     gone(2, 0, 20);
 
-    assertThat(rule.dueSkipTarget(LACKED, PATIENCE)).isEqualTo(20);
+    assertThat(rule.dueSkipTarget(LACKED, TIMEOUT)).isEqualTo(20);
   }
 
   @Test
@@ -89,7 +93,7 @@ class SkipRuleTest {
     gone(1, 0, 30, 40);
     gone(2, 0);
 
-    assertThat(rule.dueSkipTarget(LACKED, PATIENCE)).isEqualTo(40);
+    assertThat(rule.dueSkipTarget(LACKED, TIMEOUT)).isEqualTo(40);
   }
 
   @Test
@@ -102,7 +106,7 @@ class SkipRuleTest {
     assertThat(rule.isUnavailable(LACKED)).isFalse();
 
     gone(2, 0, 20);
-    assertThat(rule.dueSkipTarget(LACKED + 1, PATIENCE))
+    assertThat(rule.dueSkipTarget(LACKED + 1, TIMEOUT))
         .as("with the entry")
         .isEqualTo(SkipRule.NONE);
   }

@@ -10,7 +10,7 @@ import io.picsou.core.protocol.Message;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** How many entries the first sender sends before the next one's turn, by the defaults. */
+/** Checks the length of the first sender's stripe with the default options. */
 class StripeLengthTest {
   private static int firstTurn(int senders, int payloadBytes, int entries) {
     PicsouSender sender =

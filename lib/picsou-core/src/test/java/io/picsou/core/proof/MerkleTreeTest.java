@@ -43,7 +43,7 @@ class MerkleTreeTest {
     }
   }
 
-  /** RFC 6962 knows why: else an inner node could be passed off as an entry. */
+  /** As in RFC 6962, this keeps an inner node from being passed off as an entry. */
   @Example
   void leavesAndNodesAreHashedDifferently() {
     List<byte[]> leaves = leaves(2);

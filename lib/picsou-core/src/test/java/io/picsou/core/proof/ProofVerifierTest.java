@@ -21,7 +21,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 class ProofVerifierTest {
-  /** Four replicas of which one may lie: three have to sign. */
+  /** Uses four replicas, of which one may be Byzantine, so three must sign. */
   private static final Signers SIGNERS = new Signers(4);
 
   private final ProofVerifier verifier = verifier(SIGNERS.cluster(7, 3));
@@ -134,7 +134,7 @@ class ProofVerifierTest {
         .isEqualTo(new ProofVerifier.Result<Frame>(List.of(), List.of(), 5));
   }
 
-  /** Whatever bit of a proof is changed, the verdict is no: the cache forgives nothing. */
+  /** Changing any bit of a proof invalidates it, even if its block is cached. */
   @Property(tries = 200)
   void noBitOfAProofMayDiffer(@ForAll @IntRange(min = 0, max = 10_000) int bit) {
     Entry good = proven(3);
@@ -164,7 +164,7 @@ class ProofVerifierTest {
         .containsExactly(new Breach(Rule.FORGED_PROOF, 4), new Breach(Rule.FORGED_PROOF, 8));
   }
 
-  /** Each bad signature costs a verification, so that only a few of one frame are looked at. */
+  /** Each invalid signature costs a verification, so only a few per frame are verified. */
   @Example
   void givesUpOnAFrameOfForgeries() {
     CommitProver stranger = new Signers(4).prover(7, 0, 1, 2);

@@ -49,7 +49,7 @@ class AckTest {
     }
   }
 
-  /** Liars say that they have what nobody will ever write. */
+  /** Byzantine receivers acknowledge sequence numbers that no log will ever reach. */
   @Test
   void comparesAnyAcknowledgmentsAtOnce() {
     Ack endless = new Ack(Long.MAX_VALUE, Long.MAX_VALUE, new long[1]);

@@ -27,12 +27,12 @@ class AckPacerTest {
     assertThat(pacer.poll(START, false)).isNotEqualTo(NOBODY);
     pacer.changed();
 
-    List<Integer> told = new ArrayList<>();
+    List<Integer> targets = new ArrayList<>();
     for (int i = 1; i <= 4; i++) {
-      told.add(pacer.poll(START + i * INTERVAL, false));
+      targets.add(pacer.poll(START + i * INTERVAL, false));
     }
-    assertThat(told.subList(0, 3)).containsExactlyInAnyOrder(0, 1, 2);
-    assertThat(told.get(3)).isEqualTo(NOBODY);
+    assertThat(targets.subList(0, 3)).containsExactlyInAnyOrder(0, 1, 2);
+    assertThat(targets.get(3)).isEqualTo(NOBODY);
   }
 
   @Test
@@ -46,13 +46,13 @@ class AckPacerTest {
     assertThat(pacer.poll(again, true)).isNotEqualTo(NOBODY);
   }
 
-  /** Tells everyone once, and checks the pause after each. */
+  /** Acknowledges to every target once, and checks the interval after each. */
   private static List<Integer> round(AckPacer pacer, int others) {
-    List<Integer> told = new ArrayList<>();
+    List<Integer> targets = new ArrayList<>();
     for (int i = 0; i < others; i++) {
-      told.add(pacer.poll(START + i * INTERVAL, false));
+      targets.add(pacer.poll(START + i * INTERVAL, false));
       assertThat(pacer.poll(START + (i + 1) * INTERVAL - 1, false)).isEqualTo(NOBODY);
     }
-    return told;
+    return targets;
   }
 }

@@ -20,7 +20,7 @@ class BackfillTest {
   /** Enough for several chunks. */
   private static final int MANY = 3_000;
 
-  /** A sender whose log starts behind entry 100. */
+  /** A sender whose log starts after entry 100. */
   private static final long FIRST = 101;
 
   private final List<String> sent = new ArrayList<>();
@@ -69,7 +69,7 @@ class BackfillTest {
     }
   }
 
-  /** A liar that acknowledges all that it is given costs no more than one chunk at a time. */
+  /** A Byzantine receiver that acknowledges every chunk costs at most one chunk per period. */
   @Test
   void throttlesAReceiverThatKeepsRollingBack() {
     append(MANY);
@@ -91,7 +91,7 @@ class BackfillTest {
     read();
     assertThat(backfill.historyWanted()).isEqualTo(11);
     want(byzantine, 10, 12);
-    assertThat(backfill.historyWanted()).as("asking again starts nothing anew").isEqualTo(11);
+    assertThat(backfill.historyWanted()).as("a repeated request changes nothing").isEqualTo(11);
     read();
     read();
     want(byzantine, 10, 12);
@@ -129,7 +129,7 @@ class BackfillTest {
     assertThat(backfill.historyWanted()).isEqualTo(10);
   }
 
-  /** Sequences jump by far where a source has lost its place. */
+  /** Sequence numbers jump far ahead when a source has lost its position. */
   @Test
   void aGapDoesNotHideThatEntriesRepeat() {
     long behindGap = 1_766_000_000_000_000L;
@@ -145,7 +145,7 @@ class BackfillTest {
     assertThat(receiver.entries.isThrottled(Backfill.START_DELAY_NANOS)).as("later").isFalse();
   }
 
-  /** A sender that restarted has read none of them yet, and receivers ask for their names. */
+  /** A restarted sender has read none of them yet, but receivers need to know them. */
   @Test
   void learnsFromHistoryWhereSnapshotsStart() {
     LogGaps gaps = new LogGaps();

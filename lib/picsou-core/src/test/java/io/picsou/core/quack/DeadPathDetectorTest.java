@@ -14,20 +14,20 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Of four senders and four receivers, where every turn has one entry: turn t has entry t + 1. */
+/** Uses four senders and four receivers. Every stripe has one entry, so stripe t is entry t + 1. */
 class DeadPathDetectorTest {
   private record Path(int sender, int receiver) {}
 
-  /** After so many turns each path had one. */
+  /** After this many stripes, each path has had one. */
   private static final int ROUND = 16;
 
-  /** So many rounds tell that a sender is not heard. */
+  /** This many rounds show that a sender is not heard. */
   private static final int ENOUGH = DeadPathDetector.MIN_UNHEARD_STRIPES + 1;
 
   private static final long ROUND_NANOS =
       DeadPathDetector.TIMEOUT_NANOS / DeadPathDetector.MIN_UNHEARD_STRIPES;
 
-  /** So many tell that a receiver tells nothing. */
+  /** This many rounds show that a receiver is silent. */
   private static final int LONG = (int) (ReceiverProgress.SILENCE_NANOS / ROUND_NANOS) + 1;
 
   private static final long TURN = 2;
@@ -39,10 +39,10 @@ class DeadPathDetectorTest {
   private final Path next = path(TURN, 1);
   private final Path third = path(TURN, 2);
 
-  /** Where nothing is heard. */
+  /** The paths on which nothing arrives. */
   private final Set<Path> down = new HashSet<>();
 
-  /** Who tells nothing. */
+  /** The receivers that send no acknowledgments. */
   private final Set<Integer> silent = new HashSet<>();
 
   private long now = -5;
@@ -78,7 +78,7 @@ class DeadPathDetectorTest {
     assertThat(dueAttempts()).containsOnly(0);
   }
 
-  /** Everybody is idle, and then one is the first to tell what came. */
+  /** All receivers are idle, and then some report new entries before the others do. */
   @Test
   void anIdleReceiverIsNotSilent() {
     rounds(ENOUGH);
@@ -89,7 +89,7 @@ class DeadPathDetectorTest {
     assertThat(dueAttempts()).containsOnly(0);
   }
 
-  /** What had to be told was, before a quorum had told it. */
+  /** These receivers acknowledged the entries before they reached a quorum. */
   @Test
   void aReceiverThatReportedFirstIsNotSilent() {
     offerRound();
@@ -135,25 +135,27 @@ class DeadPathDetectorTest {
     assertThat(due(next)).isZero();
   }
 
-  /** What one receiver tells may be a lie. */
+  /** A single report may come from a Byzantine receiver. */
   @Test
   void twoReportsAreNeededIfOneReceiverMayBeByzantine() {
-    Cluster liars = Fixtures.cluster("B", 4, Thresholds.byzantine(4));
+    Cluster byzantine = Fixtures.cluster("B", 4, Thresholds.byzantine(4));
     view =
-        new SenderState(new Link("link", Fixtures.cluster("A", 4), liars), LinkOptions.defaults());
+        new SenderState(
+            new Link("link", Fixtures.cluster("A", 4), byzantine), LinkOptions.defaults());
     paths = new DeadPathDetector(schedule, view.quacks);
     down.add(first);
     rounds(LONG);
     assertThat(dueAttempts()).containsOnly(0);
 
     down.add(new Path(first.sender, next.receiver));
-    rounds(ENOUGH + 1); // it is told no more after the first
+    // This path is detected later than the first one.
+    rounds(ENOUGH + 1);
 
     assertThat(due(next)).isEqualTo(1);
     assertThat(IntStream.of(dueAttempts()).sum()).as("next attempts on 2 paths").isEqualTo(2);
   }
 
-  /** Where that happens again and again, all that is heard is late. */
+  /** Repeated false alarms mean that the network is slow. */
   @Test
   void aFalseAlarmIncreasesTheTimeout() {
     down.add(first);
@@ -192,7 +194,7 @@ class DeadPathDetectorTest {
     assertThat(dueAttempts()).containsOnly(0);
   }
 
-  /** Its other paths have had no turn yet, or not enough of them. */
+  /** The sender's other paths have not had enough stripes yet. */
   @Test
   void aDeadSenderIsDeadOnAllUnheardPaths() {
     IntStream.range(0, 4).forEach(receiver -> down.add(new Path(first.sender, receiver)));
@@ -223,7 +225,7 @@ class DeadPathDetectorTest {
     assertThat(paths.firstAlive(TURN, 5, now)).isEqualTo(6);
   }
 
-  /** Nothing may be sent that would tell that a path works again. */
+  /** Otherwise nothing might ever be sent that shows that a path works again. */
   @Test
   void deadPathsAreTriedAfterAFullRound() {
     down.add(next);
@@ -260,7 +262,10 @@ class DeadPathDetectorTest {
     return new Path(schedule.sender(ofStripe, attempt), schedule.receiver(ofStripe, attempt));
   }
 
-  /** Turns of all paths are offered and arrive in the end, and receivers tell whom they hear. */
+  /**
+   * Offers a stripe on every path and lets all of them arrive. The receivers then report which
+   * senders they hear.
+   */
   private void rounds(int rounds) {
     for (int i = 0; i < rounds; i++) {
       now += ROUND_NANOS;
@@ -295,7 +300,10 @@ class DeadPathDetectorTest {
     }
   }
 
-  /** What is due at once of another turn of the first path, if the sender of a path asks. */
+  /**
+   * Returns the attempt that a path's sender makes immediately for a stripe of the first path, or
+   * 0.
+   */
   private int due(Path asking) {
     return due(asking.sender, TURN);
   }
@@ -305,7 +313,7 @@ class DeadPathDetectorTest {
     return schedule.sender(ofStripe, attempt) == sender ? attempt : 0;
   }
 
-  /** The same of the next turn of every path, whoever asks. */
+  /** Returns the same for one stripe of every path, and for every sender. */
   private int[] dueAttempts() {
     return IntStream.range(0, ROUND * 4).map(i -> due(i % 4, i / 4)).toArray();
   }

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Four receivers of which one may lie: one complaint is nothing, two are a loss. */
+/**
+ * Uses four receivers, of which one may be Byzantine. One complaint is ignored, and two mean a
+ * loss.
+ */
 class LossDetectorTest {
   private static final long WINDOW = 100;
   private static final long TIMEOUT = ReorderWindows.TIMEOUT_FACTOR * WINDOW;
@@ -59,7 +62,7 @@ class LossDetectorTest {
     assertThat(lost).isEmpty();
 
     ack(0, 110, 0, 0b10);
-    assertThat(lost).as("one receiver may lie").isEmpty();
+    assertThat(lost).as("one receiver may be Byzantine").isEmpty();
     ack(1, 120, 0, 0b10);
 
     assertThat(lost).containsExactly("1:1");
@@ -157,7 +160,9 @@ class LossDetectorTest {
     assertThat(lost).containsExactly("1:1");
   }
 
-  /** Entries that were sent together are lost together, but for what is at a quorum. */
+  /**
+   * Entries that were sent together are lost together, except for those that have reached a quorum.
+   */
   @Test
   void judgesRunsAsAWhole() {
     view.log.append(

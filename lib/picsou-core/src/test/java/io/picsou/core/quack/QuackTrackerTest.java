@@ -61,7 +61,7 @@ public class QuackTrackerTest {
     assertThat(quacks.showsAll(7, 7)).isTrue();
   }
 
-  /** Where replicas may lie, what is listed behind a gap may go again. */
+  /** With Byzantine replicas, entries in a φ-list may be forged, and dropped again. */
   @Test
   void countsPhiListsOnlyIfTheyAreTrusted() {
     assertThat(quackedFromMemory(true)).isEqualTo(6);

@@ -36,7 +36,9 @@ class ReceiverProgressTest {
     assertThat(accepts(6, START + ROLLBACK_NANOS)).isFalse();
     assertThat(accepts(7, START + ROLLBACK_NANOS + 1)).isTrue();
     assertThat(receiver.ack().durable()).isEqualTo(7);
-    assertThat(receiver.highest.sinceNanos(9)).as("begins anew").isEqualTo(ProgressTimeline.NEVER);
+    assertThat(receiver.highest.sinceNanos(9))
+        .as("starts from scratch")
+        .isEqualTo(ProgressTimeline.NEVER);
     assertThat(accepts(8, START + ROLLBACK_NANOS + 2)).isTrue();
   }
 
@@ -59,7 +61,9 @@ class ReceiverProgressTest {
   void isSilentIfAnExpectedAcknowledgmentDoesNotArrive() {
     accepts(9, START);
     receiver.expectAck(9, START);
-    assertThat(receiver.isSilent(START + 10 * SILENCE_NANOS)).as("nothing to tell").isFalse();
+    assertThat(receiver.isSilent(START + 10 * SILENCE_NANOS))
+        .as("nothing to acknowledge")
+        .isFalse();
 
     long news = START + 10 * SILENCE_NANOS;
     receiver.expectAck(10, news);

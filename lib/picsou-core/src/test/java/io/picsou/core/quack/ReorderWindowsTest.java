@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** As sender 0 of three sees it. */
+/** Tests the windows from the point of view of sender 0 of three. */
 class ReorderWindowsTest {
   private static final long MILLIS = 1_000_000;
   private static final LinkOptions OPTIONS = Fixtures.options(1, 64);
 
-  /** One of the receivers may lie. */
+  /** One of the receivers may be Byzantine. */
   private static final Link FOUR =
       new Link("link", Fixtures.cluster("A", 1), Fixtures.cluster("B", 4, new Thresholds(1, 1)));
 
@@ -42,7 +42,7 @@ class ReorderWindowsTest {
     assertThat(windows.timeoutNanos()).isEqualTo(300 * MILLIS);
   }
 
-  /** Senders that wait for room do not hear of it at the same time. */
+  /** Senders with a full window do not all learn at the same time that they can continue. */
   @Test
   void coverTwoRoundsOfAcknowledgments() {
     link = Fixtures.link(50, 3);
@@ -126,7 +126,7 @@ class ReorderWindowsTest {
     }
     for (long count = 1; count < 100; count++) {
       windows.onSpuriousResends(2, count, now);
-      assertThat(windows.shortestNanos()).as("one may lie").isEqualTo(20 * MILLIS);
+      assertThat(windows.shortestNanos()).as("one may be Byzantine").isEqualTo(20 * MILLIS);
     }
     windows.onSpuriousResends(1, 7, now);
     assertThat(windows.shortestNanos()).isEqualTo(40 * MILLIS);
@@ -161,7 +161,7 @@ class ReorderWindowsTest {
     long[] delays = {50 * MILLIS, 100 * MILLIS, 60 * MILLIS, lie};
     for (int receiver : new int[] {3, 1}) {
       time(receiver, delays[receiver]);
-      assertThat(windows.timeoutNanos()).as("one may lie").isEqualTo(400 * MILLIS);
+      assertThat(windows.timeoutNanos()).as("one may be Byzantine").isEqualTo(400 * MILLIS);
     }
 
     time(2, delays[2]);

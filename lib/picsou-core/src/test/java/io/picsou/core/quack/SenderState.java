@@ -9,7 +9,10 @@ import io.picsou.core.protocol.LinkOptions;
 import java.util.Arrays;
 import java.util.List;
 
-/** What a sender knows, for tests of single rules: its log, where every entry is a run. */
+/**
+ * A sender's log and its view of the receivers, for the tests of this package. Every entry is a run
+ * of its own.
+ */
 final class SenderState {
   static final long[] NONE = {};
 
@@ -26,7 +29,7 @@ final class SenderState {
     quacks = new QuackTracker(link.receiving(), fromMemory, true, 0, receivers, log);
   }
 
-  /** The log goes on, each entry in a turn of its own. */
+  /** Appends entries, each in its own stripe. */
   SenderState offer(int entries, long nowNanos) {
     for (int i = 0; i < entries; i++) {
       long next = log.offered() + 1;

@@ -21,7 +21,7 @@ class SlowReceiverThrottleTest {
   private static final long STEP = PATIENCE_NANOS / 10;
   private static final int ENTRIES = 4_000;
 
-  /** So many entries a receiver may lack. */
+  /** The number of entries that a receiver may lack without lagging. */
   private static final int LIMIT = 320;
 
   private static final int MUCH = 2 * LIMIT;
@@ -37,7 +37,7 @@ class SlowReceiverThrottleTest {
     receivers(ENTRIES, thresholds, stakes);
   }
 
-  /** All of them have so much. */
+  /** Creates receivers that all have the entries up to {@code quacked}. */
   private void receivers(long quacked, Thresholds thresholds, long... stakes) {
     List<Replica> replicas =
         IntStream.range(0, stakes.length).mapToObj(i -> new Replica(i, "", stakes[i])).toList();
@@ -77,7 +77,7 @@ class SlowReceiverThrottleTest {
     return throttle.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
   }
 
-  /** How long senders pause while receivers report again and again that they lack as much. */
+  /** Returns how long the sender pauses while the given receivers keep reporting their lag. */
   private long pausedFor(long nanos, long progressPerStep, int... ids) {
     long paused = 0;
     for (long now = START, lacking = MUCH; now < START + nanos; now += STEP) {

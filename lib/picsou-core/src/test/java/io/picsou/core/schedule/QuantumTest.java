@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class QuantumTest {
-  /** A replica's ideal place in the quantum. */
+  /** A replica's ideal position in the quantum. */
   private record Slot(BigDecimal at, int replica) {}
 
   @Property(tries = 300)
@@ -38,7 +38,7 @@ class QuantumTest {
 
     for (int stripe = 0; stripe < length; stripe++) {
       assertThat(quantum.owner(stripe))
-          .as("turn %s", stripe)
+          .as("stripe %s", stripe)
           .isEqualTo(slots.get(stripe).replica());
     }
   }
@@ -61,7 +61,7 @@ class QuantumTest {
     assertThat(sum).isEqualTo(length);
   }
 
-  /** At every point of a quantum each replica has had about its share: nobody waits for long. */
+  /** At every point of a quantum, each replica has had about its share, so none waits for long. */
   @Property(tries = 100)
   void spreadsEachReplicaEvenly(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 5_000) int length) {
@@ -75,7 +75,7 @@ class QuantumTest {
         double share = (double) quantum.counts[replica] / length;
         double due = share * (stripe + 1);
         assertThat(had[replica] - due)
-            .as("replica %s after turn %s", replica, stripe)
+            .as("replica %s after stripe %s", replica, stripe)
             .isBetween(-1 - share * had.length / 2, 1 + share * had.length / 2);
       }
     }

@@ -67,7 +67,10 @@ class ScheduleTest {
         .containsExactly("0-0", "0-1", "1-1", "0-0", "0-1", "1-1", "0-0");
   }
 
-  /** Whatever fails within the thresholds, someone correct meets someone correct in time. */
+  /**
+   * With any faults within the thresholds, a correct sender is paired with a correct receiver
+   * within the bound.
+   */
   @Property(tries = 300)
   void meetsACorrectPairWithinTheBound(@ForAll long seed) {
     Random random = new Random(seed);
@@ -80,7 +83,7 @@ class ScheduleTest {
       Set<Integer> badSenders = faulty(link.sending(), random);
       Set<Integer> badReceivers = faulty(link.receiving(), random);
       assertThat(IntStream.range(0, bound))
-          .as("turn %s of %s without %s and %s", stripe, link, badSenders, badReceivers)
+          .as("stripe %s of %s without %s and %s", stripe, link, badSenders, badReceivers)
           .anyMatch(
               attempt ->
                   !badSenders.contains(schedule.sender(stripe, attempt))
@@ -88,7 +91,7 @@ class ScheduleTest {
     }
   }
 
-  /** The adversary sees the schedule: all that it can corrupt stands first in line. */
+  /** The adversary knows the schedule, and corrupts the replicas of the earliest attempts. */
   @Property(tries = 300)
   void meetsACorrectPairWithinTheBoundThoughTheFirstAreFaulty(@ForAll long seed) {
     Random random = new Random(seed);

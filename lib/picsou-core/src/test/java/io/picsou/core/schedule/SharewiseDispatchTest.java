@@ -75,7 +75,8 @@ class SharewiseDispatchTest {
   }
 
   /**
-   * Large stakes have long quanta; whoever has a real share meets everyone long before their end.
+   * Large stakes give long quanta. Replicas with a substantial share must be paired with all others
+   * long before the quantum ends.
    */
   @Property(tries = 20)
   void isFairAndMixesInALongQuantumToo(@ForAll long seed) {

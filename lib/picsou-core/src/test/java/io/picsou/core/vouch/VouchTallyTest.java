@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Four senders and four receivers, one of each may lie. */
+/** Uses four senders and four receivers. One of each may be Byzantine. */
 class VouchTallyTest {
   private final EntryStore store = new EntryStore(1 << 20, 1 << 20, 0);
   private final List<String> forged = new ArrayList<>();
@@ -91,7 +91,10 @@ class VouchTallyTest {
     assertThat(tally.upTo()).isEqualTo(8);
   }
 
-  /** As at the end of a log that grows slowly; what is delivered may be gone meanwhile. */
+  /**
+   * This happens at the end of a slowly growing log. Delivered entries may be discarded in the
+   * meantime.
+   */
   @Test
   void aRunCanGrow() {
     for (long last = 1; last <= 256; last++) {

@@ -10,9 +10,9 @@ import io.picsou.core.protocol.Side;
 import io.picsou.core.quack.AckPacer;
 
 /**
- * The receiving half of all-to-all, and what those of leader-to-leader and OTU build on: takes
- * entries from senders, drops what it has already, delivers in order, and acknowledges to every
- * sender at Picsou's pace (docs/protocol.md, sections 5 and 11).
+ * The receiver of all-to-all, and the base class of the receivers of leader-to-leader and OTU
+ * (docs/protocol.md, sections 5 and 11). It stores entries from senders, drops duplicates, delivers
+ * in order, and acknowledges to every sender at the same rate as Picsou.
  */
 public class BaselineReceiver extends AbstractReceiver {
   private final AckPacer senderAcks;
@@ -37,7 +37,7 @@ public class BaselineReceiver extends AbstractReceiver {
         : onPeerMessage(peer.replica(), message, nowNanos);
   }
 
-  /** Takes in what a sender sent; false for a message that it does not send. */
+  /** Handles a message from a sender. Returns false if a sender never sends such a message. */
   boolean onSenderMessage(int sender, Message message, long nowNanos) {
     if (message instanceof Message.Data data) {
       entriesReceived += add(data.frame());
@@ -49,12 +49,12 @@ public class BaselineReceiver extends AbstractReceiver {
     return true;
   }
 
-  /** Takes in what a local peer sent; false for a message that it does not send. */
+  /** Handles a message from a peer. Returns false if a peer never sends such a message. */
   boolean onPeerMessage(int peer, Message message, long nowNanos) {
     return false;
   }
 
-  /** Takes in entries that a local peer forwarded. */
+  /** Stores entries that a peer has forwarded. */
   final void addForwarded(Frame frame) {
     entriesFromPeers += add(frame);
   }
@@ -70,7 +70,7 @@ public class BaselineReceiver extends AbstractReceiver {
     return added;
   }
 
-  /** Is told of every new part, whether or not the window had room for it. */
+  /** Called for every new part of a frame, even if the window had no room for it. */
   void onNew(Frame part) {}
 
   @Override
@@ -87,12 +87,11 @@ public class BaselineReceiver extends AbstractReceiver {
     senderAcks.changed();
   }
 
-  /** Whether it knows of an entry that it lacks. */
   boolean hasMissingEntries() {
     return store.highest() > store.held();
   }
 
-  /** Does what else is due; returns when something will be again. */
+  /** Does the subclass's work that is due, and returns its next deadline. */
   long runExtraTimers(long nowNanos) {
     return Long.MAX_VALUE;
   }

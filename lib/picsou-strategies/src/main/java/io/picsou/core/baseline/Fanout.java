@@ -16,35 +16,41 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * One replica's copy of the log and where the members of a receiving cluster are in it. Some of
- * them get the whole log as a stream each; all are probed when nothing moves. As in Picsou, room is
- * made by a quorum, so that a member that is down stops nobody; it is helped from history when it
- * is back.
+ * Sends one replica's log to the members of a receiving cluster, and tracks their positions.
+ * Selected members each get the whole log as a {@link PeerStream}, and all members are probed when
+ * there is no progress. As in Picsou, a quorum's acknowledgments free the window, so a member that
+ * is down blocks no other. It is backfilled when it returns.
  */
 final class Fanout {
-  /** Where messages to members go. */
+  /** Sends messages to members. */
   interface Output {
     void send(int member, Frame frame, boolean resend);
 
     void probe(int member);
   }
 
-  /** How soon a member may ask for another chunk when the last one did not help. */
+  /** How soon a member may fetch another chunk if it has made no progress since the last one. */
   static final long FETCH_PAUSE_NANOS = 100_000_000;
 
-  /** What a member got that asks, so that a liar cannot make this replica work for ever. */
+  /**
+   * The bytes that a member has recently fetched. They are limited, so that a Byzantine member
+   * cannot cause unbounded work.
+   */
   private static final class FetchQuota {
     long held = -1;
     long sinceNanos;
     long bytes;
   }
 
-  /** Entries that everyone sends belong to no turn. */
+  /** These strategies do not divide the log into stripes. */
   private static final long NO_STRIPE = 0;
 
   private final Output output;
 
-  /** Retains entries for members that need history, too, or history is resent without end. */
+  /**
+   * It also retains entries for members that are being backfilled, because their backfill would
+   * otherwise never end.
+   */
   private final SentLog log;
 
   private final ReceiverProgress[] members;
@@ -59,13 +65,16 @@ final class Fanout {
 
   private long nowNanos;
 
-  /** Whether members were or will be asked where they are: they may have been left behind. */
+  /**
+   * Whether the initial probe is scheduled. It finds members that were already lagging before this
+   * replica started.
+   */
   private boolean started;
 
   /**
-   * @param peers how many replicas each member tells what it has
-   * @param after everything up to this sequence needs no sending
-   * @param streamed who gets the log as a stream
+   * @param peers the number of replicas to which each member acknowledges
+   * @param after entries up to this one need not be sent
+   * @param streamed selects the members that get the log as a stream
    */
   Fanout(
       Cluster cluster,
@@ -99,7 +108,7 @@ final class Fanout {
     }
   }
 
-  /** Whether to wait for members that have fallen far behind. */
+  /** Returns whether to pause for members that lag far behind. */
   boolean isPaused(long nowNanos) {
     this.nowNanos = nowNanos;
     return laggards.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
@@ -122,11 +131,12 @@ final class Fanout {
     return true;
   }
 
-  /** Takes in what a member has; false if that is older than what it said before. */
+  /** Handles a member's acknowledgment. Returns false if it was ignored as stale. */
   boolean onAck(int member, Ack ack, long nowNanos) {
     long before = quacks.quacked() + quacks.arrived() + durableAtAll();
     if (!quacks.onAck(member, ack, nowNanos)) {
-      probes.onOffered(nowNanos, timeouts.timeoutNanos()); // soon tell whether it has rolled back
+      // An early probe reveals whether the member has rolled back.
+      probes.onOffered(nowNanos, timeouts.timeoutNanos());
       return false;
     }
     timeouts.onArrived(quacks.arrived(), nowNanos);
@@ -144,7 +154,7 @@ final class Fanout {
     return true;
   }
 
-  /** Answers a request, as far as the member has not had its share of late. */
+  /** Answers a fetch, unless the member has used up its quota. */
   void onFetch(int member, Message.Fetch fetch, long nowNanos) {
     FetchQuota quota = quotas[member];
     if (fetch.ack().held() > quota.held || nowNanos - quota.sinceNanos >= FETCH_PAUSE_NANOS) {
@@ -181,12 +191,14 @@ final class Fanout {
     return log.offered();
   }
 
-  /** The highest contiguous QUACK, within what this replica has. */
+  /** Returns the QUACK, limited to the end of this replica's log. */
   long quacked() {
     return Math.min(quacks.quacked(), log.offered());
   }
 
-  /** Everything up to here has arrived at a quorum; may lie beyond what this replica has. */
+  /**
+   * All entries up to this one have reached a quorum. It may be past the end of this replica's log.
+   */
   long arrived() {
     return quacks.arrived();
   }
@@ -195,7 +207,9 @@ final class Fanout {
     return timeouts.timeoutNanos();
   }
 
-  /** The longest piece from a sequence on that lies in one run, or null. */
+  /**
+   * Returns the entries from {@code from} to the end of their run, or null if they are not held.
+   */
   Frame piece(long from) {
     return log.piece(from, log.offered());
   }
@@ -208,7 +222,7 @@ final class Fanout {
     backfill.history(run);
   }
 
-  /** What every member has for good. */
+  /** Returns the sequence number up to which every member has all entries durably. */
   private long durableAtAll() {
     long min = Long.MAX_VALUE;
     for (int member = 0; member < streams.length; member++) {

@@ -11,12 +11,12 @@ import io.picsou.core.protocol.Side;
 import java.util.function.IntPredicate;
 
 /**
- * The sending half of all-to-all, where every sender streams the log to every receiver, and of
- * leader-to-leader, where sender 0 streams it to receiver 0 and the others send nothing
- * (docs/protocol.md, section 11). All count the receivers' acknowledgments into QUACKs.
+ * The sender of all-to-all and of leader-to-leader (docs/protocol.md, section 11). In all-to-all,
+ * every sender streams the log to every receiver. In leader-to-leader, only sender 0 streams it, to
+ * receiver 0. In both, every sender computes the QUACK from the receivers' acknowledgments.
  */
 public class FanoutSender extends AbstractSender {
-  /** The replica that leads its cluster where a strategy has a fixed leader. */
+  /** The leader of each cluster, in strategies with a fixed leader. */
   static final int LEADER = 0;
 
   final Fanout fanout;
@@ -59,7 +59,10 @@ public class FanoutSender extends AbstractSender {
     return true;
   }
 
-  /** Takes in what not every strategy knows; false for a message that a receiver does not send. */
+  /**
+   * Handles a message that is specific to a subclass. Returns false if a receiver never sends such
+   * a message.
+   */
   boolean onOtherMessage(int receiver, Message message) {
     return false;
   }

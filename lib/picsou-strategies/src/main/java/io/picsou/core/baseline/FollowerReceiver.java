@@ -7,8 +7,8 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.core.quack.AckPacer;
 
 /**
- * A receiver of leader-to-leader that is not the leader (docs/protocol.md, section 11): gets
- * everything from the leader alone, and acknowledges to it as well as to the senders.
+ * A receiver of leader-to-leader other than the leader (docs/protocol.md, section 11). It gets all
+ * entries from the receiving leader, and acknowledges both to it and to the senders.
  */
 final class FollowerReceiver extends BaselineReceiver {
   private final AckPacer leaderAcks;

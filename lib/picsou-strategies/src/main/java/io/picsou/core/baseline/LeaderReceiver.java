@@ -8,10 +8,11 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverProtocol;
 
 /**
- * The receiving leader of leader-to-leader (docs/protocol.md, section 11): takes the log from the
- * sending leader and streams it to its peers, with a window for each. It delivers an entry when it
- * is on that stream, so that a quorum of slow peers slows the link down instead of filling memory.
- * What a peer needs and this leader no longer holds it asks of the sending leader.
+ * The receiving leader of leader-to-leader (docs/protocol.md, section 11). It gets the log from the
+ * sending leader, and streams it to each peer with a separate window. It delivers an entry only
+ * after appending it to those streams, so that a quorum of slow peers slows down the link instead
+ * of filling memory. If a peer needs entries that this leader has discarded, it fetches them from
+ * the sending leader.
  */
 public final class LeaderReceiver extends BaselineReceiver {
   private final Fanout forwards;
@@ -83,12 +84,15 @@ public final class LeaderReceiver extends BaselineReceiver {
     return Math.min(forwards.nextDeadlineNanos(), requestHistory(nowNanos));
   }
 
-  /** The next frame in order that is not on the stream to the peers, or null. */
+  /** Returns the next frame that is not yet appended to the peers' streams, or null. */
   private Frame next() {
     return forwards.offered() < store.held() ? store.find(forwards.offered() + 1) : null;
   }
 
-  /** Asks ever more rarely: answers to the same question fill a slow path, and hold up the next. */
+  /**
+   * Fetches history with exponential backoff. Repeated responses to the same request would fill a
+   * slow path and delay the next response.
+   */
   private long requestHistory(long nowNanos) {
     long wanted = forwards.historyWanted();
     if (wanted == 0) {

@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The receiving half of one-shot (docs/protocol.md, section 11): delivers what its senders sent, in
- * ascending order, with gaps where other receivers' entries and losses are. It waits for what is
- * late for a reordering window, and no longer than the receive window has room; what finds that
- * full is dropped. It acknowledges nothing.
+ * The receiver of one-shot (docs/protocol.md, section 11). It delivers what its senders sent in
+ * ascending order, with gaps for lost entries and for those sent to other receivers. It waits for
+ * late entries for one reordering window, or until the receive window is full. Entries that arrive
+ * at a full window are dropped. It sends no acknowledgments.
  */
 public final class OneShotReceiver extends AbstractProtocol implements ReceiverProtocol {
   private record Waiting(Frame frame, PartnerProgress from) {}
@@ -33,7 +33,7 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
   private long waitingBytes;
   private long delivered;
 
-  /** Up to here nothing is waited for any more. */
+  /** The wait for missing entries up to this one has timed out. */
   private long overdue;
 
   private long entriesReceived;
@@ -42,7 +42,7 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
 
   /**
    * @param self this replica's id in the receiving cluster
-   * @param delivered nothing up to this sequence is delivered any more
+   * @param delivered entries up to this one are not delivered again
    */
   public OneShotReceiver(Link link, int self, LinkOptions options, long delivered) {
     super(link, Peer.receiver(self));
@@ -74,7 +74,8 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
     Frame frame = data.frame();
     partner.arrived(data.quacked(), frame.last());
     Waiting existing = waiting.get(frame.first());
-    boolean full = waitingBytes > windowBytes; // nobody takes what is delivered
+    // The window stays full only if the driver is not consuming entries.
+    boolean full = waitingBytes > windowBytes;
     if (full || frame.last() <= delivered) {
       dropped += frame.count();
     } else if (existing != null && existing.frame().last() >= frame.last()) {
@@ -93,7 +94,9 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
       if (!late && oldest.last() > delivered) {
         return;
       }
-      overdue = late ? Math.max(overdue, oldest.last()) : overdue;
+      if (late) {
+        overdue = Math.max(overdue, oldest.last());
+      }
       arrivals.remove();
     }
   }
@@ -125,7 +128,7 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
     return null;
   }
 
-  /** Nothing up to here is still to come, or worth waiting for. */
+  /** Returns the sequence number up to which no further entries are expected. */
   private long complete() {
     long min = Long.MAX_VALUE;
     for (PartnerProgress partner : partners.values()) {
@@ -139,7 +142,7 @@ public final class OneShotReceiver extends AbstractProtocol implements ReceiverP
     return delivered;
   }
 
-  /** Nothing depends on it: nobody is told. */
+  /** Only validates the argument, because this strategy has no acknowledgments. */
   @Override
   public void durable(long sequence, long nowNanos) {
     if (sequence > delivered) {

@@ -10,10 +10,10 @@ import io.picsou.core.schedule.Schedule;
 import io.picsou.core.schedule.Stripes;
 
 /**
- * The sending half of one-shot (docs/protocol.md, section 11): sends its share of the log to its
- * partner, receiver {@code self mod n}, once. Nobody acknowledges anything: an entry is done when
- * it has been handed to the transport, so {@link #quacked} equals {@link #offered}, no window ever
- * fills, and what holds the application back is the transport's congestion alone.
+ * The sender of one-shot (docs/protocol.md, section 11). It sends its stripes once to its partner,
+ * receiver {@code self mod n}. There are no acknowledgments, so an entry is done when it is handed
+ * to the transport. {@link #quacked} therefore equals {@link #offered}, no window ever fills, and
+ * only the transport applies backpressure.
  */
 public final class OneShotSender extends AbstractSender {
   private final int partner;
@@ -21,12 +21,15 @@ public final class OneShotSender extends AbstractSender {
   private final Schedule schedule;
   private long offered;
 
-  /** The last entry that was sent; everything before it was sent, or is not this sender's. */
+  /**
+   * The last entry that this sender has sent. Earlier entries were sent too, or belong to other
+   * senders.
+   */
   private long sent;
 
   /**
    * @param self this replica's id in the sending cluster
-   * @param after everything up to this sequence is done; the stream goes on behind it
+   * @param after everything up to this sequence is done; the stream continues after it
    */
   public OneShotSender(Link link, int self, LinkOptions options, long after) {
     super(link, self);
@@ -56,7 +59,7 @@ public final class OneShotSender extends AbstractSender {
     return true;
   }
 
-  /** Receivers have nothing to say to a one-shot sender. */
+  /** Receivers never send messages to a one-shot sender. */
   @Override
   protected boolean onMessage(Peer peer, Message message, long nowNanos) {
     return false;

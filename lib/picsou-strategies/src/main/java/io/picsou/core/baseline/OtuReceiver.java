@@ -8,15 +8,15 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 
 /**
- * The receiving half of OTU (docs/protocol.md, section 11): forwards what comes from the leader to
- * every local peer when it sees it first, and asks senders for what it misses.
+ * The receiver of OTU (docs/protocol.md, section 11). It forwards new entries from the leader to
+ * every peer, and requests missing entries from senders.
  */
 public final class OtuReceiver extends BaselineReceiver {
   private final ResendRequests requests;
   private final ResendRequests.Output output = new Requests();
   private final long pauseNanos;
 
-  /** Whether what is being taken in is to be forwarded. */
+  /** Whether the entries of the message that is being handled should be forwarded. */
   private boolean forwarding;
 
   private long viewSentAtNanos;
@@ -46,7 +46,10 @@ public final class OtuReceiver extends BaselineReceiver {
     return known;
   }
 
-  /** Tells a sender that does not know it, as after a restart, that it does not lead any more. */
+  /**
+   * Sends the current view to a sender that wrongly acts as the leader, for example after its
+   * restart.
+   */
   private void sendViewIfStale(int sender, long nowNanos) {
     boolean sentRecently = viewSent && nowNanos - viewSentAtNanos < pauseNanos;
     if (sender != requests.leader() && !sentRecently) {

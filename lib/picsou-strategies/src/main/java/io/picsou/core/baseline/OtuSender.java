@@ -8,11 +8,12 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.quack.Quorum;
 
 /**
- * The sending half of OTU, GeoBFT's dispatch (docs/protocol.md, section 11): the leader sends each
- * run to receivers with a stake of u + 1, the same for as long as it leads; every sender answers
- * receivers that ask for what they miss. Sender v mod n leads, where v is the view that receivers
- * with a stake of r + 1 have reached: at first sender 0. If senders chose their leader alone, two
- * could lead for good.
+ * The sender of OTU, which is GeoBFT's dispatch (docs/protocol.md, section 11). The leader sends
+ * each frame to a fixed set of receivers with a stake of u + 1, and every sender answers requests
+ * for missing entries.
+ *
+ * <p>The leader is sender v mod n, where v is the view that receivers with a stake of r + 1 have
+ * reached, initially 0. If senders chose the leader alone, two of them could lead permanently.
  */
 public final class OtuSender extends FanoutSender {
   private final Cluster receivers;
@@ -22,7 +23,7 @@ public final class OtuSender extends FanoutSender {
 
   /**
    * @param self this replica's id in the sending cluster
-   * @param after everything up to this sequence is QUACKed already; the stream goes on behind it
+   * @param after everything up to this sequence is QUACKed already; the stream continues after it
    */
   public OtuSender(Link link, int self, LinkOptions options, long after) {
     super(link, self, options, after, receiver -> false);
@@ -67,9 +68,9 @@ public final class OtuSender extends FanoutSender {
   }
 
   /**
-   * Sends a run to enough receivers for one of them to be correct; each leader has its own. They
-   * stay the same, as in the published system. To rotate them is faster, but is not the system to
-   * compare with.
+   * Sends a frame to enough receivers to include a correct one. Each leader has its own fixed set,
+   * as in the published system. Rotating the set would be faster, but would no longer be the system
+   * that the paper compares with.
    */
   private void dispatch(Frame run) {
     long stake = 0;

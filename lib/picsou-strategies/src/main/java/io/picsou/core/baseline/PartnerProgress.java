@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How far a one-shot receiver has everything that one of its senders sent: each frame says after
- * which entry of the same sender it comes.
+ * Tracks up to which entry a one-shot receiver has everything from one sender. Each frame names the
+ * last entry of that sender's previous frame, which reveals gaps.
  */
 final class PartnerProgress {
-  /** By the entry they come after: the ends of frames that came too early. */
+  /** The ends of frames that arrived out of order, keyed by the entry that precedes them. */
   private final TreeMap<Long, Long> early = new TreeMap<>();
 
   private long complete;
@@ -17,19 +17,22 @@ final class PartnerProgress {
     complete = delivered;
   }
 
-  /** A frame came that ends at {@code last} and comes right after {@code previous}. */
+  /**
+   * Records a frame that ends at {@code last} and directly follows the sender's entry {@code
+   * previous}.
+   */
   void arrived(long previous, long last) {
     early.merge(previous, last, Math::max);
     advance();
   }
 
-  /** Nothing up to here is waited for any more. */
+  /** Stops waiting for entries up to this one. */
   void skip(long upTo) {
     complete = Math.max(complete, upTo);
     advance();
   }
 
-  /** Everything that the sender sent up to here has come, or is not waited for. */
+  /** All of the sender's entries up to this one have arrived or were skipped. */
   long complete() {
     return complete;
   }

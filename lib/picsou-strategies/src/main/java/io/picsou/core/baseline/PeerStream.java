@@ -6,10 +6,10 @@ import io.picsou.core.protocol.Ack;
 import io.picsou.core.quack.Backfill;
 
 /**
- * A reliable stream of the whole log to one peer: a cursor, a window of bytes that the peer has not
- * acknowledged, and repetition of what its acknowledgments do not show after a while. Nothing is
- * repeated for a peer that does not answer: it is probed instead. What the log does not hold any
- * more comes from history, a chunk at a time.
+ * A reliable stream of the whole log to one peer. It has a cursor and a window of unacknowledged
+ * bytes, and resends entries that acknowledgments still lack after a timeout. Only an
+ * acknowledgment triggers a resend, so a silent peer gets only probes. Entries that the log has
+ * discarded are backfilled one chunk at a time.
  */
 final class PeerStream {
   private static final long[] NO_BITS = {};
@@ -47,10 +47,12 @@ final class PeerStream {
     this.ack = new Ack(highest, highest, NO_BITS);
   }
 
-  /** Takes in what the peer has now: it may have less than before, after a restart. */
+  /** Handles the peer's acknowledgment, which may be lower than before after a restart. */
   void onAck(Ack newest, long nowNanos) {
     if (newest.held() > ack.held() || (hasGap(newest) && !hasGap(ack))) {
-      restartTimer(nowNanos); // a gap is late from when it is seen: what overtook it came just now
+      // The timeout of a gap starts when it is first reported, because the later entries have only
+      // just arrived.
+      restartTimer(nowNanos);
     }
     ack = newest;
     boolean served = backfill.onAcknowledged(ack.held());
@@ -83,7 +85,7 @@ final class PeerStream {
     }
   }
 
-  /** Whether the peer needs something that the log does not hold any more. */
+  /** Returns whether the peer needs entries that the log has discarded. */
   private boolean needsBackfill() {
     return ack.held() + 1 < log.first();
   }
@@ -101,7 +103,7 @@ final class PeerStream {
     progressAtNanos = nowNanos;
   }
 
-  /** Counts from the first question if nothing has happened before. */
+  /** Starts the timer on the first call, if no event has started it before. */
   private boolean noProgressFor(long window, long nowNanos) {
     if (!timerStarted) {
       restartTimer(nowNanos);
@@ -131,7 +133,10 @@ final class PeerStream {
     }
   }
 
-  /** Repeats at most a window of what the peer does not show; returns where it stopped. */
+  /**
+   * Resends at most one window of the entries that the peer lacks. Returns the first sequence
+   * number that it did not reach.
+   */
   private long sendMissing(long from, long limit) {
     long at = from;
     for (long bytes = 0; at <= limit && bytes < windowBytes; ) {

@@ -7,17 +7,19 @@ import io.picsou.core.quack.Quorum;
 import io.picsou.core.quack.ReorderWindows;
 
 /**
- * What an OTU receiver asks which sender for (docs/protocol.md, section 11): entries that it has
- * lacked for a while although later ones came, or although enough senders or peers say that they
- * exist. It asks the sender after the one that leads; an unanswered request goes to the next, so
- * that u + 1 rounds reach a correct one. When the leader itself has been silent for a time-out, the
- * receiver wants the next sender to lead.
+ * Decides which entries an OTU receiver requests from which sender (docs/protocol.md, section 11).
+ * It requests entries that have been missing for a while, although later ones have arrived or
+ * enough senders or peers report them.
+ *
+ * <p>The first request goes to the sender after the leader, and each retry to the next sender, so
+ * that u + 1 rounds reach a correct one. If the leader has been silent for a timeout, the receiver
+ * also requests the next view.
  */
 final class ResendRequests {
-  /** The most gaps that are asked for at a time. */
+  /** The maximum number of gaps that are requested at a time. */
   static final int MAX_GAPS = 64;
 
-  /** Where requests go. */
+  /** Sends requests to senders. */
   interface Output {
     void fetch(int sender, long first, long last);
 
@@ -37,7 +39,7 @@ final class ResendRequests {
   private final Quorum peers;
   private long view;
 
-  /** Who was asked last, or nobody yet. */
+  /** The sender that was asked last, or {@link #NOBODY}. */
   private int lastAsked = NOBODY;
 
   private long stuckAt = NOT_STUCK;
@@ -57,27 +59,27 @@ final class ResendRequests {
     this.peers = new Quorum(link.receiving());
   }
 
-  /** A sender says how far its log reaches. */
+  /** Records the end of a sender's log. */
   void onOffered(int sender, long sequence) {
     offered[sender] = Math.max(offered[sender], sequence);
   }
 
-  /** A peer says what it has. */
+  /** Records a peer's cumulative position. */
   void onHeld(int peer, long sequence) {
     held[peer] = sequence;
   }
 
-  /** Something came that the leader had sent on its own. */
+  /** Records the arrival of a first attempt from the leader, directly or through a peer. */
   void onLeaderActivity(long nowNanos) {
     silentSinceNanos = nowNanos;
   }
 
-  /** Counts the changes of the leader that this receiver has asked for. */
+  /** Returns the number of leader changes that this receiver has requested. */
   long view() {
     return view;
   }
 
-  /** Which sender should lead. */
+  /** Returns the leader of the current view. */
   int leader() {
     return (int) (view % offered.length);
   }
@@ -86,7 +88,7 @@ final class ResendRequests {
     return known() > store.held();
   }
 
-  /** Asks for what has been missing for too long; returns when it may have something to do. */
+  /** Requests entries that have been missing for too long, and returns the next deadline. */
   long run(long nowNanos, Output output) {
     if (!started) {
       started = true;
@@ -117,12 +119,14 @@ final class ResendRequests {
   }
 
   /**
-   * One after the other, wherever the view goes meanwhile: both moving on together would pass over
-   * every second sender.
+   * Retries rotate through the senders independently of the view. If both advanced together, every
+   * second sender would be skipped.
    */
   private int nextToAsk() {
-    int sender = lastAsked == NOBODY ? leader() + 1 : asked ? lastAsked + 1 : lastAsked;
-    return sender % offered.length;
+    if (lastAsked == NOBODY) {
+      return (leader() + 1) % offered.length;
+    }
+    return asked ? (lastAsked + 1) % offered.length : lastAsked;
   }
 
   private void ask(int sender, Output output) {
@@ -135,7 +139,10 @@ final class ResendRequests {
     }
   }
 
-  /** The highest sequence that came, or that one honest replica says exists. */
+  /**
+   * Returns the highest sequence number that has arrived, or that senders or peers with a stake of
+   * r + 1 report.
+   */
   private long known() {
     long bySenders = senders.reached(id -> offered[id], link.sending().honestStake());
     long byPeers = peers.reached(id -> held[id], link.receiving().honestStake());

@@ -5,16 +5,16 @@ import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.quack.ReorderWindows;
 
 /**
- * How long an acknowledgment may stay away: where later entries have arrived, the shortest
- * reordering window, for a stream is in order; otherwise a time-out that is learnt from how long
- * entries take to arrive, with the bounds that Picsou uses.
+ * The resend timeouts of the baseline strategies. If later entries have arrived, the minimum
+ * reordering window applies, because a stream is sent in order. Otherwise the timeout is estimated
+ * from measured delays, within the same bounds as Picsou's.
  */
 final class StreamTimeouts {
   private final long minNanos;
   private final long maxNanos;
   private final RetransmissionTimeout delay;
 
-  /** The entry being timed, 0 for none. */
+  /** The entry whose delay is being measured, or 0. */
   private long sampledSequence;
 
   private long sampledAtNanos;
@@ -39,7 +39,7 @@ final class StreamTimeouts {
     }
   }
 
-  /** Something was repeated: what is being timed teaches nothing. */
+  /** Cancels the current measurement, because a resend makes it ambiguous. */
   void onResend() {
     sampledSequence = 0;
   }

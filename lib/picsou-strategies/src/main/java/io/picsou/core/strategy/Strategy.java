@@ -22,18 +22,24 @@ public enum Strategy {
   PICSOU(PicsouSender::new, PicsouReceiver::new),
 
   /**
-   * One-shot: each sender sends its share to its partner, once; no acknowledgments, no repair, and
-   * no promise. Its receivers deliver gaps.
+   * One-shot: each sender sends its share to one receiver, once. There are no acknowledgments,
+   * repairs or guarantees, and receivers deliver with gaps.
    */
   OST(OneShotSender::new, OneShotReceiver::new),
 
   /** All-to-all: every sender sends every entry to every receiver. */
   ATA(FanoutSender::allToAll, BaselineReceiver::new),
 
-  /** Leader-to-leader: one sends all to one, who forwards; stalls when either leader is down. */
+  /**
+   * Leader-to-leader: one sender sends everything to one receiver, which forwards it. The link
+   * stalls while either leader is down.
+   */
   LL(FanoutSender::leader, LeaderReceiver::of),
 
-  /** GeoBFT's: the leader sends to u + 1 receivers, who forward; on time-out they ask the next. */
+  /**
+   * GeoBFT's dispatch: the leader sends to receivers with a stake of u + 1, which forward the
+   * entries. After a timeout, receivers ask the next sender.
+   */
   OTU(OtuSender::new, OtuReceiver::new);
 
   private final SenderFactory senders;
@@ -45,19 +51,19 @@ public enum Strategy {
   }
 
   /**
-   * Whether entries that the transport drops come again. Where they do not, the transport has to
-   * wait for the slowest peer instead of leaving the faulty ones behind.
+   * Returns whether entries that the transport drops are resent. If they are not, the transport
+   * must wait for the slowest peer, even a faulty one.
    */
   public boolean repairs() {
     return this != OST;
   }
 
-  /** The sending half for one replica; everything up to {@code after} is QUACKed already. */
+  /** Creates one replica's sender. All entries up to {@code after} are already QUACKed. */
   public SenderProtocol sender(Link link, int replica, LinkOptions options, long after) {
     return senders.create(link, replica, options, after);
   }
 
-  /** The receiving half for one replica; everything up to {@code delivered} was delivered. */
+  /** Creates one replica's receiver. All entries up to {@code delivered} were already delivered. */
   public ReceiverProtocol receiver(Link link, int replica, LinkOptions options, long delivered) {
     return receivers.create(link, replica, options, delivered);
   }

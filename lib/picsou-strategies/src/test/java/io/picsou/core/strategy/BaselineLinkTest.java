@@ -21,7 +21,10 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-/** The rivals in virtual time: what each costs, what it promises, and where it stops. */
+/**
+ * Tests the cost, the guarantees and the limits of each baseline strategy on a whole link in
+ * virtual time.
+ */
 @Tag("slow")
 class BaselineLinkTest {
   private static final long SECOND = 1_000 * ScriptedLink.MILLIS;
@@ -176,7 +179,10 @@ class BaselineLinkTest {
     assertDelivered(link, 3_500);
   }
 
-  /** Away for longer than anyone keeps entries: only the log itself has them. */
+  /**
+   * The receiver is down for longer than any replica retains entries, so only the source log has
+   * them.
+   */
   @Property(tries = 40)
   void aReceiverThatWasDownForLongCatchesUp(
       @ForAll long seed, @ForAll("repairing") Strategy strategy) {
@@ -213,7 +219,7 @@ class BaselineLinkTest {
     }
   }
 
-  /** A dead leader costs time-outs once, and not for every run. */
+  /** A dead leader costs timeouts once, and not for every run. */
   @Property(tries = 10)
   void otuRecoversQuicklyUnderTheNextLeader(@ForAll long seed) {
     ScriptedLink link = link(Strategy.OTU, seed, 4, 4, ROOMY);
@@ -243,7 +249,10 @@ class BaselineLinkTest {
     return link;
   }
 
-  /** What all receivers together delivered; each in ascending order, none what another one did. */
+  /**
+   * Returns the entries that any receiver delivered. It checks that each receiver's are in
+   * ascending order, and that no two overlap.
+   */
   private static BitSet deliveredInOrder(ScriptedLink link) {
     BitSet delivered = new BitSet();
     for (List<Frame> runs : link.deliveredBy) {

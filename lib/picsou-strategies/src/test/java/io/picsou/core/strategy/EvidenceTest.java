@@ -26,11 +26,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each rule of docs/protocol.md, section 12, that the state machines check; one liar of four. */
+/**
+ * Tests each rule of docs/protocol.md, section 12, that the state machines check. One of four
+ * replicas may be Byzantine.
+ */
 class EvidenceTest {
   private static final long TIMEOUT = 10_000 * ScriptedLink.MILLIS;
 
-  /** By when one of four senders has helped receivers that have all rolled back. */
+  /** The time within which one of four senders backfills receivers that have all rolled back. */
   private static final long BACKFILL_ROUND = 15_000 * ScriptedLink.MILLIS;
 
   private static final Epochs EPOCHS = new Epochs(0, 0);
@@ -51,7 +54,7 @@ class EvidenceTest {
     assertThat(sender.quacked()).isZero();
   }
 
-  /** This sender's own window may be full, or its log late, while the others go on. */
+  /** This sender's own window may be full, or its log late, while the others continue. */
   @Test
   void anAckOfEntriesThatOtherSendersMayHaveSentIsNotEvidence() {
     sender.offer(run(1, 5), 0);
@@ -61,9 +64,10 @@ class EvidenceTest {
     assertThat(sender.pollEvidence()).isNull();
   }
 
-  /** Where all lack the same entries, one receiver goes on behind them before the others do. */
+  /** If all receivers lack the same entries, one skips them before the others do. */
   @ParameterizedTest
-  @ValueSource(longs = {0, Long.MIN_VALUE / 2}) // a clock may begin anywhere
+  // The origin of the clock is arbitrary.
+  @ValueSource(longs = {0, Long.MIN_VALUE / 2})
   void anAckAheadOfStalledReceiversIsNotEvidence(long start) {
     sender.offer(run(1, 5), start);
     for (int periods = 0; periods < 5; periods++) {
@@ -73,7 +77,7 @@ class EvidenceTest {
     assertThat(sender.pollEvidence()).isNull();
   }
 
-  /** The others wait behind entries that this sender's own log lacks. */
+  /** The other receivers are stalled after entries that this sender's own log lacks. */
   @Test
   void anAckAheadOfReceiversThatStallAfterThisLogIsNotEvidence() {
     sender.offer(run(1, 5), 0);
@@ -159,7 +163,7 @@ class EvidenceTest {
     assertThat(receiver.counters().entriesForwarded()).isEqualTo(3);
   }
 
-  /** One liar's watermark makes nobody fetch, whatever it says. */
+  /** A single Byzantine watermark causes no fetch, whatever its value. */
   @Test
   void aFalseWatermarkHasNoEffectButEvidence() {
     long highest = Long.MAX_VALUE;
@@ -187,7 +191,7 @@ class EvidenceTest {
     assertThat(receiver.pollEvidence()).isNull();
   }
 
-  /** All receivers may have lost it, and then nobody can bear out that it was QUACKed. */
+  /** All receivers may have lost it, and then nobody can confirm that it was QUACKed. */
   @Test
   void aWatermarkAfterAnUnavailableEntryIsNotEvidence() {
     for (int periods = 0; periods < 5; periods++) {
@@ -226,7 +230,7 @@ class EvidenceTest {
     receiver.handle(envelope(Peer.sender(from), new Message.Data(frame, false, quacked)), nowNanos);
   }
 
-  /** A sender says that the first entry is gone. */
+  /** A sender reports the first entry as unavailable. */
   private void gone(int from, long quacked, long nowNanos) {
     Message probe = new Message.Probe(quacked, quacked, 1, new long[0]);
     receiver.handle(envelope(Peer.sender(from), probe), nowNanos);

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whom an OTU receiver asks for what it misses. */
+/** Tests which senders an OTU receiver asks for missing entries. */
 class OtuRequestsTest {
   private static final long TIMEOUT = 80 * ScriptedLink.MILLIS;
 

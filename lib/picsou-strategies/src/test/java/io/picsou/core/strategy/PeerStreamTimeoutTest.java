@@ -14,7 +14,9 @@ import io.picsou.core.protocol.SenderProtocol;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** When a stream to one peer repeats something; windows are 20 ms and 5 s. */
+/**
+ * Tests when a stream to one peer resends entries. The reordering window is between 20 ms and 5 s.
+ */
 class PeerStreamTimeoutTest {
   private static final long MILLIS = ScriptedLink.MILLIS;
   private static final Link LINK =
@@ -36,7 +38,7 @@ class PeerStreamTimeoutTest {
     assertThat(sender.counters().entriesResent()).isEqualTo(2);
   }
 
-  /** Whatever the clock shows: it may well be far below zero. */
+  /** This must work with any clock origin, including a negative one. */
   @Test
   void aLaggingPeerIsBackfilledAfterTheSenderRestarts() {
     for (long start : new long[] {Long.MIN_VALUE / 4, 0, Long.MAX_VALUE / 4}) {
@@ -49,7 +51,10 @@ class PeerStreamTimeoutTest {
     }
   }
 
-  /** Or others would go on without it until nobody has what it lacks. */
+  /**
+   * Otherwise the link would continue without it, until no replica retains the entries that it
+   * lacks.
+   */
   @Test
   void waitsForAReceiverThatIsFarBehind() {
     Link three = new Link("link", PicsouLinkTest.cluster("A", 1), PicsouLinkTest.cluster("B", 3));

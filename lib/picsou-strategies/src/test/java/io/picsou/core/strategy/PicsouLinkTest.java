@@ -19,7 +19,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-/** Whole links in virtual time: what the protocol promises, under what it promises it for. */
+/** Tests the guarantees and recovery times of Picsou on a whole link in virtual time. */
 @Tag("slow")
 class PicsouLinkTest {
   private static final long SECOND = 1_000 * ScriptedLink.MILLIS;
@@ -124,7 +124,10 @@ class PicsouLinkTest {
     assertDelivered(link, 3_500);
   }
 
-  /** A sender that pauses is taken for dead at first; then the others have learnt to wait. */
+  /**
+   * A sender that pauses is considered dead at first, until the other senders have adapted their
+   * timeouts.
+   */
   @Property(tries = 5)
   void learnsToWaitForASenderThatPauses(@ForAll long seed) {
     ScriptedLink link = link(seed, 4, 4, options(4, 256, 1 << 20));
@@ -151,7 +154,7 @@ class PicsouLinkTest {
     }
   }
 
-  /** A dead sender costs its share of resends and not a time-out per acknowledgment window. */
+  /** A dead sender must cost only the resends of its share, and not one timeout per window. */
   @Property(tries = 5)
   void keepsItsThroughputWithDeadReplicas(@ForAll long seed) {
     LinkOptions options = options(4, 256, 1 << 20);
@@ -170,8 +173,8 @@ class PicsouLinkTest {
   }
 
   /**
-   * Long turns of small entries leave long gaps; the default φ-list must reach over many. The last
-   * turn has a living sender: a lost end waits for time-outs.
+   * Long stripes of small entries leave long gaps, and the default φ-list must cover many of them.
+   * The last stripe has a live sender, because a loss at the end of the log waits for a timeout.
    */
   @Property(tries = 2)
   void keepsItsThroughputWithDeadReplicasAtDefaultOptions(@ForAll long seed) {
@@ -191,7 +194,7 @@ class PicsouLinkTest {
     assertThat(link.run(2 * SECOND, link::complete)).as(link::toString).isTrue();
   }
 
-  /** Where one large entry fills a small window, nothing comes after it to tell that it is lost. */
+  /** If one large entry fills a small window, no later entry reveals its loss. */
   @Property(tries = 20)
   void keepsItsThroughputWithDeadReplicasAndEntriesOfAllSizes(@ForAll long seed) {
     ScriptedLink link = link(seed, 4, 4, LinkOptions.defaults());
@@ -207,7 +210,7 @@ class PicsouLinkTest {
     assertThat(link.run(15 * SECOND, link::complete)).as(link::toString).isTrue();
   }
 
-  /** What a dead replica should have sent or forwarded comes as quickly as all the rest. */
+  /** Entries that a dead replica should have sent or forwarded arrive as quickly as the others. */
   @Property(tries = 20)
   void doesNotWaitForReplicasThatAreKnownToBeDead(@ForAll long seed) {
     ScriptedLink link = linkWithDeadReplicas(seed);
@@ -252,13 +255,14 @@ class PicsouLinkTest {
     assertThat(link.resentByLiving() - before).as("all paths work").isZero();
   }
 
-  /** All that is alive has learnt who is not. */
+  /** Returns a link whose live replicas have detected the dead ones. */
   private static ScriptedLink linkWithDeadReplicas(long seed) {
     ScriptedLink link = link(seed, 4, 4, options(4, 256, 1 << 20, 1 << 20));
     link.startAll();
     link.crash(Peer.sender(2));
     link.crash(Peer.receiver(1));
-    for (int i = 0; i < 20; i++) { // which takes time, too
+    // Detection needs time as well as traffic.
+    for (int i = 0; i < 20; i++) {
       link.commit(1_000);
       assertThat(link.run(60 * SECOND, link::complete)).as(link::toString).isTrue();
       link.run(SECOND / 10, () -> false);

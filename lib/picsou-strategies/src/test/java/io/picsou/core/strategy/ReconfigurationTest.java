@@ -120,7 +120,7 @@ class ReconfigurationTest {
     assertThatThrownBy(() -> sender.reconfigure(link(4, 2, 4, 4), 1))
         .hasMessageContaining("needs a higher one, not 2");
     assertThatThrownBy(() -> sender.reconfigure(link(3, 4, 4, 3), 1))
-        .hasMessageContaining("sender 3 is no member of epoch 4");
+        .hasMessageContaining("sender 3 is not a member of epoch 4");
     Link other = new Link("other", cluster("A", 4, 4, 1), cluster("B", 4, 3, 1));
     assertThatThrownBy(() -> sender.reconfigure(other, 1)).hasMessageContaining("cannot follow");
   }
@@ -139,7 +139,7 @@ class ReconfigurationTest {
     }
   }
 
-  /** Whoever was told of a later configuration already does not go back. */
+  /** A replica that already has a later configuration keeps it. */
   private static void reconfigure(ScriptedLink link, Peer peer, Link next) {
     Epochs known = Epochs.of(link.configuration(peer));
     if (!known.isNewerThan(Epochs.of(next))) {
@@ -160,7 +160,7 @@ class ReconfigurationTest {
     }
   }
 
-  /** Everyone that was ever there: those who are no members any more learn of it too. */
+  /** Returns all replicas that were ever members, because removed ones learn of the change too. */
   private static List<Peer> peers(ScriptedLink link) {
     List<Peer> peers = new ArrayList<>();
     for (int i = 0; i < link.senderCount(); i++) {

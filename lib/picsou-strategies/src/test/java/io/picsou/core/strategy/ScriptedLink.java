@@ -22,8 +22,12 @@ import java.util.function.LongToIntFunction;
 import java.util.stream.LongStream;
 
 /**
- * A link in virtual time: one seed, one event queue, a network that delays, reorders, repeats and
- * loses, replicas that crash and come back with what was durable.
+ * A link in virtual time that a test controls step by step. Its network delays, reorders,
+ * duplicates and loses messages, and its replicas crash and restart from their durable state.
+ *
+ * <p>Use it to assert on counters and recovery times between the steps of one specific failure. The
+ * simulator in picsou-sim cannot do that, because it runs a whole scenario at once and then checks
+ * invariants. Use the simulator to search for violations under random faults.
  */
 final class ScriptedLink {
   private record Event(long atNanos, long order, Runnable action) {}
@@ -97,7 +101,10 @@ final class ScriptedLink {
     }
   }
 
-  /** A replica learns of a configuration; one that is no member of it ends, a new one starts. */
+  /**
+   * Gives a replica a configuration. A replica that is no longer a member stops, and a new member
+   * starts.
+   */
   void reconfigure(Peer peer, Link next) {
     Node node = node(peer);
     boolean member =
@@ -115,7 +122,7 @@ final class ScriptedLink {
     }
   }
 
-  /** The configuration that a replica was told of last. */
+  /** The configuration that a replica was given last. */
   Link configuration(Peer peer) {
     return node(peer).link;
   }
@@ -128,7 +135,7 @@ final class ScriptedLink {
     return node(peer).protocol != null;
   }
 
-  /** A replica does nothing for a while; what comes meanwhile waits for it. */
+  /** Pauses a replica. Messages wait until the pause ends. */
   void pause(Peer peer, long forNanos) {
     node(peer).pausedUntil = now + forNanos;
   }
@@ -183,13 +190,16 @@ final class ScriptedLink {
     start(node(peer));
   }
 
-  /** What everyone that is up has delivered durably. */
+  /**
+   * Returns whether all running receivers have all entries durably, and all running senders know
+   * it.
+   */
   boolean complete() {
     return receivers.stream().allMatch(r -> r.protocol == null || r.durable == committed)
         && senders.stream().allMatch(s -> s.protocol == null || sender(s).quacked() == committed);
   }
 
-  /** Runs until something holds or virtual time is over. */
+  /** Runs until the condition holds, or returns false when the given virtual time has passed. */
   boolean run(long forNanos, java.util.function.BooleanSupplier until) {
     long end = now + forNanos;
     while (!until.getAsBoolean()) {
@@ -214,7 +224,7 @@ final class ScriptedLink {
     receivers.forEach(this::collect);
   }
 
-  /** Counts what those who are up have done since they started, and forgets the others. */
+  /** Resets the totals to the counters of the replicas that are running. */
   void countAgain() {
     sent = 0;
     resent = 0;
@@ -274,7 +284,7 @@ final class ScriptedLink {
     at(MILLIS + random.nextLong(MILLIS), () -> feed(node, life));
   }
 
-  /** As a log is read: a piece of it at a time, encoded once for all readers. */
+  /** Reads the log in pieces, each of which is encoded once for all senders. */
   private Frame run(long from, long to) {
     Frame piece = log.computeIfAbsent((from - 1) / runLength, this::piece);
     return piece.slice(from, Math.min(to, piece.last()));

@@ -7,13 +7,16 @@ import io.picsou.sim.node.Node;
 import io.picsou.sim.node.ReceiverNode;
 
 /**
- * Under invariant 4: a correct receiver acknowledges only what it has, durably what is durable, and
- * bit by bit what has arrived.
+ * Checks that a correct receiver's acknowledgments are true: the durable position, the cumulative
+ * position and every bit of the φ-list.
  */
 final class AckChecker extends Checker {
   private final ArrivalTracker arrivals;
 
-  /** One acknowledgment often goes to many; it stays true, so it is checked once. */
+  /**
+   * The last checked acknowledgment. The same object is often sent to many replicas, and needs only
+   * one check.
+   */
   private Ack checked;
 
   AckChecker(History history, ArrivalTracker arrivals) {

@@ -9,15 +9,17 @@ import io.picsou.sim.node.Observer;
 import io.picsou.sim.node.ReceiverNode;
 import java.util.BitSet;
 
-/** Which entries have ever reached which receiver in its present life, as the network knows. */
+/**
+ * Records which entries the network has brought to each receiver since that receiver last started.
+ */
 final class ArrivalTracker implements Observer {
   private final CommittedLog log;
   private final BitSet[] arrived;
 
-  /** The part of it that nobody has forged. */
+  /** The arrived entries that are not forged. */
   private final BitSet[] committed;
 
-  /** What of that correct receivers have, together; a crash takes nothing away here. */
+  /** The genuine entries that have reached any correct receiver. Crashes do not clear these. */
   private final BitSet anywhere = new BitSet();
 
   ArrivalTracker(CommittedLog log, int receivers) {
@@ -65,7 +67,7 @@ final class ArrivalTracker implements Observer {
     }
   }
 
-  /** What a receiver gives up, it acknowledges as if it had arrived. */
+  /** Skipped entries count as arrived, because the receiver acknowledges them. */
   @Override
   public void skipped(ReceiverNode at, long first, long last) {
     arrived[at.peer().replica()].set((int) first, (int) last + 1);
@@ -76,12 +78,12 @@ final class ArrivalTracker implements Observer {
     return sequence < Integer.MAX_VALUE && arrived[receiver].get((int) sequence);
   }
 
-  /** Everything up to here has arrived as it was committed. */
+  /** Returns the sequence number up to which a receiver has got all genuine entries. */
   long prefix(int receiver) {
     return committed[receiver].nextClearBit(1) - 1L;
   }
 
-  /** The same of correct receivers together. */
+  /** Returns the sequence number up to which each entry has reached some correct receiver. */
   long prefixAnywhere() {
     return anywhere.nextClearBit(1) - 1L;
   }

@@ -3,8 +3,8 @@ package io.picsou.sim.check;
 import io.picsou.sim.node.Observer;
 
 /**
- * Watches one invariant of docs/protocol.md during one history. Throws a {@link Violation} from
- * within the event that breaks it.
+ * Checks one invariant of docs/protocol.md during one history. It throws a {@link Violation} from
+ * within the event that violates it.
  */
 public abstract class Checker implements Observer {
   final History history;
@@ -18,7 +18,7 @@ public abstract class Checker implements Observer {
     return getClass().getSimpleName().replace("Checker", "");
   }
 
-  /** Everything has been delivered; what can only be said of a whole history is checked now. */
+  /** Checks the properties of the whole history, after it has ended. */
   public void finish() {}
 
   final void require(boolean holds, String message, Object... arguments) {

@@ -12,9 +12,8 @@ public final class Checkers {
   private final MemoryChecker memory;
 
   /**
-   * The checkers for what a history's protocol promises.
-   *
-   * @param observers takes them
+   * Creates the checkers for the guarantees of the history's strategy, and adds them to the
+   * observers.
    */
   public Checkers(History history, Observers observers) {
     ArrivalTracker arrivals =
@@ -34,7 +33,7 @@ public final class Checkers {
     checkers.forEach(observers::add);
   }
 
-  /** What only some strategies promise. */
+  /** Returns the checkers that apply only to some strategies. */
   private static List<Checker> ofStrategy(History history, ArrivalTracker arrivals) {
     Checker order = new OrderChecker(history);
     Checker quack = new QuackChecker(history, arrivals);
@@ -54,23 +53,23 @@ public final class Checkers {
     };
   }
 
-  /** Whether everything is delivered that was promised. */
+  /** Returns whether everything that the strategy guarantees has been delivered. */
   public boolean complete() {
     return liveness.complete();
   }
 
-  /** How long a history may go on, in virtual time, once its faults are over. */
+  /** Returns how long a history may continue after its faults have ended, in virtual time. */
   public long limitNanos() {
     return liveness.limitNanos();
   }
 
-  /** Checks what can only be said of a whole history. */
+  /** Checks the properties of the whole history, after it has ended. */
   public void finish() {
     liveness.finish();
     checkers.forEach(Checker::finish);
   }
 
-  /** The most that a replica was seen to hold. */
+  /** Returns the peak size of the entries that one replica held. */
   public long mostBytes() {
     return memory.mostBytes();
   }

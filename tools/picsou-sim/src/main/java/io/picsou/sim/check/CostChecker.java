@@ -7,9 +7,9 @@ import io.picsou.sim.node.Node;
 import io.picsou.sim.scenario.Profile;
 
 /**
- * Invariant 5: without failures exactly one copy of an entry crosses between the clusters, n_r - 1
- * go from receiver to receiver, and acknowledgments to senders are paced by time, whatever n is. Of
- * the other strategies as many copies as section 11 of docs/protocol.md says.
+ * Checks the traffic of a history without faults. Each entry must be copied as often as
+ * docs/protocol.md, section 11, specifies for the strategy. Acknowledgments to senders must be
+ * paced by time, regardless of the cluster size.
  */
 final class CostChecker extends Checker {
   private final long[] acks;

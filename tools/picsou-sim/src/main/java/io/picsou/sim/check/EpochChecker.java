@@ -5,7 +5,9 @@ import io.picsou.core.protocol.EpochCounters;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.sim.node.Node;
 
-/** Docs/protocol.md, section 8: a message of another configuration is dropped and counted. */
+/**
+ * Checks that a message from another epoch is dropped and counted (docs/protocol.md, section 8).
+ */
 final class EpochChecker extends Checker {
   private Envelope otherEpoch;
   private EpochCounters before;
@@ -16,7 +18,7 @@ final class EpochChecker extends Checker {
 
   @Override
   public void received(Node<?> at, Envelope in) {
-    // Not by their own equals: a variant of the protocol may be broken just there.
+    // This avoids Epochs.equals, because a mutation test breaks that method.
     Epochs own = Epochs.of(at.link());
     boolean same =
         in.epochs().sending() == own.sending() && in.epochs().receiving() == own.receiving();

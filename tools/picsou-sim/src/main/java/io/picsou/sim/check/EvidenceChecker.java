@@ -6,7 +6,7 @@ import io.picsou.core.protocol.Side;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.node.SenderNode;
 
-/** No correct replica accuses another correct one. */
+/** Checks that no correct replica accuses another correct one. */
 final class EvidenceChecker extends Checker {
   EvidenceChecker(History history) {
     super(history);
@@ -23,7 +23,10 @@ final class EvidenceChecker extends Checker {
         evidence.sequence());
   }
 
-  /** Whether the accused takes for QUACKed what was gone from its log when it started. */
+  /**
+   * Returns whether this is the documented false alarm about a sender that treats entries as
+   * QUACKed because they were already deleted from its log when it started.
+   */
   private boolean isKnownFalsePositive(Evidence evidence) {
     return evidence.rule() == Evidence.Rule.FALSE_WATERMARK
         && node(evidence.peer()) instanceof SenderNode sender

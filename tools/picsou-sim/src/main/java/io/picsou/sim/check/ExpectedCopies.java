@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 /**
  * How many copies of an entry a strategy makes without failures (docs/protocol.md, section 11).
  *
- * @param leastAcross between the clusters, at least
- * @param mostAcross between the clusters, at most
- * @param leastLocal between receivers, at least
- * @param mostLocal between receivers, at most
+ * @param minAcross between the clusters, at least
+ * @param maxAcross between the clusters, at most
+ * @param minLocal between receivers, at least
+ * @param maxLocal between receivers, at most
  */
 record ExpectedCopies(int minAcross, int maxAcross, int minLocal, int maxLocal) {
   static ExpectedCopies of(Strategy strategy, Link link) {
@@ -26,7 +26,10 @@ record ExpectedCopies(int minAcross, int maxAcross, int minLocal, int maxLocal) 
     };
   }
 
-  /** To receivers with a stake of u + 1, from whichever it starts; each may be the first. */
+  /**
+   * The leader sends to receivers with a stake of u + 1, and their number depends on which sender
+   * leads. Each of them forwards the entry if it did not get it from a peer first.
+   */
   private static ExpectedCopies otu(Cluster cluster, int peers) {
     int[] counts =
         IntStream.range(0, cluster.size()).map(first -> enough(cluster, first)).sorted().toArray();

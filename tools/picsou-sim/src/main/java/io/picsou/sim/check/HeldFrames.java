@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Finds every frame that can be reached from a protocol instance, by reflection: what it really
- * holds, whatever it says, and whichever protocol it is. A counter that the protocol keeps could
- * share the bug that it is to reveal.
+ * Finds by reflection every frame that is reachable from a protocol instance. This measures what
+ * any protocol really holds. A counter that the protocol keeps could share the bug that the check
+ * should reveal.
  */
 final class HeldFrames {
   private static final String CORE = "io.picsou.core.";
@@ -29,7 +29,7 @@ final class HeldFrames {
     this.found = found;
   }
 
-  /** Passes on every frame, each object once. */
+  /** Calls {@code found} once for each distinct frame. */
   static void visit(Object root, Consumer<Frame> found) {
     new HeldFrames(found).inspect(root);
   }

@@ -13,7 +13,7 @@ import io.picsou.sim.scenario.Scenario;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A history while it goes on, for checkers to look at. The lists are filled before it starts. */
+/** A running history, as the checkers see it. The lists of nodes are filled before it starts. */
 public record History(
     Scenario scenario,
     EventQueue events,
@@ -33,8 +33,8 @@ public record History(
   }
 
   /**
-   * Whether the strategy promises that everything arrives: one-shot never does, and
-   * leader-to-leader only while neither leader is faulty (docs/protocol.md, section 11).
+   * Returns whether the strategy guarantees delivery. One-shot never does, and leader-to-leader
+   * does only if both leaders are correct (docs/protocol.md, section 11).
    */
   boolean promisesDelivery() {
     return switch (strategy()) {

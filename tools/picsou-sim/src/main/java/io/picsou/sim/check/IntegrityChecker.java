@@ -3,7 +3,10 @@ package io.picsou.sim.check;
 import io.picsou.core.entry.Frame;
 import io.picsou.sim.node.ReceiverNode;
 
-/** Invariant 1: what is delivered was committed, at that sequence, with those bytes. */
+/**
+ * Checks that every delivered entry was committed, with the same sequence number and the same
+ * bytes.
+ */
 final class IntegrityChecker extends Checker {
   IntegrityChecker(History history) {
     super(history);

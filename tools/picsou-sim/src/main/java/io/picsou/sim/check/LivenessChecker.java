@@ -12,23 +12,23 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Invariant 3: once faults stop and the network is fair, every correct receiver delivers everything
- * durably and every correct sender learns of it.
+ * Checks that once the faults have ended, every correct receiver delivers all entries durably, and
+ * every correct sender learns that.
  */
 public final class LivenessChecker extends Checker {
-  /** How much longer a history goes on where nothing is promised to arrive. */
+  /** How long a history continues after its faults if the strategy does not guarantee delivery. */
   private static final long GRACE_NANOS = 1_000_000_000;
 
   private final List<Node<?>> waitingFor;
   private int next;
 
   /**
-   * What a history may take besides repairs: some rounds of help for receivers that are stuck
-   * (docs/protocol.md, section 7), which take three seconds each, and of half a second for peers.
+   * The time that is allowed in addition to resends. It covers several backfill rounds of three
+   * seconds each, and fetch timeouts of half a second (docs/protocol.md, section 7).
    */
   private static final long BASE_NANOS = 120_000_000_000L;
 
-  /** Whatever was drawn, no history is followed for longer. */
+  /** The upper limit for any scenario. */
   private static final long MAX_NANOS = 900_000_000_000L;
 
   LivenessChecker(History history) {
@@ -37,8 +37,8 @@ public final class LivenessChecker extends Checker {
   }
 
   /**
-   * Whether everything is delivered that was promised; asked only when no replica will crash any
-   * more.
+   * Returns whether everything that the strategy guarantees has been delivered. Call this only when
+   * no replica will crash any more.
    */
   public boolean complete() {
     if (!history.promisesDelivery()) {
@@ -51,9 +51,10 @@ public final class LivenessChecker extends Checker {
   }
 
   /**
-   * After this much fair virtual time everything must have been delivered. At most φ entries and
-   * one window of bytes are repaired at a time, and every attempt waits for at most the longest
-   * window; dead replicas and liars make fewer fail than both clusters have replicas.
+   * Returns the virtual time after the faults within which everything must be delivered. At most φ
+   * entries and one window of bytes are repaired at a time, and each attempt waits for at most the
+   * maximum reordering window. Faulty replicas make fewer attempts fail than both clusters have
+   * replicas.
    */
   public long limitNanos() {
     if (!history.promisesDelivery()) {
@@ -68,7 +69,8 @@ public final class LivenessChecker extends Checker {
     Link link = links.get(links.size() - 1);
     int attempts = link.sending().size() + link.receiving().size() - 1;
     long repairs = rounds * attempts * options.maxReorderWindow().toNanos();
-    long skips = history.is(Profile.GAPS) ? MAX_NANOS : 0; // one after the other, 30 s each
+    // Skips happen one after another, and take 30 s each.
+    long skips = history.is(Profile.GAPS) ? MAX_NANOS : 0;
     return Math.min(MAX_NANOS, BASE_NANOS + repairs + skips);
   }
 
@@ -77,7 +79,7 @@ public final class LivenessChecker extends Checker {
     long seconds = (history.events().nowNanos() - history.scenario().healAtNanos()) / 1_000_000_000;
     require(
         complete(),
-        "after %d s of fair network not everybody has all %d entries:%s",
+        "after %d s of fair network some replicas still lack some of the %d entries:%s",
         seconds,
         history.log().end(),
         waitingFor.stream().map(LivenessChecker::describe).collect(Collectors.joining(",")));

@@ -11,7 +11,9 @@ import io.picsou.sim.node.Node;
 import io.picsou.sim.scenario.Profile;
 import io.picsou.sim.scenario.Workload;
 
-/** Invariant 8: without failures every replica's share of the traffic is its share of the stake. */
+/**
+ * Checks that without faults, each replica's share of the traffic equals its share of the stake.
+ */
 final class LoadChecker extends Checker {
   private final long[] sent;
   private final long[] received;
@@ -34,16 +36,17 @@ final class LoadChecker extends Checker {
   public void finish() {
     if (history.is(Profile.CALM)) {
       check(Side.SENDING, sent);
-      if (history.strategy() == Strategy.PICSOU) { // one-shot's senders have a partner each
+      // In one-shot, each sender has a fixed receiver.
+      if (history.strategy() == Strategy.PICSOU) {
         check(Side.RECEIVING, received);
       }
     }
   }
 
   /**
-   * Where entries of different sizes have turns of different lengths, shares are equal for each
-   * length (docs/protocol.md, section 3), so the order of sizes decides which replica carries an
-   * entry: four standard deviations, of at most a half per entry.
+   * Returns the extra tolerance for entries of mixed sizes. Shares are equal only per stripe length
+   * (docs/protocol.md, section 3), so the random order of sizes decides which replica sends an
+   * entry. The tolerance is four standard deviations, with at most 0.5 per entry.
    */
   private double randomTolerance(long entries) {
     Stripes stripes = new Stripes(history.options().stripe(), history.options().stripeBytes());
@@ -59,7 +62,7 @@ final class LoadChecker extends Checker {
   private void check(Side side, long[] loads) {
     Cluster cluster = history.scenario().cluster(side);
     long entries = history.log().end();
-    // A round that is not over, and one per cent.
+    // The tolerance also covers an incomplete round, and one percent.
     int round = history.options().stripe() * (sent.length + received.length);
     double tolerance = 0.01 * entries + round + randomTolerance(entries);
     for (int i = 0; i < loads.length; i++) {

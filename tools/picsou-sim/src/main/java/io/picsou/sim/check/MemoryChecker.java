@@ -7,11 +7,11 @@ import io.picsou.sim.node.SenderNode;
 import java.util.BitSet;
 
 /**
- * Invariant 7: what a replica holds is within its windows. And the end of invariant 4: a sender
- * holds everything that is not QUACKed. Looked at now and then, because looking takes time.
+ * Checks that each replica stays within its windows, and that a sender holds all entries that are
+ * not QUACKed. It samples events, because the check is expensive.
  */
 public final class MemoryChecker extends Checker {
-  /** Every so many events of all replicas one is looked at. */
+  /** One in this many events is checked. */
   private static final int PERIOD = 101;
 
   private final long slackBytes;
@@ -21,12 +21,12 @@ public final class MemoryChecker extends Checker {
 
   MemoryChecker(History history) {
     super(history);
-    // A run that is alone is taken whatever its size, on top of either window.
+    // Each window accepts one frame of any size in addition to its limit.
     int longest = history.scenario().setup().nodeOptions().runLength();
     this.slackBytes = 2L * longest * history.log().longestBytes();
   }
 
-  /** The most that a replica was seen to hold. */
+  /** Returns the peak size of the entries that one replica held. */
   public long mostBytes() {
     return mostHeld;
   }

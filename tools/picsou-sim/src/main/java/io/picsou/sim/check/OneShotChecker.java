@@ -9,8 +9,9 @@ import io.picsou.sim.node.ReceiverNode;
 import io.picsou.sim.scenario.Profile;
 
 /**
- * What little one-shot promises (docs/protocol.md, section 11): a receiver delivers in ascending
- * order, nothing twice, and without failures all that it was sent.
+ * Checks the guarantees of one-shot (docs/protocol.md, section 11). A receiver delivers in
+ * ascending order and without duplicates. Without faults, it delivers everything that was sent to
+ * it.
  */
 final class OneShotChecker extends Checker {
   private final long[] sentTo;

@@ -3,7 +3,10 @@ package io.picsou.sim.check;
 import io.picsou.core.entry.Frame;
 import io.picsou.sim.node.ReceiverNode;
 
-/** Invariant 2: every receiver delivers 1, 2, 3 … once each, in order, restarts included. */
+/**
+ * Checks that every receiver delivers entries 1, 2, 3 … once each and in order, also across
+ * restarts.
+ */
 final class OrderChecker extends Checker {
   OrderChecker(History history) {
     super(history);

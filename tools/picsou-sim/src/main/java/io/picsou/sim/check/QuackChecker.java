@@ -5,10 +5,10 @@ import io.picsou.sim.node.ReceiverNode;
 import io.picsou.sim.node.SenderNode;
 
 /**
- * Invariant 4: what a correct sender takes for QUACKed, some correct receiver holds; durably,
- * unless the link acknowledges from memory. A receiver that rolls back may take that away again,
- * but only what it really had. What a sender's copy of the log lacked when it started, it takes for
- * QUACKed.
+ * Checks that some correct receiver holds every entry that a correct sender considers QUACKed. It
+ * must be durable there, unless the link acknowledges from memory. There are two exceptions: a
+ * receiver may have lost the entry in a later rollback, and a sender may treat entries as QUACKed
+ * that its log lacked when it started.
  */
 final class QuackChecker extends Checker {
   private final ArrivalTracker arrivals;

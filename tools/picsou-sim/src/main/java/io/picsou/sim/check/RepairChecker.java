@@ -8,16 +8,19 @@ import io.picsou.sim.scenario.Fault;
 import io.picsou.sim.scenario.Profile;
 
 /**
- * Docs/protocol.md, section 7: what some receiver has, the others fetch from it. As long as every
- * receiver keeps everything, senders need not help anybody. And no liar makes a receiver ask a
- * correct peer for what does not exist.
+ * Checks that receivers repair each other's losses (docs/protocol.md, section 7). While every
+ * receiver retains the whole log, no backfill may be needed. And no Byzantine replica may make a
+ * receiver fetch entries that do not exist from a correct peer.
  */
 final class RepairChecker extends Checker {
   RepairChecker(History history) {
     super(history);
   }
 
-  /** What enough senders or the peer itself said that it has is committed, whoever else lies. */
+  /**
+   * A fetch is based on the reports of enough senders or of the correct peer itself, so its entries
+   * must be committed.
+   */
   @Override
   public void sent(Node<?> from, Envelope out) {
     if (out.message() instanceof Message.Fetch fetch
@@ -25,7 +28,7 @@ final class RepairChecker extends Checker {
         && history.receivers().get(out.peer().replica()).correct()) {
       require(
           fetch.last() <= history.log().committed(),
-          "%s asks %s for entries up to %d, which nobody committed",
+          "%s asks %s for entries up to %d, which were never committed",
           from.peer(),
           out.peer(),
           fetch.last());
@@ -34,7 +37,8 @@ final class RepairChecker extends Checker {
 
   @Override
   public void finish() {
-    boolean jumps = // a sender whose clock jumps believes that receivers were stuck for as long
+    // After a clock jump, a sender believes that receivers have been stalled for that long.
+    boolean jumps =
         history.scenario().faults().stream().anyMatch(f -> f instanceof Fault.ClockJump);
     if (!history.is(Profile.NETWORK)
         || jumps

@@ -9,9 +9,9 @@ import io.picsou.sim.node.Node;
 import io.picsou.sim.scenario.Profile;
 
 /**
- * Invariant 6: neither reordering nor up to r lying receivers make a correct sender resend
- * anything, and dead or lying replicas no more than it takes for a correct sender to meet a correct
- * receiver.
+ * Checks that resends are bounded. Neither reordering nor false acknowledgments from a stake of r
+ * may cause any resend. Dead or Byzantine replicas may cause only as many as it takes to pair a
+ * correct sender with a correct receiver.
  */
 final class ResendChecker extends Checker {
   private final int[] resends;

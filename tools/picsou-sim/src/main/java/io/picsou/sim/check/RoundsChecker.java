@@ -8,8 +8,9 @@ import io.picsou.sim.node.Node;
 import io.picsou.sim.scenario.Profile;
 
 /**
- * OTU's promise (docs/protocol.md, section 11): where replicas are dead or lie from the start and
- * the network is fair, a receiver gets what it lacks after asking at most u + 1 senders.
+ * Checks the guarantee of OTU (docs/protocol.md, section 11). If replicas are dead or Byzantine
+ * from the start and the network is fair, a receiver gets a missing entry after asking at most u +
+ * 1 senders.
  */
 final class RoundsChecker extends Checker {
   private final long[] held;
@@ -36,7 +37,10 @@ final class RoundsChecker extends Checker {
     }
   }
 
-  /** Requests of one moment are one round: several gaps are asked for at a time. */
+  /**
+   * Requests at the same instant count as one round, because a receiver requests several gaps at
+   * once.
+   */
   private void asked(int receiver, long heldNow) {
     if (heldNow > held[receiver]) {
       held[receiver] = heldNow;
@@ -55,7 +59,7 @@ final class RoundsChecker extends Checker {
         maxRounds);
   }
 
-  /** How many replicas may be faulty: those of least stake within u. */
+  /** Returns the largest number of replicas whose total stake is at most u. */
   private static int maxFaultyReplicas(Cluster cluster) {
     long left = cluster.thresholds().u();
     int faulty = 0;

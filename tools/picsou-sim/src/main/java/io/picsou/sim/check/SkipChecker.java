@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Docs/protocol.md, section 7, "Gaps": a receiver gives up entries only if no correct replica can
- * give it the next one any more, and only directly in front of the start of a snapshot.
+ * Checks that a receiver skips entries only if correct replicas can no longer supply the next one,
+ * and only up to the first usable snapshot start (docs/protocol.md, section 7, "Gaps").
  */
 final class SkipChecker extends Checker {
   private final ArrivalTracker arrivals;
@@ -44,7 +44,8 @@ final class SkipChecker extends Checker {
   }
 
   /**
-   * Without commit proofs, an entry is of use only if an honest replica is sure to vouch for it.
+   * Without commit proofs, an entry can be supplied only if correct replicas with a stake of r + 1
+   * can vouch for it.
    */
   private <N extends Node<?>> void requireTooFewSuppliers(
       ReceiverNode at, long entry, List<N> nodes, Cluster cluster, Predicate<N> canSupply) {
@@ -64,7 +65,7 @@ final class SkipChecker extends Checker {
         cluster.id());
   }
 
-  /** Where replicas may lie, peers vouch only for what others have vouched for. */
+  /** With Byzantine replicas, a peer vouches only for entries that it has delivered. */
   private boolean vouches(ReceiverNode peer, long sequence) {
     return proofs() || !peer.link().toleratesLies() || peer.applied() >= sequence;
   }
@@ -73,7 +74,10 @@ final class SkipChecker extends Checker {
     return history.scenario().setup().proofs();
   }
 
-  /** Where senders may lie, several have to name the same start, which takes them a moment. */
+  /**
+   * Checks that no earlier snapshot start was usable. Senders with a stake of r + 1 must have known
+   * it for long enough to report it.
+   */
   private void requireOldest(ReceiverNode at, long first, long last) {
     Cluster senders = history.scenario().cluster(Side.SENDING);
     long agreementNanos = 2 * history.options().maxReorderWindow().toNanos();
@@ -96,7 +100,9 @@ final class SkipChecker extends Checker {
     }
   }
 
-  /** Of what a peer has behind a gap of its own, others only know as much as its φ-list has. */
+  /**
+   * Other receivers know of a peer's entries after its own gap only as far as its φ-list reaches.
+   */
   private boolean isKnownToHold(ReceiverNode peer, long sequence) {
     long shown = arrivals.prefix(peer.peer().replica()) + history.options().phi();
     return sequence <= shown && holds(peer, sequence);

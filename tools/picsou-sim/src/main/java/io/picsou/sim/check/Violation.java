@@ -1,19 +1,18 @@
 package io.picsou.sim.check;
 
-/** An invariant does not hold; ends the history at once. */
+/** Thrown when an invariant is violated. It ends the history immediately. */
 public final class Violation extends RuntimeException {
   private final String checker;
 
   /**
-   * @param checker which one noticed
-   * @param message what is wrong, with the numbers that show it
+   * @param checker the name of the checker that detected the violation
+   * @param message the violation, with the numbers that show it
    */
   public Violation(String checker, String message) {
     super(message);
     this.checker = checker;
   }
 
-  /** Which checker noticed. */
   public String checker() {
     return checker;
   }

@@ -3,9 +3,9 @@ package io.picsou.sim.event;
 import java.util.Arrays;
 
 /**
- * Virtual time: everything that happens in a simulation is an action in this queue, ordered by its
- * time and, for equal times, by when it was added. A binary heap in three arrays, because a history
- * has millions of events. Not thread-safe: one queue per simulated history.
+ * The virtual clock of a simulation, and its pending events. Events are ordered by time, and then
+ * by insertion. The queue is a binary heap in three arrays, because a history has millions of
+ * events. Not thread-safe: each history has its own queue.
  */
 public final class EventQueue {
   private long[] times = new long[1024];
@@ -31,7 +31,7 @@ public final class EventQueue {
     return size == 0 ? Long.MAX_VALUE : times[0];
   }
 
-  /** Plans an action; a time in the past means now. */
+  /** Schedules an action; a time in the past means now. */
   public void at(long atNanos, Runnable action) {
     if (size == times.length) {
       grow();
@@ -45,7 +45,7 @@ public final class EventQueue {
     put(hole, time, order, action);
   }
 
-  /** Plans an action relative to now. */
+  /** Schedules an action relative to now. */
   public void in(long nanos, Runnable action) {
     at(nowNanos + nanos, action);
   }
@@ -59,10 +59,10 @@ public final class EventQueue {
     action.run();
   }
 
-  /** Lets time pass until then; nothing must be planned before. */
+  /** Advances the clock. No action may be scheduled before that time. */
   public void advanceTo(long atNanos) {
     if (nextNanos() < atNanos) {
-      throw new IllegalStateException("something is planned before " + atNanos);
+      throw new IllegalStateException("an action is scheduled before " + atNanos);
     }
     nowNanos = Math.max(nowNanos, atNanos);
   }

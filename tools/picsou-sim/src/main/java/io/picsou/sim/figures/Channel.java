@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One replica's connection to another, with the habits of the real outbox: messages are gathered
- * into batches, the newest acknowledgment replaces the one before and goes ahead of entries, and
- * entries wait while the other end has not taken in what is under way.
+ * A connection from one replica to another, which models the transport's outbox. Messages are
+ * batched. A new acknowledgment replaces the queued one, and is sent before entries. Entries wait
+ * while the connection's flow control window is full.
  */
 final class Channel {
-  /** What travels together. */
+  /** Messages that are sent together. */
   record Batch(Channel channel, List<Envelope> messages, int bytes, long entries) {
     boolean carriesEntries() {
       return entries > 0;
@@ -112,23 +112,23 @@ final class Channel {
     pump(nowNanos);
   }
 
-  /** The other end has taken in a batch with entries. */
+  /** Frees the flow control window after the other end has processed a batch with entries. */
   void onConfirmed(Batch batch, long nowNanos) {
     inFlightBytes -= batch.bytes();
     pump(nowNanos);
   }
 
-  /** Whether whoever makes entries should pause. */
+  /** Returns whether the queue is more than half full. */
   boolean congested() {
     return entryBytes > batching.queueBytes() / 2;
   }
 
-  /** Whether a pause is of use, as far as this connection can tell. */
+  /** Returns whether the producer of entries should pause for this connection. */
   boolean worthAPause(long nowNanos) {
     return congestion.isWorthAPause(congested(), nowNanos);
   }
 
-  /** When that changes by itself. */
+  /** Returns when that pause times out. */
   long deadlineNanos(long nowNanos) {
     return congestion.deadlineNanos(congested(), nowNanos);
   }
@@ -137,7 +137,10 @@ final class Channel {
     return entries.isEmpty() && requests.isEmpty() && acknowledge == null && probe == null;
   }
 
-  /** Control messages, then entries up to the size of a batch, at least one. */
+  /**
+   * Builds a batch of all control messages, followed by entries up to the batch size. It always
+   * takes the first queued frame.
+   */
   private Batch next() {
     List<Envelope> messages = new ArrayList<>();
     if (acknowledge != null) {

@@ -5,9 +5,9 @@ import io.picsou.core.entry.Frame;
 import java.nio.ByteBuffer;
 
 /**
- * A log of entries of one size that never ends and takes no memory: every frame is a view of the
- * same bytes, whose lengths are right and whose sequences are not. Nobody in an experiment looks at
- * those.
+ * An infinite log of equally sized entries that needs no memory. Every frame is a view of the same
+ * bytes, so the encoded lengths are correct but the encoded sequence numbers are not. Experiments
+ * never read those.
  */
 final class EndlessLog {
   /** How much is read at a time. */

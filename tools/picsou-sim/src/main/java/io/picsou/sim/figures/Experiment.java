@@ -7,32 +7,29 @@ import io.picsou.core.protocol.Side;
 import io.picsou.core.strategy.Strategy;
 
 /**
- * One point of a graph.
+ * The parameters of one simulated measurement.
  *
- * @param strategy the protocol
- * @param link both clusters
- * @param options the link's settings
- * @param load what the sending cluster commits
- * @param fault what replicas with index mod 3 = 2 do
- * @param testbed what it runs on
+ * @param load the entries that the sending cluster commits
+ * @param fault the behavior of every third replica, starting with replica 2
+ * @param testbed the simulated machines and network
  */
 public record Experiment(
     Strategy strategy, Link link, LinkOptions options, Load load, Fault fault, Testbed testbed) {
-  /** Every so many replicas, one is faulty. */
+  /** One in this many replicas is faulty. */
   private static final int FAULTY_EVERY = 3;
 
   /**
    * The log.
    *
    * @param bytes the size of every payload
-   * @param entriesPerSecond how fast it grows; 0 for as fast as it is taken
+   * @param entriesPerSecond how fast it grows; 0 for as fast as the link accepts entries
    */
   public record Load(int bytes, double entriesPerSecond) {}
 
   /** What faulty replicas do. */
   public enum Fault {
     NONE,
-    /** On both sides: they drain the network, and do nothing else. */
+    /** Replicas on both sides are down. */
     CRASHED,
     /** Receivers that acknowledge everything. */
     ACK_INF,

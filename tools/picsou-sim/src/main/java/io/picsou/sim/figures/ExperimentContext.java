@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What the replicas of one experiment share. */
+/**
+ * The state that the nodes of one experiment share: the clock, the network and the traffic
+ * counters.
+ */
 final class ExperimentContext {
   private final Experiment experiment;
   private final EventQueue events;
@@ -46,7 +49,7 @@ final class ExperimentContext {
     return nodes[index(peer)];
   }
 
-  /** Everybody, the sending cluster first. */
+  /** Returns all replicas, senders first. */
   List<Peer> peers() {
     return peers;
   }
@@ -69,7 +72,10 @@ final class ExperimentContext {
     return experiment.testbed();
   }
 
-  /** How much may wait at a replica beyond what each of its connections holds anyway. */
+  /**
+   * Returns the size of the buffer pool that a node's connections share. A connection uses it once
+   * its own queue is full.
+   */
   long poolBytes() {
     return experiment.options().sendWindowBytes();
   }
@@ -78,7 +84,7 @@ final class ExperimentContext {
     return experiment.link().receiving();
   }
 
-  /** The stake of slow receivers that nobody waits for. */
+  /** Returns the stake of slow receivers that a node may leave behind. */
   long toleratedSlowStake() {
     return experiment.strategy().repairs() ? receiving().thresholds().u() : 0;
   }
@@ -107,7 +113,7 @@ final class ExperimentContext {
     }
   }
 
-  /** Tells the sender of a batch, after a while, that its receiver has taken it in. */
+  /** Schedules the flow control update that reports a processed batch to its sender. */
   void confirm(Batch batch, Peer by, long afterNanos) {
     ExperimentNode<?> sender = batch.channel().from();
     long travel =

@@ -10,11 +10,12 @@ import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 
 /**
- * One replica: a protocol instance between its application and its connections, as the real
- * endpoint drives it. One thread does so; what it is busy with holds up what it takes in next.
+ * One replica in an experiment. It drives a protocol instance between the application and the
+ * connections, as the real endpoint does. It models a single thread, so CPU time spent on one
+ * message delays the following ones.
  */
 abstract class ExperimentNode<P extends Protocol> {
-  /** How exactly timers go off. */
+  /** The resolution of timers. */
   private static final long GRANULARITY_NANOS = 1_000;
 
   final ExperimentContext context;
@@ -29,7 +30,7 @@ abstract class ExperimentNode<P extends Protocol> {
   private long stalledUntilNanos;
 
   /**
-   * @param protocol null for a crashed one, to which nobody has a connection
+   * @param protocol null for a crashed replica, to which no other replica has a connection
    */
   ExperimentNode(ExperimentContext context, Peer self, P protocol) {
     this.context = context;
@@ -57,8 +58,8 @@ abstract class ExperimentNode<P extends Protocol> {
   }
 
   /**
-   * A batch has come in. What senders send waits while this replica is congested, and its sender
-   * with it.
+   * Handles a batch. Batches from senders are withheld while this replica is congested, which
+   * applies backpressure to those senders.
    */
   final void receive(Peer from, Batch batch) {
     if (postponed(() -> receive(from, batch))) {
@@ -89,7 +90,7 @@ abstract class ExperimentNode<P extends Protocol> {
     }
   }
 
-  /** The other end has taken in a batch. */
+  /** Handles the confirmation that the other end has processed a batch. */
   final void confirmed(Batch batch) {
     if (postponed(() -> confirmed(batch))) {
       return;
@@ -108,14 +109,17 @@ abstract class ExperimentNode<P extends Protocol> {
   /** Moves entries between the application and the protocol. */
   abstract void runApplication();
 
-  /** To be called when the protocol was given anything. */
+  /**
+   * Runs the application, sends the output and schedules the next tick. Call this after every input
+   * to the protocol.
+   */
   final void settle() {
     runApplication();
     drain();
     scheduleWake();
   }
 
-  /** Passes on what the protocol has to send. */
+  /** Queues the protocol's outgoing messages on their connections. */
   final void drain() {
     for (Envelope out = protocol.poll(); out != null; out = protocol.poll()) {
       busy(context.testbed().costs().nanosPerMessage());
@@ -124,7 +128,7 @@ abstract class ExperimentNode<P extends Protocol> {
       }
     }
     while (protocol.pollEvidence() != null) {
-      // Of no interest here.
+      // Experiments ignore evidence.
     }
   }
 
@@ -152,9 +156,10 @@ abstract class ExperimentNode<P extends Protocol> {
     }
   }
 
-  /** From now on this machine stands still: what comes in, and what is due, waits. */
+  /** Stalls this machine. Incoming batches and timers wait until the stall ends. */
   final void stall(long untilNanos) {
-    stalledUntilNanos = Math.max(stalledUntilNanos, untilNanos); // or what waits would be overtaken
+    // A stall is never shortened, because new work would then overtake postponed work.
+    stalledUntilNanos = Math.max(stalledUntilNanos, untilNanos);
   }
 
   private boolean postponed(Runnable work) {
@@ -165,7 +170,7 @@ abstract class ExperimentNode<P extends Protocol> {
     return stalled;
   }
 
-  /** As the real endpoint: slow receivers are waited for, or they would be left behind. */
+  /** Returns whether to pause for slow receivers, by the same rule as the real endpoint. */
   final boolean congested() {
     Tally slow = new Tally(context.receiving());
     Tally waitedFor = new Tally(context.receiving());
@@ -201,7 +206,7 @@ abstract class ExperimentNode<P extends Protocol> {
     context.transmit(self, batch);
   }
 
-  /** Whether the room that all connections share holds so much more. */
+  /** Returns whether the shared buffer pool has room for this many more bytes. */
   final boolean poolHasRoom(int bytes) {
     return queuedBytes + bytes <= context.poolBytes();
   }
@@ -214,7 +219,7 @@ abstract class ExperimentNode<P extends Protocol> {
     dropped++;
   }
 
-  /** How many messages with entries found no room. */
+  /** Returns the number of messages with entries that were dropped at a full queue. */
   final long drops() {
     return dropped;
   }

@@ -4,7 +4,10 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverProtocol;
 
-/** A replica of the receiving cluster: takes everything in that is delivered, at once. */
+/**
+ * A receiver in an experiment. It consumes delivered entries immediately, and reports them as
+ * durable.
+ */
 final class ExperimentReceiver extends ExperimentNode<ReceiverProtocol> {
   ExperimentReceiver(ExperimentContext context, Peer self, ReceiverProtocol protocol) {
     super(context, self, protocol);

@@ -17,15 +17,16 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One experiment in virtual time, with the protocol's own classes over the network model. Nothing
- * is checked here but speed; the same experiment has the same figures every time. Not thread-safe.
+ * Runs one experiment in virtual time, with the real protocol classes over the network model. It
+ * measures only throughput and traffic, and checks no invariants. The results are deterministic.
+ * Not thread-safe.
  */
 public final class ExperimentRun {
-  /** Told how it gets on. */
+  /** Receives progress reports, and can cancel the run. */
   public interface Watch {
     /**
      * @param done from 0 to 1
-     * @throws InterruptedException if it is to be given up
+     * @throws InterruptedException to cancel the run
      */
     void running(double done) throws InterruptedException;
   }
@@ -33,7 +34,6 @@ public final class ExperimentRun {
   private static final long SEED = 0x5eed;
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** How many events there are between two looks at the watch. */
   private static final int EVENTS_PER_PROGRESS_REPORT = 20_000;
 
   private final Experiment experiment;
@@ -46,8 +46,8 @@ public final class ExperimentRun {
   private final ExperimentContext context;
 
   /**
-   * @param warmupSeconds before anything is measured
-   * @param seconds that are measured, in virtual time
+   * @param warmupSeconds the virtual time before the measurement starts
+   * @param seconds the virtual duration of the measurement
    */
   public ExperimentRun(Experiment experiment, double warmupSeconds, double seconds) {
     this.experiment = experiment;
@@ -76,15 +76,15 @@ public final class ExperimentRun {
     return correct;
   }
 
-  /** Makes a receiver stand still for a while, as a machine does that has other things to do. */
+  /** Stalls a receiver for a while, as an overloaded machine would. */
   void stall(int receiver, long fromNanos, long untilNanos) {
     events.at(fromNanos, () -> receivers.get(receiver).stall(untilNanos));
   }
 
   /**
-   * Runs it.
+   * Runs the warm-up and the measurement.
    *
-   * @throws InterruptedException if the watch gave it up
+   * @throws InterruptedException if the watch cancels the run
    */
   public Figures run(Watch watch) throws InterruptedException {
     senders.forEach(node -> events.at(0, node::start));
@@ -151,7 +151,7 @@ public final class ExperimentRun {
     return lie == null ? honest : lie.wrap(honest, options.phi(), new Random(SEED + replica));
   }
 
-  /** What has happened so far. */
+  /** The counters at one point in time. */
   private record Totals(
       long everywhere, long cross, long local, long acks, long sent, long resent, long dropped) {}
 

@@ -4,9 +4,12 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.SenderProtocol;
 
-/** A replica of the sending cluster: offers its log as fast as it is taken, or committed. */
+/**
+ * A sender in an experiment. It offers entries as fast as they are committed and the protocol
+ * accepts them.
+ */
 final class ExperimentSender extends ExperimentNode<SenderProtocol> {
-  /** How soon more of a log that grows by the clock is read. */
+  /** The polling interval for a log with a fixed commit rate. */
   private static final long TICK_NANOS = 200_000;
 
   private static final long HISTORY_NANOS = 100_000;

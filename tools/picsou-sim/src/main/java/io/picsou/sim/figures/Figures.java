@@ -1,24 +1,25 @@
 package io.picsou.sim.figures;
 
 /**
- * What an experiment came out as.
+ * The results of an experiment.
  *
- * @param entriesPerSecond growth of what every correct receiver has
- * @param quacksPerSecond growth of the highest QUACK
- * @param traffic what moved while it was measured
- * @param events how many the simulation had
+ * @param entriesPerSecond the rate at which entries reach all correct receivers
+ * @param quacksPerSecond the rate at which the highest QUACK advances
+ * @param traffic the traffic during the measurement
+ * @param events the number of simulated events
  */
 public record Figures(
     double entriesPerSecond, double quacksPerSecond, Traffic traffic, long events) {
   /**
-   * Bytes and copies, per entry that came to be everywhere.
+   * The traffic of an experiment. Bytes and copies are per entry that reached all correct
+   * receivers.
    *
-   * @param crossBytes from one cluster to the other
-   * @param localBytes between receivers
-   * @param ackBytes to senders
-   * @param copies of the entry sent across
-   * @param resent entries that were sent again, in all
-   * @param dropped messages with entries that found no room on their way out, in all
+   * @param crossBytes bytes from senders to receivers
+   * @param localBytes bytes between receivers
+   * @param ackBytes bytes from receivers to senders
+   * @param copies copies sent between the clusters
+   * @param resent the total number of resent entries
+   * @param dropped the total number of messages with entries that were dropped at a full queue
    */
   public record Traffic(
       double crossBytes,

@@ -1,9 +1,9 @@
 package io.picsou.sim.figures;
 
 /**
- * What Kafka cannot exceed: its protocol is not simulated, only its copies are counted. Entries go
- * from producers to three brokers, from each to the two others, and to every consumer; brokers do
- * nothing else and cost nothing else (docs/simulator.md). A bound, not a forecast.
+ * Computes an upper bound for Kafka's throughput by counting copies, without simulating its
+ * protocol (docs/simulator.md). Entries go from the producers to three brokers, from each broker to
+ * the other two, and to every consumer. Brokers have no other costs.
  */
 public final class KafkaBound {
   private static final int BROKERS = 3;
@@ -12,9 +12,8 @@ public final class KafkaBound {
   private KafkaBound() {}
 
   /**
-   * Entries per second at most.
-   *
-   * @param experiment its strategy is of no meaning; brokers stand beside the receivers
+   * Returns the maximum number of entries per second. The experiment's strategy is ignored, and the
+   * brokers are in the receivers' region.
    */
   public static double entriesPerSecond(Experiment experiment) {
     Testbed testbed = experiment.testbed();

@@ -13,33 +13,35 @@ import io.picsou.sim.net.NetworkOptions.Rates;
  * @param pairBits bits per second from a replica of one cluster to one of the other, or {@link
  *     NetworkOptions#UNLIMITED}
  * @param roundTripNanos between the clusters
- * @param batching how messages to one peer are gathered
- * @param costs what they cost processors
+ * @param batching how messages to one peer are batched
+ * @param costs the CPU costs
  */
 public record Testbed(
     long nicBits, long pairBits, long roundTripNanos, Batching batching, Costs costs) {
-  /** One way between two replicas of a data centre, and how much it varies. */
+  /** The one-way delay within a data center. */
   static final long LOCAL_NANOS = 50_000;
 
   private static final long JITTER_NANOS = 20_000;
 
   /**
-   * How messages to one peer are gathered.
+   * The batching and flow control of one connection.
    *
-   * @param bytes a batch goes out once it has this many
-   * @param lingerNanos how long a smaller one waits for more
-   * @param windowBytes how much a connection has under way that the other end has not taken in
-   * @param queueBytes how much waits for one peer before its sender pauses, twice
+   * @param bytes the size at which a batch is sent immediately
+   * @param lingerNanos how long a smaller batch waits for more messages
+   * @param windowBytes the flow control window
+   * @param queueBytes the capacity of the queue for one peer, which counts as congested when it is
+   *     half full
    */
   public record Batching(int bytes, long lingerNanos, long windowBytes, long queueBytes) {}
 
   /**
-   * Processor time.
+   * CPU costs.
    *
-   * @param cores among which what comes in is spread
-   * @param intake to take in and verify, on one core
-   * @param reading of a sender to read the log, whoever transmits it; on one core
-   * @param nanosPerMessage of the one thread that runs the protocol, for each message in or out
+   * @param cores the number of cores that share the incoming traffic
+   * @param intake the cost of receiving and verifying entries, on one core
+   * @param reading a sender's cost of reading the log, including other senders' stripes, on one
+   *     core
+   * @param nanosPerMessage the protocol thread's cost for each incoming or outgoing message
    */
   public record Costs(int cores, Work intake, Work reading, double nanosPerMessage) {
     long intakeNanos(long bytes, long entries) {
@@ -47,32 +49,33 @@ public record Testbed(
     }
   }
 
-  /** What entries cost. */
+  /** The CPU cost of processing entries. */
   public record Work(double nanosPerByte, double nanosPerEntry) {
     double nanos(long bytes, long entries) {
       return nanosPerByte * bytes + nanosPerEntry * entries;
     }
   }
 
-  /** Batches as published, windows and queues as the transport has them. */
+  /** The batch settings of the paper, with the windows and queues of the real transport. */
   private static final Batching PUBLISHED = new Batching(200_000, 1_000_000, 2 << 20, 8 << 20);
 
   /** Measured with this implementation: see docs/simulator.md. */
   private static final Costs MEASURED = new Costs(8, new Work(0.9, 12), new Work(0.05, 31), 500);
 
-  /** The published one: 15 Gbit/s, 8 vCPU, one data centre. */
+  /** Returns the paper's testbed: 15 Gbit/s, 8 vCPUs and one data center. */
   public static Testbed published() {
     return new Testbed(
         15_000_000_000L, NetworkOptions.UNLIMITED, 4 * LOCAL_NANOS, PUBLISHED, MEASURED);
   }
 
-  /** The same with other network cards. */
+  /** Returns a copy with another NIC bandwidth. */
   public Testbed withNic(long bits) {
     return new Testbed(bits, pairBits, roundTripNanos, batching, costs);
   }
 
   /**
-   * The same with the clusters apart; connections may have as much under way as fits between them.
+   * Returns a copy with the clusters in different regions. Windows and queues grow to cover the
+   * bandwidth-delay product.
    */
   public Testbed withRegions(long newPairBits, long newRoundTripNanos) {
     long fits = (long) (newPairBits / 8e9 * newRoundTripNanos);

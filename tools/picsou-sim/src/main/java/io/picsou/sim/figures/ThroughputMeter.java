@@ -4,16 +4,19 @@ import io.picsou.core.entry.Frame;
 import java.util.Arrays;
 
 /**
- * How fast the log comes to be where it belongs: at every correct receiver, or, where each entry
- * goes to one receiver only, there.
+ * Measures the rate at which entries reach all correct receivers, or their only receiver in
+ * one-shot.
  */
 final class ThroughputMeter {
-  /** With fewer changes the time between the first and the last of them counts, not all of it. */
+  /**
+   * With fewer changes than this, the rate is measured from the first change to the last, and not
+   * over the whole period.
+   */
   private static final int MIN_CHANGES = 200;
 
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** A count and how it has grown. */
+  /** An increasing counter and its rate. */
   private final class Count {
     private long value;
     private long valueBefore;
@@ -80,7 +83,7 @@ final class ThroughputMeter {
     }
   }
 
-  /** The highest QUACK that any sender knows of. */
+  /** Records a sender's QUACK. Only the highest one counts. */
   void quacked(long sequence, long nowNanos) {
     quacked.set(sequence, nowNanos);
   }
@@ -93,7 +96,7 @@ final class ThroughputMeter {
     return everywhere.perSecond(untilNanos);
   }
 
-  /** 0 where nothing is acknowledged. */
+  /** Returns 0 for a strategy without acknowledgments. */
   double quacksPerSecond(long untilNanos) {
     return partitioned ? 0 : quacked.perSecond(untilNanos);
   }

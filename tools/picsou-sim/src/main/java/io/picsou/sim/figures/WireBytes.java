@@ -6,19 +6,22 @@ import io.picsou.core.protocol.Message;
 import io.picsou.sim.net.WireSize;
 
 /**
- * How many bytes messages take in a batch. φ-lists take the shorter of their words and the lengths
- * of their runs, as on the real wire.
+ * Estimates the size of messages in a batch. As on the real wire, a φ-list uses the shorter of the
+ * bitmap and the run-length encoding.
  */
 final class WireBytes {
-  /** Of every batch: HTTP/2, gRPC and epochs. */
+  /** The overhead per batch, for HTTP/2, gRPC and the epochs. */
   static final int BATCH = 40;
 
-  /** Of every message: its kind, lengths, flags and watermark. */
+  /** The overhead per message, for its type, lengths, flags and watermark. */
   private static final int MESSAGE = 16;
 
   private static final int RUN = 2;
 
-  /** A receiver's forwards share one acknowledgment. */
+  /**
+   * The last acknowledgment's size is cached, because a receiver's forwards share one
+   * acknowledgment.
+   */
   private Ack last;
 
   private int lastBytes;

@@ -1,15 +1,18 @@
 package io.picsou.sim.liar;
 
-/** What a lie is about, which decides what it may cost. */
+/**
+ * The categories of Byzantine behavior. The category determines how much extra traffic the checkers
+ * allow.
+ */
 public enum BehaviorKind {
-  /** Acknowledgments only: up to r such liars cause no resend at all. */
+  /** False acknowledgments. From a stake of at most r, they cause no resends. */
   ACKS,
-  /** Acknowledgments that are taken back: senders help again, within bounds. */
+  /** Withdrawn acknowledgments. They cause a bounded backfill. */
   ROLLBACKS,
-  /** What is gone from a sender's log, and where snapshots start. */
+  /** False reports about unavailable entries and snapshot starts. */
   GAPS,
-  /** Something is withheld, repeated or unusable: others have to step in. */
+  /** Withheld, duplicated or unusable messages. Other replicas must take over. */
   OMISSIONS,
-  /** Well-formed entries that were never committed: takes vouchers or commit proofs to survive. */
+  /** Well-formed entries that were never committed. Only vouching or commit proofs detect them. */
   FORGERIES
 }

@@ -4,21 +4,20 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Envelope;
 import java.util.function.Consumer;
 
-/** How a liar departs from the protocol: what it really sends where a correct one would send. */
+/**
+ * How a Byzantine replica deviates from the protocol. It intercepts the input and output of a
+ * correct protocol instance.
+ */
 interface ByzantineBehavior {
-  /**
-   * Sends something else, more, or nothing in place of a true message.
-   *
-   * @param out takes what is sent
-   */
+  /** Sends any number of messages in place of the one that a correct replica would send. */
   void send(Envelope original, Consumer<Envelope> out);
 
-  /** What the liar reads where its log has these entries. */
+  /** Returns the entries that the replica uses in place of those in its log. */
   default Frame read(Frame original) {
     return original;
   }
 
-  /** Whether the liar's correct half gets to see an incoming message. */
+  /** Returns whether an incoming message is passed to the protocol instance. */
   default boolean accepts(Envelope in) {
     return true;
   }

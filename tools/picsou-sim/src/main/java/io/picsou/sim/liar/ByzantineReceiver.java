@@ -4,7 +4,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
 
-/** A receiver that lies. */
+/** A receiver with a {@link ByzantineBehavior}. */
 final class ByzantineReceiver extends ByzantineProtocol<ReceiverProtocol>
     implements ReceiverProtocol {
   ByzantineReceiver(ReceiverProtocol delegate, ByzantineBehavior behavior) {

@@ -4,7 +4,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.SenderCounters;
 import io.picsou.core.protocol.SenderProtocol;
 
-/** A sender that lies. */
+/** A sender with a {@link ByzantineBehavior}. */
 final class ByzantineSender extends ByzantineProtocol<SenderProtocol> implements SenderProtocol {
   ByzantineSender(SenderProtocol delegate, ByzantineBehavior behavior) {
     super(delegate, behavior);

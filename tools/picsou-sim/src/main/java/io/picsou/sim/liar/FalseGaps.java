@@ -7,9 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Tells every receiver that what it lacks is gone, and that snapshots start at any entries. */
+/**
+ * Reports to every receiver that its first missing entry is unavailable, and lists invented
+ * snapshot starts.
+ */
 final class FalseGaps implements ByzantineBehavior {
-  /** How many starts it names. */
+  /** The number of invented snapshot starts. */
   private static final int STARTS = 100;
 
   private final Map<Peer, Long> held = new HashMap<>();

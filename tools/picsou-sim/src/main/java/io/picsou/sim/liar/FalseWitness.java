@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
-/** Forges all that it sends, and vouches for a log that has just these forgeries. */
+/**
+ * Forges all entries that it sends, and vouches for a log that contains exactly these forgeries.
+ */
 final class FalseWitness implements ByzantineBehavior {
   private final UnaryOperator<Frame> forgery;
   private final Map<Long, Entry> log = new HashMap<>();
@@ -25,7 +27,8 @@ final class FalseWitness implements ByzantineBehavior {
   public void send(Envelope original, Consumer<Envelope> out) {
     Envelope sent = Rewrites.vouch(Rewrites.frame(original, this::forge), this::vouch);
     out.accept(sent);
-    if (sent.message() instanceof Message.Forward forward) { // honest peers wait to be asked
+    // Unlike a correct peer, it vouches without a request.
+    if (sent.message() instanceof Message.Forward forward) {
       List<Message.Run> runs =
           LongStream.rangeClosed(forward.frame().first(), forward.frame().last())
               .mapToObj(sequence -> vouch(new Message.Run(sequence, sequence, new byte[0])))
@@ -68,7 +71,7 @@ final class FalseWitness implements ByzantineBehavior {
     return true;
   }
 
-  /** Others have these entries, too, so it vouches for them as they are unless it forges them. */
+  /** Remembers genuine entries, so that it can vouch for runs that mix them with its forgeries. */
   private void keep(Frame original) {
     original.entries().forEach(entry -> log.putIfAbsent(entry.sequence(), entry));
   }

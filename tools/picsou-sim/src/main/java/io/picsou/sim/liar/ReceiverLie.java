@@ -26,7 +26,7 @@ public enum ReceiverLie {
       return acks(ack -> new Ack(0, 0, NO_BITS));
     }
   },
-  /** Trails behind by φ, without a list. */
+  /** Acknowledges φ entries less than it has, without a φ-list. */
   ACK_DELAY(BehaviorKind.ACKS) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
@@ -37,7 +37,7 @@ public enum ReceiverLie {
           });
     }
   },
-  /** Acknowledges at random around the truth. */
+  /** Acknowledges random positions around the real one. */
   ACK_RANDOM(BehaviorKind.ACKS) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
@@ -49,7 +49,7 @@ public enum ReceiverLie {
           });
     }
   },
-  /** Says that it lacks every second entry of what is on its way, to have those resent. */
+  /** Reports every second entry in flight as missing, to provoke resends. */
   COMPLAIN(BehaviorKind.ACKS) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
@@ -57,9 +57,7 @@ public enum ReceiverLie {
           ack -> new Ack(ack.durable(), ack.held(), phi < 2 ? NO_BITS : new long[] {EVERY_SECOND}));
     }
   },
-  /**
-   * Acknowledges truly, but reports resends as needless, and that it hears of senders, at random.
-   */
+  /** Acknowledges correctly, but reports random spurious resends and random sender activity. */
   REPORTS(BehaviorKind.ACKS) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
@@ -69,21 +67,21 @@ public enum ReceiverLie {
       };
     }
   },
-  /** Takes back all that it has acknowledged, again and again, and has itself helped. */
+  /** Repeatedly withdraws all its acknowledgments, to provoke backfills. */
   ROLL_BACK(BehaviorKind.ROLLBACKS) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
       return new RepeatedRollback();
     }
   },
-  /** Says nothing. */
+  /** Sends nothing. */
   SILENCE(BehaviorKind.OMISSIONS) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
       return (original, out) -> {};
     }
   },
-  /** Acknowledges truly, but forwards nothing. */
+  /** Acknowledges correctly, but forwards nothing. */
   NO_FORWARD(BehaviorKind.OMISSIONS) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
@@ -115,7 +113,7 @@ public enum ReceiverLie {
       return (original, out) -> out.accept(Rewrites.frame(original, Rewrites::corrupted));
     }
   },
-  /** Forwards entries that nobody committed. */
+  /** Forwards entries that were never committed. */
   FORGED_FORWARD(BehaviorKind.FORGERIES) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
@@ -130,7 +128,10 @@ public enum ReceiverLie {
       return new FalseWitness(Rewrites::altered);
     }
   },
-  /** Asks its peers for everything, again and again; answers nobody, or two would never end. */
+  /**
+   * Keeps fetching the whole log from its peers. It answers no fetches, because two such replicas
+   * would otherwise loop forever.
+   */
   FETCH_FLOOD(BehaviorKind.OMISSIONS) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
@@ -146,7 +147,7 @@ public enum ReceiverLie {
       };
     }
   },
-  /** Speaks of a configuration that does not exist. */
+  /** Uses an epoch that does not exist. */
   WRONG_EPOCH(BehaviorKind.OMISSIONS) {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
@@ -155,7 +156,7 @@ public enum ReceiverLie {
     }
   };
 
-  /** Tells the truth, but does not answer requests. */
+  /** Behaves correctly, except that it ignores fetches. */
   private static class IgnoresFetches implements ByzantineBehavior {
     @Override
     public void send(Envelope original, Consumer<Envelope> out) {
@@ -177,12 +178,11 @@ public enum ReceiverLie {
     this.kind = kind;
   }
 
-  /** What this lie is about. */
   public BehaviorKind kind() {
     return kind;
   }
 
-  /** Turns a correct receiver into a liar. */
+  /** Wraps a correct receiver so that it has this behavior. */
   public ReceiverProtocol wrap(ReceiverProtocol original, int phi, Random random) {
     return new ByzantineReceiver(original, behavior(random, phi));
   }

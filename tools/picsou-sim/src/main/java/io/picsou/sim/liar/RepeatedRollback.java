@@ -6,8 +6,8 @@ import io.picsou.core.protocol.Message;
 import java.util.function.Consumer;
 
 /**
- * Claims to have nothing, and acknowledges what it is sent to help it. Once it has claimed to have
- * everything it claims to have nothing again.
+ * Pretends to have rolled back to the start, and acknowledges the backfill. Once it has caught up,
+ * it rolls back again.
  */
 final class RepeatedRollback implements ByzantineBehavior {
   private static final long[] NO_BITS = {};

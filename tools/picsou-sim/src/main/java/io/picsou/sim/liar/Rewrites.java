@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Changed copies of messages. */
+/** Creates modified copies of messages and frames. */
 final class Rewrites {
   private Rewrites() {}
 
@@ -68,7 +68,7 @@ final class Rewrites {
         : original;
   }
 
-  /** The same message, said to be of another configuration. */
+  /** The same message with another epoch. */
   static Envelope epoch(Envelope original, long by) {
     Epochs epochs = original.epochs();
     return new Envelope(
@@ -83,7 +83,7 @@ final class Rewrites {
     return Frame.trusted(frame.first(), frame.count(), ByteBuffer.wrap(bytes));
   }
 
-  /** Well-formed entries that nobody committed, differing with the salt. */
+  /** Returns well-formed entries that were never committed. Their payload depends on the salt. */
   static Frame forged(Frame frame, int salt) {
     List<Entry> entries = new ArrayList<>();
     for (Entry entry : frame.entries()) {
@@ -93,7 +93,10 @@ final class Rewrites {
     return Frame.of(entries);
   }
 
-  /** Every third entry with another payload of the same size; the same wherever it is made. */
+  /**
+   * Changes the payload of every third entry, but not its size. The result is deterministic, so
+   * replicas can collude.
+   */
   static Frame altered(Frame frame) {
     List<Entry> entries = new ArrayList<>();
     for (Entry entry : frame.entries()) {
@@ -114,7 +117,7 @@ final class Rewrites {
         : original;
   }
 
-  /** True entries under wrong sequences. */
+  /** Returns the genuine entries with shifted sequence numbers. */
   static Frame moved(Frame frame, int by) {
     List<Entry> entries = new ArrayList<>();
     for (Entry entry : frame.entries()) {

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /** What a Byzantine sender does (docs/simulator.md). */
 public enum SenderLie {
-  /** Says nothing. */
+  /** Sends nothing. */
   SILENCE(BehaviorKind.OMISSIONS) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -30,7 +30,7 @@ public enum SenderLie {
       };
     }
   },
-  /** Says that far too much is QUACKed. */
+  /** Reports a false QUACK. */
   FALSE_WATERMARK(BehaviorKind.OMISSIONS) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -39,7 +39,7 @@ public enum SenderLie {
       return (original, out) -> out.accept(Rewrites.watermark(original, claim));
     }
   },
-  /** Says everything several times. */
+  /** Sends every message several times. */
   DUPLICATES(BehaviorKind.OMISSIONS) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -50,7 +50,7 @@ public enum SenderLie {
       };
     }
   },
-  /** Sends its share to every receiver, and asks for acknowledgments all the time. */
+  /** Copies its messages to other receivers, and floods them with probes. */
   FLOOD(BehaviorKind.OMISSIONS) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -72,7 +72,7 @@ public enum SenderLie {
       return (original, out) -> out.accept(Rewrites.frame(original, Rewrites::corrupted));
     }
   },
-  /** Speaks of a configuration that does not exist. */
+  /** Uses an epoch that does not exist. */
   WRONG_EPOCH(BehaviorKind.OMISSIONS) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -91,7 +91,10 @@ public enum SenderLie {
       };
     }
   },
-  /** Sends entries that nobody committed, and vouches for them between the true ones of others. */
+  /**
+   * Sends forged entries, and vouches for runs that mix them with the genuine entries of other
+   * senders.
+   */
   WRONG_PAYLOAD(BehaviorKind.FORGERIES) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -107,7 +110,7 @@ public enum SenderLie {
           out.accept(Rewrites.frame(original, frame -> Rewrites.moved(frame, by)));
     }
   },
-  /** Tells every receiver something else. */
+  /** Sends different entries to each receiver. */
   EQUIVOCATION(BehaviorKind.FORGERIES) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -117,7 +120,10 @@ public enum SenderLie {
       };
     }
   },
-  /** Its log has other entries, for which it also vouches; the same ones as those of its like. */
+  /**
+   * Sends and vouches for an altered log. All senders with this behavior collude on the same
+   * alteration.
+   */
   OTHER_LOG(BehaviorKind.FORGERIES) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -134,7 +140,7 @@ public enum SenderLie {
       };
     }
   },
-  /** Vouches for what nobody has, for other places, or not at all. */
+  /** Vouches with wrong digests, for wrong ranges, or not at all. */
   FALSE_VOUCHES(BehaviorKind.FORGERIES) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -153,7 +159,7 @@ public enum SenderLie {
       };
     }
   },
-  /** Says that it is of a release that does not vouch, and forges entries. */
+  /** Pretends to run a release that does not vouch, and forges entries. */
   OLD_RELEASE(BehaviorKind.FORGERIES) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -164,14 +170,14 @@ public enum SenderLie {
       };
     }
   },
-  /** Says that entries are gone which are not, and invents starts of snapshots. */
+  /** Reports available entries as unavailable, and invents snapshot starts. */
   FALSE_GAPS(BehaviorKind.GAPS) {
     @Override
     ByzantineBehavior behavior(Random random) {
       return new FalseGaps(1 + random.nextInt(3));
     }
   },
-  /** Never says that something is gone. */
+  /** Never reports unavailable entries. */
   NO_GAPS(BehaviorKind.GAPS) {
     @Override
     ByzantineBehavior behavior(Random random) {
@@ -189,12 +195,11 @@ public enum SenderLie {
     this.kind = kind;
   }
 
-  /** What this lie is about. */
   public BehaviorKind kind() {
     return kind;
   }
 
-  /** Turns a correct sender into a liar. */
+  /** Wraps a correct sender so that it has this behavior. */
   public SenderProtocol wrap(SenderProtocol original, Random random) {
     return new ByzantineSender(original, behavior(random));
   }

@@ -7,19 +7,19 @@ import io.picsou.sim.event.EventQueue;
 import java.util.Random;
 
 /**
- * Carries messages in virtual time. A message waits for its sender's network card, then for the
- * bandwidth between the two replicas, travels, and waits for the receiver's card and processor.
- * Everything without entries goes ahead of what waits, as in the real outbox. Queues of entries are
- * bounded, what does not fit is dropped.
+ * Carries messages in virtual time. A message waits for its sender's NIC and for the bandwidth
+ * between the two replicas, is delayed, and then waits for the receiver's NIC and CPU. Messages
+ * without entries overtake queued ones, as in the real outbox. Queues of entries are bounded, and
+ * drop messages when they are full.
  */
 public final class Network {
-  /** Where messages go. */
+  /** Receives the messages that arrive. */
   @FunctionalInterface
   public interface Destination {
     /**
-     * A message has arrived and was paid for.
+     * Called when a message has arrived and its CPU time has passed.
      *
-     * @param from who really sent it
+     * @param from the real origin of the message
      */
     void arrived(Peer from, Peer to, Envelope in);
   }
@@ -61,7 +61,7 @@ public final class Network {
     }
   }
 
-  /** Sends what a replica's protocol wants sent; the envelope names its destination. */
+  /** Sends a message to the replica that its envelope names. */
   public void send(Peer from, Envelope out) {
     int size = WireSize.of(out.message());
     boolean ahead = !WireSize.carriesEntries(out.message());
@@ -90,11 +90,12 @@ public final class Network {
   }
 
   /**
-   * Carries a batch of a caller that keeps its own queues: nothing of it is lost, repeated or cut.
+   * Carries a batch for a caller that has its own queues. The batch is never lost, duplicated or
+   * blocked.
    *
-   * @param ahead whether it goes ahead of what waits
-   * @param workNanos how long the receiver's processor is busy with it
-   * @param arrival runs when it has arrived and was paid for
+   * @param ahead whether it overtakes queued messages
+   * @param workNanos the receiver's CPU time for it
+   * @param arrival runs when it has arrived and that time has passed
    */
   public void carry(
       Peer from, Peer to, int bytes, boolean ahead, long workNanos, Runnable arrival) {
@@ -103,22 +104,24 @@ public final class Network {
     travel(from, to, bytes, departureNanos(from, to, bytes, ahead), workNanos, arrival);
   }
 
-  /** Cuts or heals the way from one replica to another; cuts add up. */
+  /**
+   * Blocks or unblocks one direction between two replicas. Blocks are counted, so partitions may
+   * overlap.
+   */
   public void block(Peer from, Peer to, boolean blocked) {
     pipe(from, to).block(blocked ? 1 : -1);
   }
 
-  /** From now on nothing is lost or repeated by chance, and every cut is healed. */
+  /** Ends random loss and duplication. Each partition ends at its own time. */
   public void heal() {
     options = options.with(NetworkOptions.Chances.FAIR);
   }
 
-  /** Makes a replica's processor this many times slower than it should be. */
+  /** Slows down a replica's CPU by a factor. */
   public void slow(Peer replica, int factor) {
     ports[index(replica)].slowness(factor);
   }
 
-  /** What happened so far. */
   public NetworkCounters counters() {
     return new NetworkCounters(messages, bytes, lost, repeated, dropped, cut);
   }
@@ -141,7 +144,7 @@ public final class Network {
       return ready;
     }
     long pair = NetworkOptions.transferNanos(size, rates.pairBits());
-    // The card and the pair work at the same time; the slower of them decides.
+    // The NIC and the path transmit concurrently, so the slower one determines the time.
     return Math.max(ready, pipe(from, to).leaves(ready - Math.min(nic, pair), pair, ahead));
   }
 

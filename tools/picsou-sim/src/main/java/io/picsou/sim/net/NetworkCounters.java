@@ -1,14 +1,14 @@
 package io.picsou.sim.net;
 
 /**
- * What happened to messages so far.
+ * The totals of a simulated network.
  *
- * @param messages how many were sent
+ * @param messages messages sent
  * @param bytes their size
- * @param lost vanished by chance
- * @param repeated arrived twice
- * @param dropped found their queue full
- * @param cut met a partition
+ * @param lost messages that were lost randomly
+ * @param repeated messages that arrived twice
+ * @param dropped messages that were dropped at a full queue
+ * @param cut messages that a partition blocked
  */
 public record NetworkCounters(
     long messages, long bytes, long lost, long repeated, long dropped, long cut) {}

@@ -6,7 +6,7 @@ package io.picsou.sim.net;
  * @param rates how fast bytes move
  * @param delays how long they take on top of that
  * @param chances what happens to messages at random
- * @param cpu what a message costs the replica that takes it in
+ * @param cpu the CPU cost of receiving a message
  */
 public record NetworkOptions(Rates rates, Delays delays, Chances chances, Cpu cpu) {
   /** A rate without limit. */
@@ -35,7 +35,7 @@ public record NetworkOptions(Rates rates, Delays delays, Chances chances, Cpu cp
   public record Delays(long localNanos, long crossNanos, long jitterNanos, boolean reorders) {}
 
   /**
-   * Bad luck, as probabilities for each message.
+   * The probabilities of random faults, per message.
    *
    * @param loss that it vanishes
    * @param repeat that it arrives twice
@@ -45,9 +45,9 @@ public record NetworkOptions(Rates rates, Delays delays, Chances chances, Cpu cp
     public static final Chances FAIR = new Chances(0, 0);
   }
 
-  /** Processing. */
+  /** The CPU cost of receiving a message. */
   public record Cpu(long nanosPerMessage, double nanosPerByte) {
-    /** How long a message of this size keeps a processor busy. */
+    /** How long a message of this size keeps a CPU busy. */
     long workNanos(int bytes) {
       return nanosPerMessage + (long) (nanosPerByte * bytes);
     }

@@ -2,7 +2,7 @@ package io.picsou.sim.net;
 
 import java.util.ArrayDeque;
 
-/** The way from one replica to another: what waits for it, and when it is free again. */
+/** One direction between two replicas, with its queue and its bandwidth. */
 final class Pipe {
   private record Waiting(long leavesAtNanos, int bytes) {}
 
@@ -40,7 +40,7 @@ final class Pipe {
     }
   }
 
-  /** The first moment from then on at which a message may arrive without overtaking another. */
+  /** Delays an arrival if necessary, so that it does not overtake an earlier message. */
   long inOrder(long arrivalNanos) {
     lastArrivalNanos = Math.max(arrivalNanos, lastArrivalNanos);
     return lastArrivalNanos;

@@ -1,6 +1,6 @@
 package io.picsou.sim.net;
 
-/** One replica's network card and processor. */
+/** One replica's NIC and CPU. */
 final class Port {
   private long outFreeNanos;
   private long inFreeNanos;
@@ -9,7 +9,7 @@ final class Port {
   private long bytesOut;
   private long bytesIn;
 
-  /** When bytes have gone out, given that they may go ahead of what waits. */
+  /** Reserves the NIC for outgoing bytes, and returns when they have left. */
   long out(int bytes, long transferNanos, boolean ahead, long nowNanos) {
     bytesOut += bytes;
     long start = ahead ? nowNanos : Math.max(nowNanos, outFreeNanos);
@@ -17,7 +17,9 @@ final class Port {
     return start + transferNanos;
   }
 
-  /** When bytes that arrive now have come in and were processed. */
+  /**
+   * Reserves the NIC and the CPU for bytes that arrive now, and returns when they are processed.
+   */
   long in(int bytes, long transferNanos, long workNanos, long nowNanos) {
     bytesIn += bytes;
     inFreeNanos = Math.max(nowNanos, inFreeNanos) + transferNanos;

@@ -8,7 +8,7 @@ public final class WireSize {
   /** Envelope, epochs and framing. */
   static final int OVERHEAD = 40;
 
-  /** What vouches for one run of entries. */
+  /** The size of the digest of one run, with its range. */
   private static final int DIGEST = 34;
 
   private WireSize() {}
@@ -36,7 +36,7 @@ public final class WireSize {
   }
 
   /**
-   * What it takes to tell which senders were heard: words of varying length, as on the real wire.
+   * Returns the size of the bitmap of active senders. Its words are varints, as on the real wire.
    */
   public static int ofHeard(long[] senders) {
     int bytes = 0;
@@ -46,7 +46,9 @@ public final class WireSize {
     return bytes;
   }
 
-  /** Whether a message carries entries; others go ahead of those in every queue. */
+  /**
+   * Returns whether a message carries entries. All other messages overtake those in every queue.
+   */
   static boolean carriesEntries(Message message) {
     return message instanceof Message.Data || message instanceof Message.Forward;
   }

@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The log that the sending cluster commits, made up beforehand from a seed and encoded once; frames
- * are views of it.
+ * The log that the sending cluster commits. It is generated from a seed and encoded once in
+ * advance, and frames are views of it.
  */
 public final class CommittedLog {
-  /** How many entries are signed at a time: a signature takes as long as a thousand events. */
+  /**
+   * How many entries are signed together. One signature takes as long as a thousand simulated
+   * events.
+   */
   private static final int BLOCK = 256;
 
   private static final List<Header> START = List.of(new Header(Entry.START, null));
@@ -29,7 +32,7 @@ public final class CommittedLog {
    * @param entries how many entries will ever be committed
    * @param minBytes the shortest payload
    * @param maxBytes the longest payload
-   * @param snapshotInterval behind every so many entries a snapshot starts; 0 for never
+   * @param snapshotInterval the number of entries between snapshot starts, or 0 for no snapshots
    * @param prover gives the entries commit proofs, or null
    */
   public CommittedLog(
@@ -114,7 +117,10 @@ public final class CommittedLog {
     return frame.last() <= committed && willContain(frame);
   }
 
-  /** Whether that will be so at the end. A liar may guess a short entry before it is committed. */
+  /**
+   * Like {@link #contains}, but includes entries that are committed later. A Byzantine replica may
+   * guess a short entry in advance.
+   */
   public boolean willContain(Frame frame) {
     return frame.first() >= 1
         && frame.last() <= end()

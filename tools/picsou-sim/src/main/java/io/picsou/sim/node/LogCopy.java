@@ -13,7 +13,7 @@ public final class LogCopy {
     this.log = log;
   }
 
-  /** Loses entries; both ends included. */
+  /** Removes an inclusive range of entries. */
   public void lose(long first, long last) {
     if (first <= last) {
       lost.set((int) first, (int) last + 1);
@@ -35,7 +35,10 @@ public final class LogCopy {
     return LongStream.rangeClosed(first, last).filter(k -> has(k) && log.isStart(k)).toArray();
   }
 
-  /** Entries from one that it has on, without a gap; a start only begins a run. */
+  /**
+   * Returns consecutive entries, starting with one that this copy has. The frame ends before a gap
+   * or a snapshot start.
+   */
   Frame run(long from, long most) {
     long to = from;
     while (to < most && has(to + 1) && !log.isStart(to + 1)) {

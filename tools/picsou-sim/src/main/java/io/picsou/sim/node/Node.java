@@ -11,12 +11,12 @@ import io.picsou.core.protocol.Side;
 import java.util.Random;
 
 /**
- * A replica's process as the real driver would run it: hands events to the protocol with its own
- * clock's time, sends what the protocol wants sent, and wakes it at its deadline. It may crash,
- * come back, and stop for a while.
+ * Simulates a replica's process, and drives its protocol as the real driver does. It passes in
+ * events with the time of its own clock, sends the outgoing messages, and ticks at the deadline.
+ * The process can crash, restart and pause.
  */
 public abstract class Node<P extends Protocol> {
-  /** How exactly timers go off. */
+  /** The resolution of timers. */
   private static final long GRANULARITY_NANOS = 1_000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -46,7 +46,10 @@ public abstract class Node<P extends Protocol> {
     return peer;
   }
 
-  /** Whether it neither lies nor stays away for good; it may crash and come back, and pause. */
+  /**
+   * Returns whether it is neither Byzantine nor permanently failed. A correct replica may still
+   * restart and pause.
+   */
   public final boolean correct() {
     return correct;
   }
@@ -72,7 +75,7 @@ public abstract class Node<P extends Protocol> {
     return protocol;
   }
 
-  /** Starts the process, for the first time or again; not one that is dead or no member. */
+  /** Starts or restarts the process, unless it is running, permanently dead or not a member. */
   public final void start() {
     if (up() || dead || !member()) {
       return;
@@ -102,15 +105,15 @@ public abstract class Node<P extends Protocol> {
     }
   }
 
-  /** Kills the process for good: nothing starts it again. */
+  /** Kills the process permanently. */
   public final void die() {
     crash(true);
     dead = true;
   }
 
   /**
-   * Tells the process of another configuration, unless it was told of a later one. One that becomes
-   * a member starts; one that is none any more ends and keeps what is durable.
+   * Applies a configuration, unless the node already has a later one. A replica that joins its
+   * cluster starts. One that leaves it stops, and keeps its durable state.
    */
   public final void reconfigure(Link next) {
     if (Epochs.of(link).isNewerThan(Epochs.of(next)) || link.equals(next)) {
@@ -128,7 +131,7 @@ public abstract class Node<P extends Protocol> {
     }
   }
 
-  /** Takes in a message, if it is up. */
+  /** Handles a message, or drops it if the process is down. */
   public final void receive(Envelope in) {
     if (!up()) {
       return;
@@ -160,26 +163,29 @@ public abstract class Node<P extends Protocol> {
     }
   }
 
-  /** A new instance of the protocol, made of what is durable. */
+  /** Creates a protocol instance from the durable state. */
   abstract P create();
 
-  /** Does what a driver does besides carrying messages. */
+  /** Moves entries between the application and the protocol. */
   abstract void runApplication();
 
-  /** The process is gone. */
+  /** Discards the state that does not survive a crash. */
   abstract void onCrash(boolean losesUnsynced);
 
   final long localNanos() {
     return clock.local(context.nowNanos());
   }
 
-  /** Plans something that only this life of the process does, and not while it is paused. */
+  /** Schedules an action. A crash cancels it, and a pause delays it. */
   final void in(long nanos, Runnable action) {
     int scheduledIn = incarnation;
     context.events().in(nanos, () -> runInIncarnation(scheduledIn, action));
   }
 
-  /** To be called when the protocol was given anything. */
+  /**
+   * Runs the application, sends the output and schedules the next tick. Call this after every input
+   * to the protocol.
+   */
   final void settle() {
     runApplication();
     for (Envelope out = protocol.poll(); out != null; out = protocol.poll()) {

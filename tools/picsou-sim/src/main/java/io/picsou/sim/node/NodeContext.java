@@ -5,17 +5,17 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.sim.event.EventQueue;
 
 /**
- * What the replicas of one history share.
+ * The state that the nodes of one history share.
  *
- * @param events virtual time
- * @param log what the sending cluster commits
- * @param wire takes messages of a replica
- * @param observer watches
- * @param habits how fast disks and readers are
+ * @param events the virtual clock
+ * @param log the log that the sending cluster commits
+ * @param wire sends a replica's messages
+ * @param observer observes all nodes
+ * @param nodeOptions the timing of disks, log readers and clocks
  */
 public record NodeContext(
     EventQueue events, CommittedLog log, Wire wire, Observer observer, Options nodeOptions) {
-  /** Takes messages of a replica. */
+  /** Sends a replica's messages. */
   @FunctionalInterface
   public interface Wire {
     /** Sends a message to the peer that the envelope names. */
@@ -23,14 +23,14 @@ public record NodeContext(
   }
 
   /**
-   * What replicas do besides the protocol.
+   * The behavior of the process around the protocol.
    *
-   * @param readLagNanos the most that a sender learns of a commit late
-   * @param syncNanos the most that it takes to make what was delivered durable
-   * @param offsetNanos the pause between two commits of a sender's own offset
-   * @param unsynced how many entries may be delivered and not durable
+   * @param readLagNanos the maximum delay until a sender sees a commit
+   * @param syncNanos the maximum time to make delivered entries durable
+   * @param offsetNanos the interval between a sender's offset commits
+   * @param unsynced how many entries may be delivered but not durable
    * @param runLength how many entries a sender offers at a time
-   * @param driftPpm how much clocks may be too fast or too slow, in millionths
+   * @param driftPpm the maximum clock drift, in parts per million
    */
   public record Options(
       long readLagNanos,

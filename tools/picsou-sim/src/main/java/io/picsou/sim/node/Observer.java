@@ -4,18 +4,18 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Evidence;
 
-/** Watches what replicas do. Every method is called within the event that it is about. */
+/** Observes the replicas. Each method is called from within the event that it reports. */
 public interface Observer {
   /** A replica sends a message; the envelope names its destination. */
   default void sent(Node<?> from, Envelope out) {}
 
-  /** A replica that is up takes in a message; the envelope names its origin. */
+  /** A replica that is up receives a message; the envelope names its origin. */
   default void received(Node<?> at, Envelope in) {}
 
   /** A receiver delivers a run. */
   default void delivered(ReceiverNode at, Frame run) {}
 
-  /** A receiver gives up entries that it lacks; both ends included. */
+  /** A receiver skips an inclusive range of entries. */
   default void skipped(ReceiverNode at, long first, long last) {}
 
   /** A replica accuses another. */
@@ -24,7 +24,7 @@ public interface Observer {
   /** A replica comes up, for the first time or again. */
   default void started(Node<?> node) {}
 
-  /** A replica goes down; what it was not to lose is durable. */
+  /** A replica has stopped, and only its durable state remains. */
   default void stopped(Node<?> node) {}
 
   /** A replica is done with an event. */

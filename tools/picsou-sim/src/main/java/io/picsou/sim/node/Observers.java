@@ -6,11 +6,10 @@ import io.picsou.core.protocol.Evidence;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Several observers as one; they are told in the order in which they were added. */
+/** Forwards every event to several observers, in the order in which they were added. */
 public final class Observers implements Observer {
   private final List<Observer> observers = new ArrayList<>();
 
-  /** Adds one. */
   public void add(Observer observer) {
     observers.add(observer);
   }

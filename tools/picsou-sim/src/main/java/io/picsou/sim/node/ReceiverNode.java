@@ -5,9 +5,11 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverProtocol;
 
-/** A replica of the receiving cluster: applies what is delivered and makes it durable. */
+/**
+ * A simulated receiver. It applies delivered entries, and makes them durable after a random delay.
+ */
 public final class ReceiverNode extends Node<ReceiverProtocol> {
-  /** Makes the protocol. */
+  /** Creates the protocol instance at each start. */
   @FunctionalInterface
   public interface Factory {
     /**
@@ -20,7 +22,10 @@ public final class ReceiverNode extends Node<ReceiverProtocol> {
   private long applied;
   private long durable;
 
-  /** The last entry that was delivered, and the last of those that a crash leaves. */
+  /**
+   * The last delivered entry, and the last one that survives a crash. Skipped entries advance
+   * neither.
+   */
   private long last;
 
   private long stored;
@@ -43,15 +48,18 @@ public final class ReceiverNode extends Node<ReceiverProtocol> {
     return durable;
   }
 
-  /** The most that was ever durable; more than {@link #durable} once it has rolled back. */
+  /**
+   * Returns the highest position that was ever durable. It is above {@link #durable} after a
+   * rollback.
+   */
   public long mostDurable() {
     return Math.max(mostDurable, durable);
   }
 
   /**
-   * Kills the process and takes back a part of what is durable.
+   * Kills the process and discards part of its durable entries.
    *
-   * @param keptPercent the part that is left
+   * @param keptPercent the percentage that remains
    */
   public void rollBack(int keptPercent) {
     crash(true);

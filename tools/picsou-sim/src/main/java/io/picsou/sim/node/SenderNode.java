@@ -8,9 +8,12 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A replica of the sending cluster: reads the log and commits its offset up to the QUACK. */
+/**
+ * A simulated sender. It reads its copy of the log, and periodically commits the QUACK as its
+ * offset.
+ */
 public final class SenderNode extends Node<SenderProtocol> {
-  /** Makes the protocol. */
+  /** Creates the protocol instance at each start. */
   @FunctionalInterface
   public interface Factory {
     /**
@@ -39,7 +42,7 @@ public final class SenderNode extends Node<SenderProtocol> {
     this.copy = new LogCopy(context.log());
   }
 
-  /** The cluster has committed something: this replica learns of it a little later. */
+  /** Makes newly committed entries visible to this replica after a random delay. */
   public void committed() {
     long upTo = context.log().committed();
     long lag = random.nextLong(context.nodeOptions().readLagNanos() + 1);
@@ -51,40 +54,49 @@ public final class SenderNode extends Node<SenderProtocol> {
     return offset;
   }
 
-  /** What it took for QUACKed when it started last. */
+  /** Returns the position that it treated as QUACKed at its last start. */
   public long startedAfter() {
     return startedAfter;
   }
 
   /**
-   * Whether it ever started with what its copy has first, though nobody may have what is before.
+   * Returns whether it ever started past its offset, because its copy lacked the next entries. No
+   * receiver may have those.
    */
   public boolean startedAfterGap() {
     return startedAfterGap;
   }
 
-  /** What it has of the log. */
+  /** Returns its copy of the log. */
   public LogCopy copy() {
     return copy;
   }
 
-  /** Whether it can give an entry now. */
+  /** Returns whether it can supply an entry now. */
   public boolean canSupply(long sequence) {
     return up() && sequence <= visible && copy.has(sequence);
   }
 
-  /** Whether it has known a start for so long. It does not read its whole log only to find them. */
+  /**
+   * Returns whether it has known a snapshot start for the given time. A sender knows only the
+   * starts that it has read.
+   */
   public boolean knowsStart(long start, long forNanos) {
     Long since = starts.get(start);
     return since != null && canSupply(start) && context.nowNanos() - since >= forNanos;
   }
 
-  /** Old entries leave its copy, but none that it has not read. */
+  /**
+   * Deletes old entries from its copy, as topic retention does, but none that it has not read yet.
+   */
   public void expire(long upTo) {
     copy.lose(1, Math.min(upTo, up() ? protocol().offered() : offset));
   }
 
-  /** Where entries are gone up to another than a start, it cannot tell that there is a gap. */
+  /**
+   * If the first available entry is not a snapshot start, the sender cannot detect the gap, and
+   * starts directly before that entry.
+   */
   @Override
   SenderProtocol create() {
     readingHistory = false;
@@ -121,7 +133,10 @@ public final class SenderNode extends Node<SenderProtocol> {
     }
   }
 
-  /** At every event: the window may be full, or the sender may wait for receivers that lag. */
+  /**
+   * Offers as many entries as possible. It runs at every event, because any event may free the
+   * window or end a pause.
+   */
   private void feed() {
     SenderProtocol sender = protocol();
     boolean room = true;

@@ -1,6 +1,6 @@
 package io.picsou.sim.node;
 
-/** A replica's own clock: somewhere else, a little too fast or too slow, and sometimes jumping. */
+/** A replica's own clock, which has an arbitrary origin, drifts, and can jump. */
 final class SimClock {
   private static final long MILLION = 1_000_000;
 
@@ -10,7 +10,7 @@ final class SimClock {
 
   /**
    * @param startNanos virtual time at which the clock shows {@code offsetNanos}
-   * @param driftPpm how much too fast it is, in millionths
+   * @param driftPpm how much too fast it runs, in parts per million
    */
   SimClock(long startNanos, long offsetNanos, int driftPpm) {
     this.startNanos = startNanos;

@@ -6,7 +6,10 @@ import io.picsou.core.cluster.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Draws clusters: 1 to 19 replicas, equal or skewed stakes, crash and Byzantine presets. */
+/**
+ * Generates random clusters of 1 to 19 replicas, with equal or skewed stakes, and crash or
+ * Byzantine thresholds.
+ */
 final class ClusterGenerator {
   private final SeededRandom random;
 
@@ -16,16 +19,17 @@ final class ClusterGenerator {
 
   int size() {
     double kind = random.between(0, 99);
-    return kind < 15
-        ? random.between(1, 3)
-        : kind < 90 ? random.between(3, 7) : random.between(8, 19);
+    if (kind < 15) {
+      return random.between(1, 3);
+    }
+    return kind < 90 ? random.between(3, 7) : random.between(8, 19);
   }
 
   Cluster cluster(String id, int size) {
     return cluster(id, size, random.between(0, 9));
   }
 
-  /** What a cluster may become: other members, stakes and thresholds. */
+  /** Generates the next configuration of a cluster, with other members, stakes and thresholds. */
   Cluster successor(Cluster before, int minReplicas) {
     return cluster(
         before.id(), random.between(minReplicas, 7), before.epoch() + random.between(1, 2));

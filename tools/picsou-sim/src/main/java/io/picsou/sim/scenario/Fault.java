@@ -6,20 +6,20 @@ import io.picsou.sim.liar.ReceiverLie;
 import io.picsou.sim.liar.SenderLie;
 import java.util.List;
 
-/** Something that goes wrong in a history. Times are virtual nanoseconds since its start. */
+/** A fault that is injected into a history. Times are virtual nanoseconds since its start. */
 public sealed interface Fault {
   /** In {@link Crash#backAtNanos}: it stays down. */
   long NEVER = Long.MAX_VALUE;
 
-  /** Whom it happens to. */
+  /** Returns the affected replicas. */
   List<Peer> victims();
 
-  /** Whether it makes its victims count as failed for good, against u. */
+  /** Returns whether the victims are permanently faulty, and count against u. */
   default boolean permanent() {
     return false;
   }
 
-  /** Whether it makes its victims count as liars, against r. */
+  /** Returns whether the victims are Byzantine, and count against r. */
   default boolean lie() {
     return false;
   }
@@ -29,7 +29,7 @@ public sealed interface Fault {
     return getClass().getSimpleName();
   }
 
-  /** Something that happens to one replica. */
+  /** A fault that affects one replica. */
   sealed interface Single extends Fault {
     Peer peer();
 
@@ -60,20 +60,20 @@ public sealed interface Fault {
    */
   record Rollback(Peer peer, long atNanos, long backAtNanos, int keptPercent) implements Single {}
 
-  /** The process stands still for a while. */
+  /** The process pauses for a while. */
   record Pause(Peer peer, long atNanos, long forNanos) implements Single {}
 
   /** The process' clock jumps forward. */
   record ClockJump(Peer peer, long atNanos, long byNanos) implements Single {}
 
-  /** The process' processor becomes slower by a factor until the liveness phase. */
+  /** The process's CPU is slower by a factor until the liveness phase. */
   record SlowNode(Peer peer, long atNanos, int factor) implements Single {}
 
   /**
-   * The process runs with a configuration that the others do not have, and is told of no change.
+   * The process runs with a configuration that the others do not have, and never learns of changes.
    *
-   * @param epochOff how far its epoch of the receiving cluster is off; 0 for what is right until
-   *     the clusters change
+   * @param epochOff the error in its epoch of the receiving cluster; with 0, it is correct until
+   *     the first reconfiguration
    */
   record StaleConfig(Peer peer, long epochOff) implements Single {
     @Override
@@ -83,11 +83,11 @@ public sealed interface Fault {
   }
 
   /**
-   * The clusters change, members, stakes and thresholds; every replica is told at a time of its
-   * own. No fault of anybody's, but what a history has to survive.
+   * The members, stakes and thresholds of the clusters change, and each replica learns of it at a
+   * different time. No replica counts as faulty for it.
    *
-   * @param next has higher epochs of both clusters than what is configured before
-   * @param spreadNanos how much later than {@code atNanos} the last replica is told
+   * @param next a configuration with higher epochs for both clusters
+   * @param spreadNanos the maximum delay after {@code atNanos} until a replica learns of it
    */
   record Reconfiguration(long atNanos, long spreadNanos, Link next) implements Fault {
     @Override
@@ -103,10 +103,10 @@ public sealed interface Fault {
    */
   record Gap(Peer peer, long first, long last) implements Single {}
 
-  /** Old entries leave a sender's copy of the log, up to one of them. */
+  /** Old entries up to a sequence number are deleted from a sender's copy of the log. */
   record Expiry(Peer peer, long atNanos, long upTo) implements Single {}
 
-  /** A receiver lies. */
+  /** A receiver is Byzantine. */
   record LyingReceiver(Peer peer, ReceiverLie lieOf) implements Single {
     @Override
     public boolean permanent() {
@@ -124,7 +124,7 @@ public sealed interface Fault {
     }
   }
 
-  /** A sender lies. */
+  /** A sender is Byzantine. */
   record LyingSender(Peer peer, SenderLie lieOf) implements Single {
     @Override
     public boolean permanent() {

@@ -5,13 +5,13 @@ import io.picsou.core.cluster.Thresholds;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** How much stake of one side may still fail, or lie, in each of its configurations. */
+/** Tracks how much more stake of one cluster may be faulty, in each of its configurations. */
 final class FaultBudget {
   private final List<Cluster> configurations;
   private final long[] left;
 
   /**
-   * @param threshold which of both
+   * @param threshold selects u or r
    */
   FaultBudget(List<Cluster> configurations, ToLongFunction<Thresholds> threshold) {
     this.configurations = configurations;
@@ -38,7 +38,7 @@ final class FaultBudget {
     }
   }
 
-  /** Whether no more has failed than may fail. */
+  /** Returns whether the failed replicas are within the threshold in every configuration. */
   boolean isWithinLimits() {
     for (long rest : left) {
       if (rest < 0) {

@@ -13,7 +13,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Draws what goes wrong: permanent faults up to u, lies up to r, anything that passes freely. */
+/**
+ * Generates random faults: permanent ones up to a stake of u, Byzantine ones up to a stake of r,
+ * and any number of transient ones.
+ */
 final class FaultGenerator {
   private final SeededRandom random;
   private final long healAtNanos;
@@ -33,7 +36,7 @@ final class FaultGenerator {
     return faults;
   }
 
-  /** Receivers that lie in their acknowledgments, as many as r allows. */
+  /** Adds as many receivers with false acknowledgments as r allows. */
   void byzantineAcks(Cluster receivers) {
     long left = receivers.thresholds().r();
     for (int replica : random.shuffled(receivers.size())) {
@@ -45,10 +48,10 @@ final class FaultGenerator {
   }
 
   /**
-   * Replicas that are gone for good or lie, as many as u and r of every configuration allow, or
-   * somewhat fewer.
+   * Adds permanently failed and Byzantine replicas, up to about as many as u and r allow in every
+   * configuration.
    *
-   * @param configurations of the cluster on that side, one after the other
+   * @param configurations the cluster's configurations, in order
    */
   void permanent(Side side, List<Cluster> configurations, boolean fromTheStart) {
     FaultBudget failing = new FaultBudget(configurations, Thresholds::u);
@@ -69,7 +72,7 @@ final class FaultGenerator {
     }
   }
 
-  /** Crashes of replicas that come back, one by one or all at once. */
+  /** Adds crashes with restarts, either separately or all at once. */
   void restarts(Side side, Cluster cluster) {
     long together = time();
     boolean atOnce = random.chance(0.3);
@@ -83,7 +86,7 @@ final class FaultGenerator {
     }
   }
 
-  /** Some of the receivers that lie do so by taking back what they have acknowledged. */
+  /** Changes the behavior of some Byzantine receivers to repeated rollbacks. */
   List<Fault> withRepeatedRollbacks(List<Fault> generated) {
     return generated.stream()
         .map(
@@ -94,7 +97,7 @@ final class FaultGenerator {
         .toList();
   }
 
-  /** Most of those who lie, but not in acknowledgments, forge entries. */
+  /** Changes most Byzantine omissions into forgeries. */
   List<Fault> forging(List<Fault> generated) {
     return generated.stream().map(fault -> random.chance(0.8) ? forging(fault) : fault).toList();
   }
@@ -118,7 +121,7 @@ final class FaultGenerator {
     return Arrays.stream(SenderLie.values()).filter(lie -> kinds.contains(lie.kind())).toList();
   }
 
-  /** Receivers, one, several or all of them, come back with less than they have acknowledged. */
+  /** Adds rollbacks of one, several or all receivers. */
   void rollbacks(Cluster receivers) {
     int victims = random.oneOf(1, random.between(1, receivers.size()), receivers.size());
     boolean atOnce = random.chance(0.5);
@@ -133,7 +136,7 @@ final class FaultGenerator {
     }
   }
 
-  /** Pauses, clocks that jump, slow processors. */
+  /** Adds pauses, clock jumps and slow CPUs. */
   void slowdowns(Side side, Cluster cluster) {
     for (int i = random.between(0, cluster.size()); i > 0; i--) {
       Peer peer = any(side, cluster);
@@ -146,7 +149,7 @@ final class FaultGenerator {
     }
   }
 
-  /** Replicas, alone or together, that are cut off for a while. */
+  /** Adds temporary network partitions. */
   void partitions(Cluster senders, Cluster receivers) {
     for (int i = random.between(0, 4); i > 0; i--) {
       List<Peer> island = new ArrayList<>();
@@ -165,10 +168,10 @@ final class FaultGenerator {
   }
 
   /**
-   * Changes of both clusters, one after the other; replicas learn of them one by one.
+   * Adds successive reconfigurations of both clusters.
    *
-   * @param minReplicas how many replicas a cluster keeps at least
-   * @return all configurations, the first included
+   * @param minReplicas the minimum size of a cluster
+   * @return all configurations, including the first
    */
   List<Link> reconfigurations(Link link, int minReplicas) {
     List<Link> links = new ArrayList<>(List.of(link));
@@ -211,7 +214,8 @@ final class FaultGenerator {
     return Stream.of(BehaviorKind.values())
         .filter(
             kind ->
-                kind != BehaviorKind.ROLLBACKS && kind != BehaviorKind.GAPS) // drawn by themselves
+                // Rollbacks and false gaps are generated separately.
+                kind != BehaviorKind.ROLLBACKS && kind != BehaviorKind.GAPS)
         .filter(kind -> proofs || kind != BehaviorKind.FORGERIES)
         .toList();
   }

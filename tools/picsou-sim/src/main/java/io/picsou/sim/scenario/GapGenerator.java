@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Draws what senders lack: gaps in front of the starts of snapshots, which differ from sender to
- * sender, and old entries that are gone. And receivers that come too late for them.
+ * Generates gaps before snapshot starts, which differ between senders, and deletions of old
+ * entries. It also makes some receivers start too late to get those entries.
  */
 final class GapGenerator {
   private final SeededRandom random;
@@ -47,7 +47,7 @@ final class GapGenerator {
     return faults;
   }
 
-  /** Some of the senders that lie do so about what is gone. */
+  /** Changes the behavior of some Byzantine senders to false reports about gaps. */
   List<Fault> withFalseGapReports(List<Fault> generated) {
     return generated.stream()
         .map(
@@ -66,7 +66,7 @@ final class GapGenerator {
     }
   }
 
-  /** Where some snapshot starts. */
+  /** Returns a random snapshot start. */
   private long start() {
     return 1 + (long) random.between(1, snapshots()) * workload.snapshotInterval();
   }

@@ -5,21 +5,22 @@ import io.picsou.core.protocol.LinkOptions;
 import java.util.List;
 
 /**
- * How slow a network may be while counts stay exact. Entries that wait in one queue for long look
- * like losses to whoever sees later ones by another way, so a queue must not grow beyond a part of
- * the shortest reordering window.
+ * Computes the bandwidth that a history needs if its copies are counted exactly. Entries that wait
+ * in one queue for long look lost to a receiver that gets later ones by another path, so each queue
+ * must stay well below the minimum reordering window.
  */
 final class MinimumBandwidth {
   /**
-   * Which part of the shortest reordering window each queue may take. There are four on the way to
-   * the last receiver, two out and two in; lags take a quarter, and jitter one on either way.
+   * Each queue may take the minimum reordering window divided by this number. There are four queues
+   * on the way to the last receiver, two outgoing and two incoming. Read lag takes another quarter
+   * of the window, and jitter a quarter on each hop.
    */
   static final int WINDOW_DIVISOR = 16;
 
-  /** Acknowledgments alone need about so much. */
+  /** The approximate bandwidth that acknowledgments alone need. */
   static final long MIN_BITS = 100_000_000;
 
-  /** What messages and acknowledgments add to an entry that travels alone, besides the φ-list. */
+  /** The overhead of an entry that is sent alone, excluding the φ-list. */
   private static final int ENVELOPE_BYTES = 64;
 
   private MinimumBandwidth() {}
@@ -37,7 +38,9 @@ final class MinimumBandwidth {
     return Math.max(MIN_BITS, (long) (bits * WINDOW_DIVISOR * 1e9 / window));
   }
 
-  /** The most entries that are committed within so much time. */
+  /**
+   * Returns the maximum number of entries that are committed within any period of the given length.
+   */
   private static long maxEntriesWithin(List<Workload.Burst> bursts, long nanos) {
     long most = 0;
     for (Workload.Burst first : bursts) {

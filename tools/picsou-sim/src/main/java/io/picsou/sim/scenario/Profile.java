@@ -1,27 +1,39 @@
 package io.picsou.sim.scenario;
 
-/** What kind of trouble a history is about; what can be promised exactly depends on it. */
+/**
+ * The kinds of faults in a history. The profile also determines which bounds the checkers can
+ * enforce exactly.
+ */
 public enum Profile {
   /** Nothing fails; messages take varying times and overtake each other. Costs are exact. */
   CALM,
-  /** Up to r receivers lie in their acknowledgments and nothing else fails: no resends. */
+  /**
+   * Receivers with a stake of up to r send false acknowledgments, and nothing else fails. Nothing
+   * may be resent.
+   */
   ACK_LIARS,
-  /** Up to u on either side are gone or lie from the start, the network is fair: few resends. */
+  /**
+   * Up to a stake of u on each side is dead or Byzantine from the start, and the network is fair.
+   * Resends are bounded.
+   */
   DEAD,
-  /** The network loses, repeats, splits; every replica is correct and stays up. */
+  /**
+   * The network loses and duplicates messages, and has partitions. Every replica is correct and
+   * stays up.
+   */
   NETWORK,
-  /** Replicas crash, all of them if need be, and come back, with a fair network. */
+  /** Any replicas crash and restart, and the network is fair. */
   RESTARTS,
   /**
-   * The clusters change while entries flow, replicas crash and come back around it, some may be
-   * gone for good or lie, and the network may lose.
+   * The clusters are reconfigured while entries flow, and replicas restart. Some may be dead or
+   * Byzantine, and the network may lose messages.
    */
   EPOCHS,
   /**
-   * Snapshots start in the log, senders lack entries before them, and receivers come late; replicas
-   * may crash, be gone for good or lie.
+   * The log contains snapshots, senders lack entries before them, and receivers start late.
+   * Replicas may restart, or be dead or Byzantine.
    */
   GAPS,
-  /** Everything at once, often changes of the clusters, too. */
+  /** All faults except gaps at once, often with reconfigurations. */
   STORM
 }

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Everything that decides a history. Two runs of equal scenarios are the same, event by event.
+ * All inputs of a history. Equal scenarios produce identical events.
  *
- * @param seed where what is random while it runs comes from
- * @param faults what goes wrong before {@code healAtNanos}
- * @param healAtNanos when the safety phase ends: from then on the network is fair and every replica
- *     that may come back is back
+ * @param seed seeds the random choices during the run
+ * @param faults the faults, which begin before {@code healAtNanos}
+ * @param healAtNanos the end of the safety phase. From then on the network is fair, and all
+ *     transient faults are over.
  */
 public record Scenario(
     long seed,
@@ -59,12 +59,15 @@ public record Scenario(
     return side == Side.SENDING ? link.sending() : link.receiving();
   }
 
-  /** Whether a replica neither lies nor fails for good. */
+  /** Returns whether a replica is neither Byzantine nor permanently failed. */
   public boolean correct(Peer peer) {
     return faults.stream().noneMatch(f -> f.permanent() && f.victims().contains(peer));
   }
 
-  /** Whether in every configuration either side's permanent faults are within u, its lies in r. */
+  /**
+   * Returns whether permanent faults stay within u, and Byzantine faults within r, in every
+   * configuration of both clusters.
+   */
   public boolean withinThresholds() {
     return Stream.of(Side.values()).allMatch(this::withinThresholds);
   }
@@ -99,7 +102,7 @@ public record Scenario(
     return new Scenario(seed, profile, setup, other, faults, healAtNanos);
   }
 
-  /** Every option, one a line. */
+  /** Describes all options, one per line. */
   public String describe() {
     return "seed "
         + seed

@@ -18,39 +18,41 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Draws a whole scenario from one seed. */
+/** Generates a whole scenario from one seed. */
 public final class ScenarioGenerator {
-  /** Counts the changes after which a seed stands for another history. */
+  /** Increase this whenever a change makes a seed generate a different history. */
   public static final int VERSION = 9;
 
-  /** How many histories are Picsou's, at least, if it is to be drawn from at all. */
+  /** The minimum share of histories that run Picsou, if it is among the strategies. */
   private static final double PICSOU_SHARE = 0.5;
 
-  /** How many have commit proofs: one costs as much as ten without. */
+  /** The share of histories with commit proofs. One of them costs as much as ten without. */
   private static final double PROOFS_SHARE = 0.1;
 
-  /** In how many of those whose clusters change some replicas are dead or lie. */
+  /**
+   * The share of histories with reconfigurations or gaps that also have dead or Byzantine replicas.
+   */
   private static final double FAILING_SHARE = 0.5;
 
-  /** In how many storms the clusters change. */
+  /** The share of Picsou's storms that have reconfigurations. */
   private static final double CHANGING_SHARE = 0.3;
 
-  /** In how many of those with crashes some receivers lose what they have acknowledged. */
+  /** The share of histories with crashes that also have rollbacks. */
   private static final double ROLLBACK_SHARE = 0.5;
 
-  /** What tells the seeds of rollbacks from those of histories. */
+  /** The seed offset of the separate random source for rollbacks. */
   private static final long ROLLBACK_SEEDS = 2_000_000_000;
 
-  /** How many of Picsou's histories are about gaps. */
+  /** The share of Picsou's histories that have gaps. */
   private static final double GAPS_SHARE = 0.1;
 
-  /** What tells the seeds of gaps from those of histories. */
+  /** The seed offset of the separate random source for gaps. */
   private static final long GAP_SEEDS = 3_000_000_000L;
 
-  /** What tells the seeds of forgeries from those of histories. */
+  /** The seed offset of the separate random source for forgeries. */
   private static final long FORGERY_SEEDS = 4_000_000_000L;
 
-  /** From so many replicas on a cluster of equal stakes tolerates a liar. */
+  /** The smallest cluster with equal stakes that tolerates a Byzantine replica. */
   private static final int MIN_BYZANTINE_CLUSTER = 4;
 
   private final long seed;
@@ -72,18 +74,17 @@ public final class ScenarioGenerator {
         picsou()
             && profiles.contains(Profile.GAPS)
             && (others.isEmpty() || gapRandom.chance(GAPS_SHARE));
-    // The rivals are opened anew instead of changing while they run, which is a restart.
+    // The baseline strategies cannot be reconfigured while they run, so they restart instead.
     boolean restarts = chosen == Profile.EPOCHS && !picsou();
-    this.profile = gaps ? Profile.GAPS : restarts ? Profile.RESTARTS : chosen;
+    if (gaps) {
+      this.profile = Profile.GAPS;
+    } else {
+      this.profile = restarts ? Profile.RESTARTS : chosen;
+    }
     this.proofs = random.chance(PROOFS_SHARE);
   }
 
-  /**
-   * Draws a scenario.
-   *
-   * @param strategies those to choose from
-   * @param profiles those to choose from
-   */
+  /** Generates a scenario with one of the given strategies and one of the given profiles. */
   public static Scenario generate(long seed, List<Strategy> strategies, List<Profile> profiles) {
     return new ScenarioGenerator(seed, strategies, profiles).scenario();
   }
@@ -110,6 +111,7 @@ public final class ScenarioGenerator {
     return new Scenario(seed, profile, setup, workload, faults, healAt);
   }
 
+  /** Returns whether the checkers count copies and resends exactly in this profile. */
   private boolean exact() {
     return profile == Profile.CALM || profile == Profile.ACK_LIARS || profile == Profile.DEAD;
   }
@@ -117,7 +119,11 @@ public final class ScenarioGenerator {
   private LinkOptions options(boolean large) {
     int phi = random.oneOf(0, 1, 7, 63, 64, 65, 256, 256, 1024, 4096);
     long window = large ? 1L << random.between(16, 20) : 1L << random.between(11, 17);
-    window = exact() ? 1 << 22 : proofs ? Math.max(window, 1 << 16) : window;
+    if (exact()) {
+      window = 1 << 22;
+    } else if (proofs) {
+      window = Math.max(window, 1 << 16);
+    }
     Duration minWindow = Duration.ofMillis(random.between(10, 40));
     return new LinkOptions(
         random.oneOf(1, 1, 2, 3, 4, 4, 8, 16),
@@ -132,15 +138,17 @@ public final class ScenarioGenerator {
         minWindow.multipliedBy(random.between(20, 60)));
   }
 
-  /** From memory only where no receiver ever forgets more than u allows. */
+  /** Acknowledging from memory is safe only without crashes, which may affect more stake than u. */
   private LinkOptions.Acks acks() {
     return crashes() || random.chance(0.8) ? LinkOptions.Acks.DURABLE : LinkOptions.Acks.MEMORY;
   }
 
   private Workload workload(LinkOptions options, long healAt, int replicas, boolean large) {
     boolean lossless = profile == Profile.CALM || profile == Profile.ACK_LIARS;
-    int most = options.phi() < 8 && !lossless ? 200 : replicas > 16 ? 500 : 1_200;
-    most = proofs ? 200 : most;
+    int most = replicas > 16 ? 500 : 1_200;
+    if (proofs || (options.phi() < 8 && !lossless)) {
+      most = 200;
+    }
     int entries = large ? random.between(10, 60) : random.between(40, most);
     int bursts = random.chance(0.3) ? 100 : random.between(1, 8);
     List<Workload.Burst> list = new ArrayList<>();
@@ -219,7 +227,9 @@ public final class ScenarioGenerator {
     return withRollbacks(generator.faults(), link, healAt);
   }
 
-  /** Drawn last and from dice of their own, so that all else is as it would be without them. */
+  /**
+   * Rollbacks use a separate random source, so that they do not change the rest of the scenario.
+   */
   private List<Fault> withRollbacks(List<Fault> others, Link link, long healAt) {
     SeededRandom own = new SeededRandom(seed + ROLLBACK_SEEDS);
     if (!crashes() || !own.chance(ROLLBACK_SHARE)) {
@@ -248,7 +258,6 @@ public final class ScenarioGenerator {
         || profile == Profile.STORM;
   }
 
-  /** What goes wrong for a while. */
   private void addTransientFaults(FaultGenerator generator, Link link) {
     boolean storm = profile == Profile.STORM;
     if (crashes()) {

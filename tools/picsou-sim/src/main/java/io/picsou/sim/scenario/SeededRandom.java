@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Draws options. */
+/**
+ * A seeded source of random choices. The order of the calls determines which scenario a seed
+ * generates.
+ */
 final class SeededRandom {
   static final long MICROS = 1_000;
   static final long MILLIS = 1_000_000;
@@ -38,7 +41,7 @@ final class SeededRandom {
     return of.get(random.nextInt(of.size()));
   }
 
-  /** 0 … n-1 in any order. */
+  /** Returns the numbers 0 to n-1 in random order. */
   List<Integer> shuffled(int n) {
     List<Integer> order = new ArrayList<>();
     for (int i = 0; i < n; i++) {

@@ -13,8 +13,8 @@ import io.picsou.sim.node.NodeContext;
  * @param link both clusters
  * @param options the link's settings
  * @param network what carries it
- * @param habits what replicas do besides
- * @param proofs whether entries carry commit proofs, and receivers take no others
+ * @param nodeOptions the behavior of the process around the protocol
+ * @param proofs whether entries carry commit proofs, which receivers then require
  */
 public record Setup(
     Strategy strategy,

@@ -8,7 +8,7 @@ import java.util.List;
  * @param bursts in order of time
  * @param minBytes the shortest payload
  * @param maxBytes the longest payload
- * @param round behind every so many entries a snapshot starts; 0 for never
+ * @param snapshotInterval the number of entries between snapshot starts, or 0 for no snapshots
  */
 public record Workload(List<Burst> bursts, int minBytes, int maxBytes, int snapshotInterval) {
   /** Entries committed at one moment. */

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a network allows follows from counting copies; the simulation must come out there. */
+/** Checks that simulated throughput matches the limits that follow from counting copies. */
 @Tag("slow")
 class ExperimentRunTest {
   private static final int MEGABYTE = 1_000_000;
@@ -28,7 +28,7 @@ class ExperimentRunTest {
 
   private static final double NIC_RATE = 100;
 
-  /** What part of the full rate is left while receivers stand still and catch up. */
+  /** The fraction of the full rate that must remain while receivers stall and catch up. */
   private static final double HELD_UP = 0.85;
 
   private static final int REPLICAS = 4;
@@ -98,8 +98,8 @@ class ExperimentRunTest {
             new Load(MEGABYTE, 0),
             Fault.NONE,
             Testbed.published().withNic(NIC_BITS));
-    Figures figures = new ExperimentRun(skewed, 10, 10).run(done -> {}); // they part at first
-    // It forwards its share of the entries to everybody else.
+    // The receivers drift apart at first, so the warm-up is long.
+    Figures figures = new ExperimentRun(skewed, 10, 10).run(done -> {});
     double share = stake / (stake + REPLICAS - 1.0);
     double limit = NIC_RATE / (share * (REPLICAS - 1));
     assertThat(figures.entriesPerSecond()).isBetween(0.9 * limit, 1.02 * limit);
@@ -129,7 +129,7 @@ class ExperimentRunTest {
     }
   }
 
-  /** As machines do that compile: any receiver, up to a second, once or twice a second. */
+  /** Stalls random receivers for up to a second, once or twice per second, as busy machines do. */
   private static void stallRandomly(ExperimentRun run, Random random, double untilSeconds) {
     for (double at = 1; at < untilSeconds; at += 0.2 + random.nextDouble()) {
       double length = random.nextDouble();
@@ -140,7 +140,8 @@ class ExperimentRunTest {
 
   @Test
   void stalledReceiversCatchUpOnASaturatedNetwork() throws Exception {
-    LinkOptions shortStripes = withStripes(128 << 10); // which these seeds were found with
+    // These seeds were found with this stripe size.
+    LinkOptions shortStripes = withStripes(128 << 10);
     for (long seed : new long[] {1_003, 1_005, 1_025}) {
       assertComesBack(shortStripes, seed);
     }
@@ -165,7 +166,10 @@ class ExperimentRunTest {
     assertThat(figures.traffic().copies()).isLessThan(1.05);
   }
 
-  /** With one that acknowledges everything, the quickest receiver makes QUACKs by itself. */
+  /**
+   * With a Byzantine receiver that acknowledges everything, the fastest correct receiver completes
+   * a QUACK alone.
+   */
   @Test
   void aStalledReceiverCatchesUpDespiteAByzantineOne() throws Exception {
     ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.PICSOU, Fault.ACK_INF), 20, 10);
@@ -175,7 +179,7 @@ class ExperimentRunTest {
     assertThat(figures.traffic().copies()).isLessThan(1.05);
   }
 
-  /** One sender is slower to notice losses than all others then, and never sees any. */
+  /** After such a start, one sender detects losses later than all others, and so never sees any. */
   @Test
   void deadPathsAreDetectedAfterASlowStart() throws Exception {
     long[][] starts = {{1, 0, 1_000}, {3, 1_250, 3_250}, {3, 1_500, 3_000}};
@@ -194,7 +198,7 @@ class ExperimentRunTest {
     assertThat(figures.entriesPerSecond()).isGreaterThan(0.95 * 12.5);
   }
 
-  /** Cards that carry 12.5 MB a second, which is measured after half a minute. */
+  /** Uses NICs with 12.5 MB/s, and measures after 30 seconds. */
   private static ExperimentRun slowWithoutLiars(int bytes, int seconds) {
     return slowWithoutLiars(LinkOptions.defaults(), bytes, seconds);
   }

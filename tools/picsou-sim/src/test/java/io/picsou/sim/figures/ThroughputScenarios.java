@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Measures links in virtual time. Runs inside the class loader of a mutant, so it speaks to the
- * outside in the JDK's types only.
+ * Measures throughput in virtual time. It runs inside a mutant's class loader, so its signatures
+ * use only JDK types.
  */
 public final class ThroughputScenarios {
   private static final int MEGABYTE = 1_000_000;
@@ -21,7 +21,7 @@ public final class ThroughputScenarios {
 
   private ThroughputScenarios() {}
 
-  /** The part of its network that a link uses in a scenario. */
+  /** Returns the fraction of the network's capacity that a link uses in a scenario. */
   public static double rate(String scenario) throws InterruptedException {
     return switch (scenario) {
       case "crashes" -> rate(run(4, 1, MEGABYTE, 800, Fault.CRASHED, 5, 5), 100);

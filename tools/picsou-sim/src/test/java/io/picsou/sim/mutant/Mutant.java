@@ -8,7 +8,7 @@ import net.bytebuddy.matcher.ElementMatchers;
 /**
  * A deliberately broken variant of the protocol.
  *
- * @param what what is broken, for the table in docs/simulator.md
+ * @param what what is broken, as broken-variants.txt names it
  * @param type the class that is changed
  * @param method the method of it that is changed, or several with a bar between them
  * @param advice what runs before, after or instead of it
@@ -17,7 +17,7 @@ import net.bytebuddy.matcher.ElementMatchers;
  */
 record Mutant(
     String what, String type, String method, Class<?> advice, int seeds, Profile profile) {
-  /** Of a part of the protocol that histories of all kinds use. */
+  /** Creates a mutant that is tested with all profiles. */
   Mutant(String what, String type, String method, Class<?> advice, int seeds) {
     this(what, type, method, advice, seeds, null);
   }

@@ -9,9 +9,9 @@ import net.bytebuddy.description.method.MethodDescription;
 import net.bytebuddy.matcher.ElementMatcher;
 
 /**
- * Loads core and simulator anew, with one class of them changed by bytecode advice. Subclasses
- * would need a core that can be overridden, and copies would rot. Advice that matches no method
- * leaves the protocol intact, and the test then fails.
+ * Loads separate copies of the core and the simulator, with one class changed by bytecode advice.
+ * Subclassing would require an overridable core, and modified source copies would go stale. Advice
+ * that matches no method leaves the protocol intact, and the test then fails.
  */
 final class MutantLoader extends ClassLoader {
   private final String mutatedClass;

@@ -7,7 +7,7 @@ import io.picsou.sim.Simulation;
 import io.picsou.sim.scenario.Profile;
 import java.util.List;
 
-/** Runs inside the class loader of a mutant; speaks to the outside in the JDK's types only. */
+/** Runs seeds inside a mutant's class loader. Its signatures therefore use only JDK types. */
 public final class MutantRunner {
   private MutantRunner() {}
 

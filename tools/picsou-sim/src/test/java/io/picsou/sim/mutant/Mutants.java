@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import net.bytebuddy.asm.Advice;
 
 /** The broken variants. Each advice is inlined into the method that it breaks. */
-// An advice assigns what the method then uses; its own text reads nothing.
+// An advice assigns variables that only the method into which it is inlined reads.
 @SuppressWarnings({"UnusedVariable", "NonApiType"})
 final class Mutants {
   private static final String CORE = "io.picsou.core.";

@@ -14,8 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The checkers are worth what they notice: every broken variant of the protocol. A table says at
- * which seed; where that no longer holds, the first seed that does is looked for.
+ * Checks that the simulator detects every broken variant of the protocol. A table lists the seed
+ * that detects each one. If that seed no longer does, the test searches for the first one that
+ * does.
  */
 @Tag("slow")
 class MutationTest {
@@ -62,7 +63,7 @@ class MutationTest {
         : "| %s | `%s` | %s | %d |".formatted(mutant, caught[0], caught[1], mutant.seeds());
   }
 
-  /** A variant's row; one that has none yet is looked for from the first seed on. */
+  /** Returns a variant's row of the table, or a row with seed 1 if it has none yet. */
   private static String row(Mutant mutant) throws IOException {
     return Files.readAllLines(TABLE).stream()
         .filter(line -> line.startsWith("| " + mutant + " |"))

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What only makes links faster has to do so: without it, some scenario is clearly slower. Delete a
- * rule that no scenario misses.
+ * Checks that each throughput optimization is needed: without it, some scenario must be clearly
+ * slower. Delete an optimization that no scenario needs.
  */
 @Tag("slow")
 class OptimizationTest {
@@ -66,7 +66,7 @@ class OptimizationTest {
     }
   }
 
-  /** The attempt that is asked about, dead or not. */
+  /** Returns the requested attempt, even if its path is dead. */
   static final class Next {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) int attempt, @Advice.Argument(1) int from) {
