@@ -110,11 +110,6 @@ public final class EtcdErrors {
     };
   }
 
-  /** The same as {@link #contains}. */
-  public static boolean says(Status status, String words) {
-    return contains(status, words);
-  }
-
   /** Returns whether the text of a failure contains these lowercase words. */
   public static boolean contains(Status status, String words) {
     return text(status).toLowerCase(Locale.ROOT).contains(words);

@@ -103,6 +103,6 @@ final class GuardedTransactions {
 
   /** Returns whether etcd rejected a transaction because a guard's condition failed. */
   static boolean wasAborted(RsmException failure) {
-    return !failure.retriable() && EtcdErrors.says(Status.fromThrowable(failure), "key not found");
+    return !failure.retriable() && EtcdErrors.contains(Status.fromThrowable(failure), "key not found");
   }
 }
