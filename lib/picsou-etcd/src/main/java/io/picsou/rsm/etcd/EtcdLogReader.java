@@ -208,7 +208,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     if (!batch.isEmpty()) {
       lastRevision = batch.get(batch.size() - 1).revision();
     }
-    returnedOffsets = batch.stream().map(EntryBuffer.Item::place).toList();
+    returnedOffsets = batch.stream().map(EntryBuffer.Item::offset).toList();
     return batch.isEmpty() ? null : Frame.of(batch.stream().map(EntryBuffer.Item::entry).toList());
   }
 

@@ -80,7 +80,7 @@ public record EtcdRevision(List<Operation> operations) {
       }
       out.flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("an array cannot be written to", e);
+      throw new UncheckedIOException("cannot write to a byte array", e);
     }
     return bytes.toByteArray();
   }

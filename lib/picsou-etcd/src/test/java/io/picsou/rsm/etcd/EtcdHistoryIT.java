@@ -135,7 +135,7 @@ class EtcdHistoryIT {
   }
 
   @Test
-  void aClusterBehindWhatWasReadIsRefused() throws Exception {
+  void aClusterThatLacksReadRevisionsIsRefused() throws Exception {
     writeAndRead();
     restore(null);
     write(2);

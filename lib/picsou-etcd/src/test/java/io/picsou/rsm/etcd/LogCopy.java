@@ -32,9 +32,7 @@ public final class LogCopy implements AutoCloseable {
   private volatile String outage;
   private Thread thread;
 
-  /**
-   * @param target may be null to read only
-   */
+  /** Creates the replication. If {@code to} is null, it only reads. */
   public LogCopy(EtcdCluster from, int member, EtcdCluster to, String... more) {
     this(LOG, from, member, to, more);
   }
@@ -150,7 +148,7 @@ public final class LogCopy implements AutoCloseable {
     }
   }
 
-  EtcdPlace place() {
+  EtcdPlace offset() {
     return offset;
   }
 

@@ -51,7 +51,7 @@ class LogLeasesIT {
         .until(
             () ->
                 Arrays.stream(replicas)
-                    .allMatch(each -> each.place().sequence() == client.revision() - 1));
+                    .allMatch(each -> each.offset().sequence() == client.revision() - 1));
   }
 
   @Test
@@ -124,7 +124,7 @@ class LogLeasesIT {
       client.put("first", "");
       await().until(() -> client.count(NAME) == 1);
       awaitEnd(client, first);
-      try (LogCopy behind = first.with(cluster, 0, null);
+      try (LogCopy lagging = first.with(cluster, 0, null);
           LogCopy off = first.with(cluster, 0, null, EtcdConfig.LEASES, "false")) {
         long lease = client.grant(600);
         client.put("before", "", lease);
@@ -132,10 +132,10 @@ class LogLeasesIT {
         off.start();
         await().until(() -> client.get(NAME).getValue().equals(LeaseSwitch.OFF));
         client.put("after", "", lease);
-        awaitEnd(client, first, off, behind.start());
+        awaitEnd(client, first, off, lagging.start());
 
-        assertThat(entries(behind)).isEqualTo(entries(first)).isEqualTo(entries(off));
-        assertThat(entries(behind).values())
+        assertThat(entries(lagging)).isEqualTo(entries(first)).isEqualTo(entries(off));
+        assertThat(entries(lagging).values())
             .filteredOn(text -> text.contains("picsou.leases"))
             .hasSize(1);
       }

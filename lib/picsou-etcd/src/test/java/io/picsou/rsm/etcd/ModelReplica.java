@@ -88,9 +88,9 @@ final class ModelReplica {
     }
   }
 
-  private void write(Marker marker, long behind) {
+  private void write(Marker marker, long expectedRevision) {
     KeyValue now = source.get(MARKER);
-    if ((now == null ? 0 : now.getModRevision()) == behind) {
+    if ((now == null ? 0 : now.getModRevision()) == expectedRevision) {
       source.write(Map.of(MARKER, marker.value()));
     }
   }

@@ -88,7 +88,7 @@ class SnapshotIT {
     copy.start();
     awaitEqual();
     copy.close();
-    assertThat(copy.place().shift()).isNull();
+    assertThat(copy.offset().shift()).isNull();
 
     source.delete("k0001");
     source.put("k0002", "new");
@@ -96,7 +96,7 @@ class SnapshotIT {
     compact();
     copy.start();
     awaitEqual();
-    assertThat(copy.place().shift()).isNotNull();
+    assertThat(copy.offset().shift()).isNotNull();
 
     copy.close();
     source.put("k0003", "new");
@@ -222,7 +222,7 @@ class SnapshotIT {
         .failFast(() -> assertThat(copy.failure()).isNull())
         .until(() -> copy.starts() >= 3);
     awaitEqual();
-    assertThat(copy.place().shift()).as("nothing was missed").isNull();
+    assertThat(copy.offset().shift()).as("nothing was missed").isNull();
 
     source.delete("picsou/applied/snapshot/" + LogCopy.LOG);
     long before = copy.starts();

@@ -167,7 +167,7 @@ class SnapshotModelTest {
       Entry entry = replica.log.get(i);
       assertThat(entry.sequence()).isGreaterThan(last);
       if (entry.sequence() != last + 1) {
-        assertThat(entry.isStart()).as("entry %d behind %d", entry.sequence(), last).isTrue();
+        assertThat(entry.isStart()).as("entry %d after %d", entry.sequence(), last).isTrue();
       }
       last = entry.sequence();
       if (entry.isStart() || i == 0) {

@@ -65,8 +65,8 @@ class TwoWayIT {
   private boolean isQuiet() {
     long revisionA = atA.revision();
     long revisionB = atB.revision();
-    return fromA.place().sequence() == revisionA - 1
-        && fromB.place().sequence() == revisionB - 1
+    return fromA.offset().sequence() == revisionA - 1
+        && fromB.offset().sequence() == revisionB - 1
         && revisionA == atA.revision()
         && revisionB == atB.revision();
   }
@@ -111,7 +111,7 @@ class TwoWayIT {
     fromA.close();
     fromB.start();
     Awaitility.await().until(() -> "b".equals(atA.content().get("both")));
-    Awaitility.await().until(() -> fromB.place().sequence() == atB.revision() - 1);
+    Awaitility.await().until(() -> fromB.offset().sequence() == atB.revision() - 1);
     atB.compact(atB.revision());
     fromA.start();
 

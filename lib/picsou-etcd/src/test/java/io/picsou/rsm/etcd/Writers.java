@@ -35,7 +35,7 @@ public final class Writers implements AutoCloseable {
         for (int i = 0; i < writes; i++) {
           try {
             writeOnce(client, writer, random);
-          } catch (StatusRuntimeException memberIsAway) {
+          } catch (StatusRuntimeException memberIsDown) {
             client.close();
             member = (member + 1) % cluster.size();
             client = new EtcdClient(cluster.endpoint(member));

@@ -103,11 +103,12 @@ public final class RangeMemory {
     return bound.remainingKeys == 0 || KeyInterval.ORDER.compare(bound.end, from) <= 0;
   }
 
+  /** Estimates a new bound. The more bounds in a row were too sparse, the further it reaches. */
   private ByteString nearerEnd(ByteString from, ByteString end) {
-    int least = KeyInterval.common(from, end);
-    int wider = Math.max(0, sparseBounds - 1);
-    int depth = Math.max(least, density.depth(least, TARGET_KEYS) - wider);
-    int steps = Math.max(density.steps(least, depth, TARGET_KEYS), wider);
+    int minDepth = KeyInterval.common(from, end);
+    int widening = Math.max(0, sparseBounds - 1);
+    int depth = Math.max(minDepth, density.depth(minDepth, TARGET_KEYS) - widening);
+    int steps = Math.max(density.steps(minDepth, depth, TARGET_KEYS), widening);
     ByteString cut = density.raise(new KeyInterval(from, end), depth, steps);
     return new KeyInterval(from, end).contains(cut) ? cut : end;
   }

@@ -68,7 +68,7 @@ public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page
       }
       out.flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("an array cannot be written to", e);
+      throw new UncheckedIOException("cannot write to a byte array", e);
     }
     return bytes.toByteArray();
   }

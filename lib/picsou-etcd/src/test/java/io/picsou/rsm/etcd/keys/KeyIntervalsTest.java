@@ -43,10 +43,10 @@ class KeyIntervalsTest {
         (include.isEmpty() || include.stream().anyMatch(key::startsWith))
             && exclude.stream().noneMatch(key::startsWith);
     assertThat(all.contains(key)).isEqualTo(expected);
-    KeyInterval behind = new KeyInterval(first, ByteString.EMPTY);
-    assertThat(all.within(behind).contains(key))
+    KeyInterval tail = new KeyInterval(first, ByteString.EMPTY);
+    assertThat(all.within(tail).contains(key))
         .isEqualTo(expected && KeyInterval.ORDER.compare(first, key) <= 0);
-    assertThat(all.within(behind).intervals())
+    assertThat(all.within(tail).intervals())
         .allSatisfy(each -> assertThat(each.contains(each.first())).isTrue());
   }
 }

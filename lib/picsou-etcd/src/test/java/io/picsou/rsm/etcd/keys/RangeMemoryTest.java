@@ -41,16 +41,16 @@ class RangeMemoryTest {
 
     private RangeResponse ask(Supplier<RangeRequest> next) {
       RangeRequest request = next.get();
-      int first = place(request.getKey());
+      int first = indexOf(request.getKey());
       ByteString end = KeyInterval.endOf(request);
-      int behind = end.isEmpty() ? keys.size() : place(end);
-      int last = (int) Math.min(behind, first + request.getLimit());
+      int endIndex = end.isEmpty() ? keys.size() : indexOf(end);
+      int last = (int) Math.min(endIndex, first + request.getLimit());
       requests++;
-      walked += behind - first;
+      walked += endIndex - first;
       return RangeResponse.newBuilder()
           .addAllKvs(keys.subList(first, last).stream().map(Keys::item).toList())
-          .setCount(behind - first)
-          .setMore(last < behind)
+          .setCount(endIndex - first)
+          .setMore(last < endIndex)
           .build();
     }
 
@@ -65,7 +65,7 @@ class RangeMemoryTest {
       return read;
     }
 
-    private int place(ByteString key) {
+    private int indexOf(ByteString key) {
       int found = Collections.binarySearch(keys, key, KeyInterval.ORDER);
       return found < 0 ? -found - 1 : found;
     }

@@ -17,7 +17,9 @@ public record EtcdEndpoint(HostPort address, boolean tls) {
     if (text.indexOf('@') >= 0) {
       String host = text.substring(text.lastIndexOf('@') + 1);
       throw new ConfigException(
-          key, host, "has a user in front; set " + EtcdConfig.USER + " and " + EtcdConfig.PASSWORD);
+          key,
+          host,
+          "must not contain a user name; set " + EtcdConfig.USER + " and " + EtcdConfig.PASSWORD);
     }
     int end = text.indexOf(AFTER_SCHEME);
     String scheme = end < 0 ? "http" : text.substring(0, end).strip().toLowerCase(Locale.ROOT);

@@ -96,20 +96,21 @@ public final class TwoWayConflictResolver {
     return new EtcdRevision(reapply);
   }
 
+  /** Resolves one batch of echoed changes, and returns those that must be applied again. */
   private List<Operation> check(List<Operation> operations, boolean logLoses)
       throws InterruptedException {
     Stream<ByteString> keys =
         Stream.concat(Stream.of(checkpoint.key()), operations.stream().map(Operation::key));
-    List<Long> written = readModRevisions(keys.map(key -> modRevisionRequest(key, 0)));
-    long last = written.get(0);
+    List<Long> modRevisions = readModRevisions(keys.map(key -> modRevisionRequest(key, 0)));
+    long lastCheckpoint = modRevisions.get(0);
     Map<Long, Long> checkpointRevisions =
-        checkpointRevisionsAt(written.stream().filter(revision -> revision < last));
-    checkpointRevisions.put(last, last);
+        checkpointRevisionsAt(modRevisions.stream().filter(revision -> revision < lastCheckpoint));
+    checkpointRevisions.put(lastCheckpoint, lastCheckpoint);
     List<Operation> reapply = new ArrayList<>();
     Map<Operation, Long> republish = new LinkedHashMap<>();
     Map<Operation, Long> overwritten = new LinkedHashMap<>();
     for (int i = 0; i < operations.size(); i++) {
-      long revision = written.get(i + 1);
+      long revision = modRevisions.get(i + 1);
       long checkpointRevision = checkpointRevisions.getOrDefault(revision, 0L);
       boolean writtenByLog = revision > 0 && checkpointRevision == revision;
       if (writtenByLog && logLoses && operations.get(i).deletes()) {
@@ -169,13 +170,13 @@ public final class TwoWayConflictResolver {
     Map<Operation, Long> earlier = new LinkedHashMap<>();
     for (int i = 0; i < wanted.size(); i++) {
       Operation change = wanted.get(i);
-      long written = modRevision(before.get(i));
-      long checkpointRevision = checkpointRevisions.getOrDefault(written, written);
+      long previous = modRevision(before.get(i));
+      long checkpointRevision = checkpointRevisions.getOrDefault(previous, previous);
       if (checkpointRevision == COMPACTED) {
         republish.put(change, changes.get(change));
-      } else if (written > 0 && checkpointRevision == written) {
-        earlier.put(change, written);
-      } else if (written > 0 && Echo.puts(change, before.get(i).getKvs(0).getValue())) {
+      } else if (previous > 0 && checkpointRevision == previous) {
+        earlier.put(change, previous);
+      } else if (previous > 0 && Echo.puts(change, before.get(i).getKvs(0).getValue())) {
         reapply.add(Operation.put(change.key(), before.get(i).getKvs(0).getValue()));
       }
     }

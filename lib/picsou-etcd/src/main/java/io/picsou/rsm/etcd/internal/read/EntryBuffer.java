@@ -16,10 +16,10 @@ public final class EntryBuffer {
   /**
    * One entry.
    *
-   * @param place the offset from which a later reader resumes after it
+   * @param offset the offset from which a later reader resumes after it
    * @param revision the revision from which it was made
    */
-  public record Item(Entry entry, EtcdPlace place, long revision) {
+  public record Item(Entry entry, EtcdPlace offset, long revision) {
     private long bytes() {
       return EntryCodec.encodedBytes(entry);
     }

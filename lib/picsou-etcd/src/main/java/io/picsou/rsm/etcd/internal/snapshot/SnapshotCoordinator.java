@@ -142,7 +142,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
       return RsmException.fatal(why);
     }
     sawOtherKeys = true;
-    return new LostPlaceException("a snapshot has begun for other keys than now", why);
+    return new LostPlaceException("a snapshot was started with a different key filter", why);
   }
 
   /** See {@link SnapshotChunkReader#read}. */
@@ -179,8 +179,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
     }
     registration.onStateRead(state);
     if (prefersSnapshot(last, state)) {
-      String behind = state.revision() - last + " revisions are still to be read";
-      throw new LostPlaceException(behind, "log " + rsmId + ": " + behind);
+      String reason = state.revision() - last + " revisions are still to be read";
+      throw new LostPlaceException(reason, "log " + rsmId + ": " + reason);
     }
     Rounds.Found found = state.marker();
     boolean isRead = state.markerRevision() <= last;
@@ -188,8 +188,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
       if (found.marker().shift() != shift) {
         // A release without snapshots has read past the marker.
         throw new LostPlaceException(
-            "a snapshot began before revision " + last + ", and entries have other numbers since",
-            "log " + rsmId + " has another numbering at revision " + last);
+            "a snapshot began before revision " + last + ", and has renumbered the entries",
+            "log " + rsmId + " has different sequence numbers at revision " + last);
       }
       nextMarker = found.marker().isEnd() ? null : found.marker().again(found.revision());
     }

@@ -62,7 +62,7 @@ public final class SnapshotMarkerStore {
     this.refusalTimeout = config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT);
   }
 
-  /** Returns the key of the {@link LogRegistration}. Its value is the {@link LeaseSwitch}. */
+  /** Returns the key of the {@link LogRegistration}. Its value is the lease switch. */
   public static ByteString registrationKey(EtcdConfig config, String rsmId) {
     return ByteString.copyFromUtf8(config.appliedPrefix() + REGISTRATION_PREFIX + rsmId);
   }
@@ -240,7 +240,7 @@ public final class SnapshotMarkerStore {
   /** Describes what a replica that has lost its offset is waiting for. */
   String outage() {
     return "log %s waits for a snapshot of its cluster".formatted(rsmId)
-        + (refusal == null ? "" : ", for it may not begin one itself: " + refusal.getMessage());
+        + (refusal == null ? "" : ", because it may not start one itself: " + refusal.getMessage());
   }
 
   /**

@@ -43,10 +43,10 @@ class MirrorCheckpointTest {
   @Property(seed = "33")
   void acceptsOnlyTheCanonicalForm(
       @ForAll("marks") MirrorCheckpoint checkpoint,
-      @ForAll @IntRange(max = 300) int place,
+      @ForAll @IntRange(max = 300) int index,
       @ForAll char other) {
     StringBuilder damaged = new StringBuilder(checkpoint.toString());
-    damaged.setCharAt(place % damaged.length(), other);
+    damaged.setCharAt(index % damaged.length(), other);
     for (String text :
         List.of(damaged.toString(), checkpoint.toString().substring(1), checkpoint + " ")) {
       try {
