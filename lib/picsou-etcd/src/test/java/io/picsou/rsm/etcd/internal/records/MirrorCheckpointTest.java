@@ -35,14 +35,14 @@ class MirrorCheckpointTest {
   }
 
   @Property(seed = "33")
-  void survivesEncoding(@ForAll("marks") MirrorCheckpoint checkpoint) {
+  void survivesEncoding(@ForAll("checkpoints") MirrorCheckpoint checkpoint) {
     assertThat(MirrorCheckpoint.parse(checkpoint.toString())).isEqualTo(checkpoint);
   }
 
   /** A damaged checkpoint is either refused, or is the canonical form of another checkpoint. */
   @Property(seed = "33")
   void acceptsOnlyTheCanonicalForm(
-      @ForAll("marks") MirrorCheckpoint checkpoint,
+      @ForAll("checkpoints") MirrorCheckpoint checkpoint,
       @ForAll @IntRange(max = 300) int index,
       @ForAll char other) {
     StringBuilder damaged = new StringBuilder(checkpoint.toString());
