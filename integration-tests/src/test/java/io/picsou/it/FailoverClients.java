@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Clients that write to the current primary, and remember every acknowledged write. Each client has
@@ -20,6 +21,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class FailoverClients implements AutoCloseable {
   private static final int KEYS_PER_CLIENT = 300;
+
+  /** Without a pause between writes, the clients would take the CPUs from the workers. */
+  private static final Duration PAUSE = Duration.ofMillis(20);
 
   private final Map<String, String> expected = new ConcurrentHashMap<>();
   private final List<CompletableFuture<Void>> writers = new ArrayList<>();
@@ -55,6 +59,7 @@ final class FailoverClients implements AutoCloseable {
         } else {
           put(etcd, key, seed + "." + i);
         }
+        LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
   }
