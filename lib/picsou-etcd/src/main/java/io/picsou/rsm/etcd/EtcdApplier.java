@@ -59,7 +59,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * The checkpoint is written after this many entries without changes, because a promotion derives
    * the source's revision from it.
    */
-  private static final int MAX_IDLE_ENTRIES = 1_000;
+  private static final int MAX_EMPTY_ENTRIES = 1_000;
 
   /** How long one call may spend on deleting stale lease records. */
   private static final long CLEANUP_NANOS = Duration.ofMillis(500).toNanos();
@@ -93,7 +93,10 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private long applied = UNKNOWN;
 
   private long lastResponseNanos;
+
+  /** Whether another applier has moved the checkpoint since {@link #wasOvertaken} was called. */
   private boolean overtaken;
+
   private boolean hasReadLeases;
 
   /** The sequence number of the last entry that was added to the pending batch. */
@@ -216,6 +219,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** Returns the changes that the entry causes in the target. */
   private ChangeSet changesOf(Entry entry) throws InterruptedException {
     EtcdRevision revision = decode(entry);
+    // In two-way replication, an echo reports which of this cluster's writes the other side has
+    // applied.
     String author = Echo.author(entry);
     if (author != null) {
       // The resolver reads these keys from the target, so pending changes to them must be written
@@ -224,7 +229,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       if (revision.operations().stream().anyMatch(each -> keys.contains(each.key()))) {
         flush();
       }
-      revision = conflictResolver.toRepeat(entry.sequence(), author, revision);
+      revision = conflictResolver.operationsToReapply(entry.sequence(), author, revision);
     }
     try {
       return decoder.changes(entry, revision);
@@ -283,6 +288,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       long start = System.nanoTime();
       String what = "the transaction of entries " + (applied() + 1) + "-" + lastAccepted;
       ChangeSet changes = pending.changes();
+      // The check returns false if it finds that another applier has moved the checkpoint.
       Outcome outcome = foreignKeys.check(changes) ? write(what, changes) : Outcome.MOVED;
       mergePolicy.onTransaction(keyRepeats, start, System.nanoTime());
       if (!changes.isEmpty()) {
@@ -318,14 +324,15 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   /**
    * Flushes the pending entries if they change anything. Entries without changes only advance the
-   * checkpoint, so they wait for the next change, or are flushed after a delay.
+   * checkpoint, so they wait for the next change, or are flushed after a delay. It also refreshes
+   * the checkpoint, deletes stale lease records and updates the readiness metrics.
    */
   @Override
   public void keepUp() throws InterruptedException {
     if (!pending.changes().isEmpty()) {
       flush();
     } else if (lastAccepted > applied
-        && (lastAccepted - applied >= MAX_IDLE_ENTRIES || idlePace.due(System.nanoTime()))) {
+        && (lastAccepted - applied >= MAX_EMPTY_ENTRIES || idlePace.due(System.nanoTime()))) {
       flush();
       idlePace.wroteAlone();
     } else if (applied == UNKNOWN
@@ -333,7 +340,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       readCheckpoint();
     }
     if (!hasReadLeases && applied > 0 && !tracksAnyLog) {
-      writer.leases(); // An idle sink needs them for its metrics.
+      writer.leases(); // Loads the lease records, which an idle sink needs for its metrics.
       hasReadLeases = true;
     }
     deleteStaleLeases();

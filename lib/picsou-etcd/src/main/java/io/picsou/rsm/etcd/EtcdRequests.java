@@ -239,7 +239,7 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
   private void onFailure(String what, Status status) {
     EtcdMember member = members.get(currentMember);
     boolean loginHelps = authenticates && EtcdErrors.needsLogin(status);
-    if (EtcdErrors.hopeless(status) && !loginHelps) {
+    if (EtcdErrors.isPermanent(status) && !loginHelps) {
       onCompleted();
       throw EtcdErrors.refused(what, "member " + member, status);
     }

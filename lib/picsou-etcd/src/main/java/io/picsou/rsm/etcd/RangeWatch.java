@@ -135,7 +135,7 @@ public final class RangeWatch implements RevisionWatch {
     if (closed.getCount() == 0) {
       return;
     }
-    if (EtcdErrors.hopeless(status) && ++refusals >= MAX_REFUSALS) {
+    if (EtcdErrors.isPermanent(status) && ++refusals >= MAX_REFUSALS) {
       throw EtcdErrors.refused("the watch", "member " + members.get(currentMember), status);
     }
     if (stream.created()) {

@@ -6,6 +6,7 @@ import java.util.List;
 /**
  * All events of one revision, in the order etcd reports them.
  *
- * @param events none if only the revision is known
+ * @param events empty for a progress notification, which only says that a watch has reached the
+ *     revision
  */
 public record RevisionEvents(long revision, List<Event> events) {}

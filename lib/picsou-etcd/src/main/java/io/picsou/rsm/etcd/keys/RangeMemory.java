@@ -20,7 +20,7 @@ public final class RangeMemory {
   private static final int PAGE_BYTES = 1 << 20;
   private static final int INITIAL_LIMIT = 16;
 
-  /** The highest limit. etcd copes with this many keys, whatever the size of their values. */
+  /** Bounds the response if the next values are much larger than the previous ones. */
   private static final int MAX_LIMIT = 1_000;
 
   /** A range with up to this many keys is cheap for etcd, and needs no nearer bound. */
@@ -78,15 +78,15 @@ public final class RangeMemory {
   }
 
   /**
-   * Returns the range end for the next request.
+   * Chooses the range end for the next request, and remembers it as the innermost bound.
    *
    * @param from the first key to read
-   * @param last the end of the whole range; empty if there is none
+   * @param rangeEnd the exclusive end of the whole range; empty if there is none
    */
-  ByteString end(ByteString from, ByteString last) {
-    if (bounds.isEmpty() || !bounds.getLast().end.equals(last)) {
+  ByteString end(ByteString from, ByteString rangeEnd) {
+    if (bounds.isEmpty() || !bounds.getLast().end.equals(rangeEnd)) {
       bounds.clear();
-      bounds.add(new Bound(last));
+      bounds.add(new Bound(rangeEnd));
     }
     while (bounds.size() > 1 && isPassed(bounds.getFirst(), from)) {
       bounds.removeFirst();
@@ -103,7 +103,11 @@ public final class RangeMemory {
     return bound.remainingKeys == 0 || KeyInterval.ORDER.compare(bound.end, from) <= 0;
   }
 
-  /** Estimates a new bound. The more bounds in a row were too sparse, the further it reaches. */
+  /**
+   * Estimates a new bound by cutting {@code from} after some bytes, and increasing the byte there.
+   * For example, {@code pods/abc} may give {@code pods/d}. An earlier cut and a larger increase
+   * both include more keys, so each sparse bound in a row makes the next one reach further.
+   */
   private ByteString nearerEnd(ByteString from, ByteString end) {
     int minDepth = KeyInterval.common(from, end);
     int widening = Math.max(0, sparseBounds - 1);
@@ -128,8 +132,11 @@ public final class RangeMemory {
     int received = response.getKvsCount();
     long inRange = response.getCount();
     Bound requested = bounds.getFirst();
-    long countChange = requested.remainingKeys < 0 ? 0 : inRange - requested.remainingKeys;
-    requested.remainingKeys = inRange - countChange;
+    if (requested.remainingKeys < 0) {
+      requested.remainingKeys = inRange;
+    }
+    // Keys may have been created or deleted since the bounds were counted.
+    long countChange = inRange - requested.remainingKeys;
     for (Bound each : bounds) {
       each.remainingKeys = Math.max(0, each.remainingKeys + countChange - received);
     }

@@ -23,7 +23,12 @@ import java.util.function.Consumer;
 /**
  * Compares both clusters key by key. It reads the source at the revision in the target's
  * checkpoint, so the result is exact even while the mirror runs. It also finds what other clients
- * have written to the target. Not thread-safe.
+ * have written to the target.
+ *
+ * <p>The target may be written by a mirror, or by a sink with the default {@code
+ * etcd.applied.prefix}. If a cluster compacts the revision that is being read, the comparison
+ * continues at a newer checkpoint. Only {@link #revision} and {@link #left} may be called from
+ * other threads.
  */
 public final class MirrorCheck implements AutoCloseable {
   /** How long to wait for a newer checkpoint if the current one cannot be compared. */
@@ -34,8 +39,11 @@ public final class MirrorCheck implements AutoCloseable {
   private static final ByteString MARKERS =
       APPLIED_PREFIX.concat(ByteString.copyFromUtf8(ReservedKeys.MARKERS));
 
-  /** In a log that never had a snapshot, entry 1 is revision 2. */
-  private static final long FIRST_SHIFT = -1;
+  /**
+   * The sequence number minus the revision, in a log that never had a snapshot: entry 1 is revision
+   * 2.
+   */
+  private static final long INITIAL_SHIFT = -1;
 
   private static final long PAUSE_MILLIS = 200;
   private static final long PROGRESS_INTERVAL_KEYS = 1_000;
@@ -142,7 +150,10 @@ public final class MirrorCheck implements AutoCloseable {
         : null;
   }
 
-  /** Releases without fences left a mirror's checkpoint behind when a sink took over. */
+  /**
+   * Older Picsou versions do not fence a mirror's checkpoint when a sink takes over, so it can be
+   * outdated.
+   */
   private static boolean hasTakenOver(List<KeyValue> sinks, KeyValue mirror) {
     return mirror.getKey().equals(ReservedKeys.MIRRORS)
         && sinks.stream().anyMatch(each -> each.getCreateRevision() > mirror.getModRevision());
@@ -160,7 +171,7 @@ public final class MirrorCheck implements AutoCloseable {
     ByteString log = checkpoints.get(0).getKey().substring(APPLIED_PREFIX.size());
     KeyValue found = source.get("reading the snapshot marker", MARKERS.concat(log), 0);
     if (found.getVersion() == 0) {
-      return sequence - FIRST_SHIFT;
+      return sequence - INITIAL_SHIFT;
     }
     if (!Marker.isMarker(found.getValue())) {
       return 0;

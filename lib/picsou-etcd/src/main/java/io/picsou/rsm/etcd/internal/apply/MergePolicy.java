@@ -5,10 +5,11 @@ import java.time.Duration;
 /**
  * Decides whether a sink lags, so that it may merge several changes of one key into the last one.
  *
- * <p>To write every change, a sink must commit its batch whenever a key repeats. If these extra
- * transactions take up more than three quarters of its time for about a second, the sink cannot
- * keep up, and starts to merge. It stops within a second once the keys repeat less often. The
- * decision needs no timestamps from other hosts, whose clocks may differ.
+ * <p>To write every change, a sink must commit its batch whenever a key repeats. It starts to merge
+ * once these extra transactions have taken 250 ms more than three quarters of the elapsed time. A
+ * sink that does nothing else gets there after one second. It stops merging about a second after
+ * keys have stopped repeating within its batches. The decision needs no timestamps from other
+ * hosts, whose clocks may differ.
  *
  * <p>The policy is a leaky bucket. Each extra transaction adds its duration, and each merge adds
  * the time that it saves. The bucket drains at three quarters of the elapsed time. Not thread-safe.
@@ -43,7 +44,10 @@ public final class MergePolicy {
     }
   }
 
-  /** Returns whether to merge an entry that changes a key of the pending batch again. */
+  /**
+   * Returns whether to merge an entry that changes a key of the pending batch again, and if so,
+   * adds the saved time to the bucket.
+   */
   public boolean tryMerge(long nowNanos) {
     update(0, nowNanos);
     if (!enabled || levelNanos < THRESHOLD_NANOS) {

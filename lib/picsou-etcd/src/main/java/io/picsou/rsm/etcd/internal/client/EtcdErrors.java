@@ -66,7 +66,7 @@ public final class EtcdErrors {
    * not let credentials pass on every status code.
    */
   static Status loginFailure(Status status) {
-    return hopeless(status)
+    return isPermanent(status)
         ? Status.UNAUTHENTICATED.withDescription(LOGIN_REFUSED + ": " + text(status))
         : status;
   }
@@ -99,7 +99,7 @@ public final class EtcdErrors {
    * failed precondition is not permanent: a learner can become a voter, and a starting member
    * becomes ready.
    */
-  public static boolean hopeless(Status status) {
+  public static boolean isPermanent(Status status) {
     return switch (status.getCode()) {
       case UNIMPLEMENTED, OUT_OF_RANGE, PERMISSION_DENIED -> true;
       case INVALID_ARGUMENT -> !contains(status, "auth store is old");

@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdCaller;
@@ -17,12 +18,12 @@ import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.time.Duration;
 
 /**
- * Detects two-way replication, in which another log is read from the sink's target. Only then may
- * the clients of both clusters change the same keys.
+ * Detects two-way replication, in which another log is read from the sink's target. Foreign writes
+ * to replicated keys are expected only in that case.
  *
- * <p>The sink writes a probe key to the target. Each source of that cluster runs a {@link
- * Responder}, and the first one to see the probe replaces its value with the name of its own log.
- * Not thread-safe.
+ * <p>The sink writes a probe key to the target. Each source task that reads that cluster runs a
+ * {@link Responder}, and the first one to see the probe replaces its value with the name of its own
+ * log. Not thread-safe.
  */
 public final class ReverseLinkProbe {
   /** Follows {@code etcd.applied.prefix} in the probe key. */
@@ -31,7 +32,7 @@ public final class ReverseLinkProbe {
   private static final ByteString PROBE = ByteString.copyFromUtf8("?");
   private static final String WHAT = "asking for sources of the target";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration SLICE = Duration.ofMillis(500);
+  private static final Duration WAIT_PER_CALL = Duration.ofMillis(500);
   private static final long POLL_MILLIS = 20;
 
   private final EtcdCaller target;
@@ -52,9 +53,11 @@ public final class ReverseLinkProbe {
   }
 
   /**
-   * Writes a probe, and returns whether a source has answered.
+   * Writes a probe. Returns true if a source task has answered, and false if none has within 10
+   * seconds.
    *
-   * @throws UnansweredException if there is no answer yet, but the timeout has not expired
+   * @throws UnansweredException if there is no answer yet, but the timeout has not expired. The
+   *     caller then repeats the call.
    */
   boolean probe() throws InterruptedException {
     // Write the probe on every call, because a source that has just started missed the earlier
@@ -65,13 +68,13 @@ public final class ReverseLinkProbe {
     if (firstProbeNanos == 0) {
       firstProbeNanos = now;
     }
-    while (!detected && System.nanoTime() - now < SLICE.toNanos()) {
+    while (!detected && System.nanoTime() - now < WAIT_PER_CALL.toNanos()) {
       Thread.sleep(POLL_MILLIS);
       ByteString answer = target.get(WHAT, key, 0).getValue();
       detected = !answer.isEmpty() && !answer.equals(PROBE);
     }
     if (!detected && System.nanoTime() - firstProbeNanos < TIMEOUT.toNanos()) {
-      throw new UnansweredException("no source of the target has answered yet");
+      throw new UnansweredException("no source task that reads the target has answered yet");
     }
     firstProbeNanos = 0;
     return detected;
@@ -86,14 +89,15 @@ public final class ReverseLinkProbe {
 
     private final EtcdMember member;
     private final ByteString probePrefix;
-    private final ByteString log;
+    private final ByteString logName;
+    private volatile StreamObserver<WatchRequest> requests;
     private volatile boolean listening;
     private long lastAttemptNanos = System.nanoTime() - RECONNECT_NANOS;
 
     public Responder(EtcdMember member, String appliedPrefix, String rsmId) {
       this.member = member;
       this.probePrefix = ByteString.copyFromUtf8(appliedPrefix + PROBE_PREFIX);
-      this.log = ByteString.copyFromUtf8(rsmId);
+      this.logName = ByteString.copyFromUtf8(rsmId);
     }
 
     /** Opens the watch for probes, or reopens it after a failure. Call it regularly. */
@@ -105,24 +109,27 @@ public final class ReverseLinkProbe {
       lastAttemptNanos = now;
       listening = true;
       KeyInterval all = KeyInterval.ofPrefix(probePrefix);
-      member
-          .watch()
-          .watch(this)
-          .onNext(
-              WatchRequest.newBuilder()
-                  .setCreateRequest(
-                      WatchCreateRequest.newBuilder()
-                          .setKey(all.requestKey())
-                          .setRangeEnd(all.requestEnd()))
-                  .build());
+      requests = member.watch().watch(this);
+      requests.onNext(
+          WatchRequest.newBuilder()
+              .setCreateRequest(
+                  WatchCreateRequest.newBuilder()
+                      .setKey(all.requestKey())
+                      .setRangeEnd(all.requestEnd()))
+              .build());
     }
 
     @Override
     public void onNext(WatchResponse response) {
+      if (response.getCanceled()) {
+        // etcd leaves the stream open when it cancels a watch, for example for an expired token.
+        requests.onError(Status.CANCELLED.withDescription("the watch has ended").asException());
+        return;
+      }
       for (Event event : response.getEventsList()) {
         ByteString key = event.getKv().getKey();
         // A log that is applied to its own source cluster is not a reverse link.
-        if (event.getKv().getValue().equals(PROBE) && !key.equals(probePrefix.concat(log))) {
+        if (event.getKv().getValue().equals(PROBE) && !key.equals(probePrefix.concat(logName))) {
           // If the answer is lost, the sink probes again.
           var unused = member.kvAsync().txn(answer(key));
         }
@@ -137,7 +144,7 @@ public final class ReverseLinkProbe {
                   .setTarget(Compare.CompareTarget.VALUE)
                   .setResult(Compare.CompareResult.EQUAL)
                   .setValue(PROBE))
-          .addSuccess(Requests.put(key, log))
+          .addSuccess(Requests.put(key, logName))
           .build();
     }
 

@@ -73,7 +73,7 @@ public final class TwoWayConflictResolver {
    *
    * @param author the log that carried the echoed changes to the source
    */
-  public EtcdRevision toRepeat(long sequence, String author, EtcdRevision echo)
+  public EtcdRevision operationsToReapply(long sequence, String author, EtcdRevision echo)
       throws InterruptedException {
     if (sequence != cachedSequence) {
       // Another applier has finished the previous entry.

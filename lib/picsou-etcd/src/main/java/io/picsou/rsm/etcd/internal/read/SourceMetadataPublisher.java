@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SourceMetadataPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(SourceMetadataPublisher.class);
-  private static final int HEAD_BYTES = head(0).size();
+  private static final int PREFIX_BYTES = valuePrefix(0).size();
 
   /** Limits the value, and thus its entry, to about 200 kB. */
   private static final int MAX_PENDING = 8_000;
@@ -59,7 +59,7 @@ final class SourceMetadataPublisher {
   private final EtcdRequests source;
   private final EtcdLease leases;
   private final StatusPoller status;
-  private final String log;
+  private final String logName;
   private final ByteString ttlKey;
   private final ByteString sizeKey;
   private final Set<Long> pending = new LinkedHashSet<>();
@@ -68,16 +68,16 @@ final class SourceMetadataPublisher {
   private long retryAtNanos = System.nanoTime();
   private boolean failing;
 
-  SourceMetadataPublisher(EtcdRequests source, String appliedPrefix, String log) {
+  SourceMetadataPublisher(EtcdRequests source, String appliedPrefix, String logName) {
     this.source = source;
     this.leases = new EtcdLease(source);
     this.status = new StatusPoller(source::status);
-    this.log = log;
-    this.ttlKey = ByteString.copyFromUtf8(appliedPrefix + "ttl/" + log);
-    this.sizeKey = ByteString.copyFromUtf8(appliedPrefix + "size/" + log);
+    this.logName = logName;
+    this.ttlKey = ByteString.copyFromUtf8(appliedPrefix + "ttl/" + logName);
+    this.sizeKey = ByteString.copyFromUtf8(appliedPrefix + "size/" + logName);
   }
 
-  private static ByteString head(long revision) {
+  private static ByteString valuePrefix(long revision) {
     return ByteString.copyFromUtf8("v1 " + HexFormat.of().toHexDigits(revision) + " ");
   }
 
@@ -88,8 +88,8 @@ final class SourceMetadataPublisher {
     List<Header> headers = new ArrayList<>(0);
     for (Event event : revision.events()) {
       KeyValue metadata = event.getKv();
-      if (metadata.getKey().equals(ttlKey) && metadata.getValue().size() > HEAD_BYTES) {
-        String table = metadata.getValue().substring(HEAD_BYTES).toStringUtf8();
+      if (metadata.getKey().equals(ttlKey) && metadata.getValue().size() > PREFIX_BYTES) {
+        String table = metadata.getValue().substring(PREFIX_BYTES).toStringUtf8();
         if (TtlTable.isTable(table)) {
           headers.add(LeaseHeaders.ttls(table));
         }
@@ -131,7 +131,7 @@ final class SourceMetadataPublisher {
             "{}. Unless another source of log {} writes the TTLs of leases, a promotion has to"
                 + " estimate them",
             e.getMessage(),
-            log);
+            logName);
       }
       failing = true;
     }
@@ -144,7 +144,7 @@ final class SourceMetadataPublisher {
     }
   }
 
-  /** Drops the pending leases, because the log has left the history to which they belong. */
+  /** Drops the pending leases, because a snapshot replaces their revisions. */
   void clear() {
     pending.clear();
   }
@@ -153,31 +153,35 @@ final class SourceMetadataPublisher {
     if (pending.isEmpty()) {
       return;
     }
-    ByteString head = head(pendingUpTo);
+    ByteString prefix = valuePrefix(pendingUpTo);
     KeyValue last = source.get("reading the TTLs of leases", ttlKey, 0);
-    // A valid value covers only revisions before its own. Any other was not written by this log.
-    boolean isValid = last.getVersion() > 0 && isBelow(last, head(last.getModRevision()));
-    if (!isValid || isBelow(last, head)) {
+    // A value that a replica wrote names a revision below the key's mod revision. Any other value
+    // is overwritten.
+    boolean isValid = last.getVersion() > 0 && isBelow(last, valuePrefix(last.getModRevision()));
+    if (!isValid || isBelow(last, prefix)) {
       TxnRequest.Builder metadata =
-          TxnRequest.newBuilder().addSuccess(Requests.put(ttlKey, head.concat(table())));
+          TxnRequest.newBuilder().addSuccess(Requests.put(ttlKey, prefix.concat(table())));
       if (isValid) {
-        metadata.addCompare(staysBelow(head));
+        metadata.addCompare(staysBelow(prefix));
       }
       source.call("writing the TTLs of leases", metadata.build());
     }
     pending.clear();
   }
 
-  private static boolean isBelow(KeyValue metadata, ByteString head) {
-    return KeyInterval.ORDER.compare(metadata.getValue(), head) < 0;
+  /**
+   * The revision has a fixed width, so the byte order of values is the order of their revisions.
+   */
+  private static boolean isBelow(KeyValue metadata, ByteString prefix) {
+    return KeyInterval.ORDER.compare(metadata.getValue(), prefix) < 0;
   }
 
-  private Compare.Builder staysBelow(ByteString head) {
+  private Compare.Builder staysBelow(ByteString prefix) {
     return Compare.newBuilder()
         .setKey(ttlKey)
         .setTarget(Compare.CompareTarget.VALUE)
         .setResult(Compare.CompareResult.LESS)
-        .setValue(head);
+        .setValue(prefix);
   }
 
   private ByteString table() throws InterruptedException {

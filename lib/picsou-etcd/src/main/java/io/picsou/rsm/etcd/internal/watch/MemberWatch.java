@@ -229,7 +229,7 @@ public final class MemberWatch implements RevisionWatch {
   }
 
   private void onFailure(Status status) {
-    if (closed.getCount() > 0 && EtcdErrors.hopeless(status)) {
+    if (closed.getCount() > 0 && EtcdErrors.isPermanent(status)) {
       retryOrThrow(status, EtcdErrors.refused("the watch", "member " + member, status));
     } else {
       reopen(status);

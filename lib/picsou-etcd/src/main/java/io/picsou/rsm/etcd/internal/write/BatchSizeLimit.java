@@ -18,32 +18,36 @@ import org.slf4j.LoggerFactory;
  * round-trip time. But a large request can time out on a slow link, and etcd does not report its
  * {@code --max-request-bytes}. The limit therefore starts low. It rises to the maximum when a batch
  * needs more room, a large transaction has been quick, and the target has accepted a probe of the
- * maximum size. Not thread-safe.
+ * maximum size. It falls again if the link becomes slow. Not thread-safe.
  */
 final class BatchSizeLimit {
   static final int INITIAL_BYTES = 512 << 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(BatchSizeLimit.class);
 
-  /** A transaction of at least half the initial limit must take less than this. */
+  /**
+   * The link counts as fast while transactions of at least half the initial limit take less than
+   * this.
+   */
   private static final long QUICK_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final EtcdCaller target;
   private final ByteString checkpointKey;
   private final int maxBytes;
-  private int bytes;
+  private final int initialBytes;
   private boolean linkIsFast;
   private boolean probed;
+  private boolean targetAcceptsMax;
 
   BatchSizeLimit(EtcdCaller target, ByteString checkpointKey, int maxBytes) {
     this.target = target;
     this.checkpointKey = checkpointKey;
     this.maxBytes = maxBytes;
-    this.bytes = Math.min(maxBytes, INITIAL_BYTES);
+    this.initialBytes = Math.min(maxBytes, INITIAL_BYTES);
   }
 
   /** Records the size and the duration of a transaction that the target has answered. */
-  void onSent(long size, long nanos) {
+  void onResponse(long size, long nanos) {
     if (size >= INITIAL_BYTES / 2) {
       linkIsFast = nanos < QUICK_NANOS;
     }
@@ -51,13 +55,17 @@ final class BatchSizeLimit {
 
   /** Returns whether a batch may have this size. It sends the probe if that is due. */
   boolean allows(long size) throws InterruptedException {
-    if (size > bytes && bytes < maxBytes && linkIsFast && !probed) {
-      if (targetAccepts(maxBytes)) {
-        bytes = maxBytes;
-      }
+    if (size <= initialBytes) {
+      return true;
+    }
+    if (initialBytes == maxBytes || !linkIsFast) {
+      return false;
+    }
+    if (!probed) {
+      targetAcceptsMax = targetAccepts(maxBytes);
       probed = true;
     }
-    return size <= bytes;
+    return targetAcceptsMax && size <= maxBytes;
   }
 
   private boolean targetAccepts(int size) throws InterruptedException {
@@ -68,7 +76,7 @@ final class BatchSizeLimit {
       if (e.retriable()) {
         throw e;
       }
-      LOG.info("Batches stay below {} bytes, because {}", bytes, e.getMessage());
+      LOG.info("Batches stay below {} bytes, because {}", initialBytes, e.getMessage());
       return false;
     }
   }

@@ -342,7 +342,7 @@ public final class CheckpointedWriter implements AutoCloseable {
       }
       response = TxnResponse.newBuilder().setSucceeded(false).build();
     }
-    batchSize.onSent(request.getSerializedSize(), System.nanoTime() - sentNanos);
+    batchSize.onResponse(request.getSerializedSize(), System.nanoTime() - sentNanos);
     sentNanos = null;
     return response;
   }

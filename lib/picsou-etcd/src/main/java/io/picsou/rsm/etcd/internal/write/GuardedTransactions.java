@@ -18,17 +18,15 @@ import java.util.List;
  *
  * <p>Conditions that do not fit at the top level go into nested transactions, the <em>guards</em>.
  * A failed condition normally affects only its own nested transaction. A guard's failure branch
- * therefore holds an invalid operation: it updates a key that does not exist. etcd evaluates all
- * conditions and validates all selected operations before it applies any, so it rejects the whole
- * request with "key not found".
+ * therefore holds an invalid operation: a put with {@code ignore_value} of a key that does not
+ * exist. etcd evaluates all conditions and validates all selected operations before it applies any,
+ * so it rejects the whole request with "key not found".
  *
  * <p>The invalid operation must be a write. Members may skip the reads of a transaction if no
  * client waits for their response, so an invalid read could abort it on some members only.
  */
 final class GuardedTransactions {
-  /**
-   * Below this limit, nesting has too little capacity for the operations of a full set of guards.
-   */
+  /** With a smaller limit, a full set of guards would leave too little room for the writes. */
   private static final int SMALL_LIMIT = 32;
 
   private final int maxTxnOps;
@@ -37,7 +35,7 @@ final class GuardedTransactions {
   /** How many operations the top level has if there are guards. */
   private final int width;
 
-  /** What {@link #maxTxnOps} leaves for each of those operations. */
+  /** The limit within each of those operations: etcd subtracts the length of the enclosing list. */
   private final int nestedLimit;
 
   /**
@@ -55,6 +53,7 @@ final class GuardedTransactions {
     if (maxTxnOps < SMALL_LIMIT) {
       return maxTxnOps;
     }
+    // Half of the top level holds guards, and the other half the checkpoint and the writes.
     return (int) Math.min(Integer.MAX_VALUE, (long) (width / 2) * nestedLimit);
   }
 
@@ -73,8 +72,9 @@ final class GuardedTransactions {
       List<RequestOp> operations) {
     TxnRequest.Builder txn =
         TxnRequest.newBuilder().addCompare(checkpointUnchanged).addSuccess(putCheckpoint);
-    boolean needsNoNesting = conditions.size() < maxTxnOps && operations.size() < maxTxnOps;
-    if (needsNoNesting || conditions.size() < width) {
+    boolean isFlat = conditions.size() < maxTxnOps && operations.size() < maxTxnOps;
+    boolean needsNoGuards = isFlat || conditions.size() < width;
+    if (needsNoGuards) {
       return txn.addAllCompare(conditions)
           .addAllSuccess(NestedTransactions.within(maxTxnOps - 1, operations))
           .build();
@@ -103,6 +103,7 @@ final class GuardedTransactions {
 
   /** Returns whether etcd rejected a transaction because a guard's condition failed. */
   static boolean wasAborted(RsmException failure) {
-    return !failure.retriable() && EtcdErrors.contains(Status.fromThrowable(failure), "key not found");
+    return !failure.retriable()
+        && EtcdErrors.contains(Status.fromThrowable(failure), "key not found");
   }
 }

@@ -26,7 +26,7 @@ class EtcdErrorsTest {
   })
   void transientErrorsAreRetried(Status.Code code, String words, String advice) {
     Status status = code.toStatus().withDescription("etcdserver: " + words);
-    assertThat(EtcdErrors.hopeless(status)).isFalse();
+    assertThat(EtcdErrors.isPermanent(status)).isFalse();
     RsmException error =
         EtcdErrors.unanswered("entry 7", "etcd [x]", Duration.ofSeconds(9), status);
     assertThat(error.retriable()).isTrue();
@@ -49,7 +49,7 @@ class EtcdErrorsTest {
   })
   void permanentErrorsAreFatalAndGiveAdvice(Status.Code code, String words, String advice) {
     Status status = code.toStatus().withDescription(words);
-    assertThat(EtcdErrors.hopeless(status)).isTrue();
+    assertThat(EtcdErrors.isPermanent(status)).isTrue();
     RsmException error = EtcdErrors.refused("entry 7", "member x", status);
     assertThat(error.retriable()).isFalse();
     assertThat(error).hasMessageContaining(words).hasMessageContaining(advice);

@@ -57,7 +57,8 @@ class TwoWayConflictResolverIT {
       }
       client.compact(client.put("picsou/applied/a", "1"));
       long before = client.revision();
-      assertThat(checks(target).toRepeat(2, "b", puts(MANY, "there")).operations()).isEmpty();
+      assertThat(checks(target).operationsToReapply(2, "b", puts(MANY, "there")).operations())
+          .isEmpty();
       assertThat(client.revision()).isGreaterThan(before);
       assertThat(client.content()).containsEntry("k0", "here").hasSize(MANY + 1);
     }
@@ -80,11 +81,11 @@ class TwoWayConflictResolverIT {
                 });
         EtcdRequests target = requests(member.endpoint(), Duration.ofSeconds(1))) {
       TwoWayConflictResolver checks = checks(target);
-      assertThatThrownBy(() -> checks.toRepeat(5, "b", puts(1, "old")))
+      assertThatThrownBy(() -> checks.operationsToReapply(5, "b", puts(1, "old")))
           .isInstanceOf(UnansweredException.class);
       slow.set(false);
       EtcdRevision next = puts(1, "new");
-      assertThat(checks.toRepeat(6, "b", next)).isEqualTo(next);
+      assertThat(checks.operationsToReapply(6, "b", next)).isEqualTo(next);
     }
   }
 

@@ -22,7 +22,7 @@ class WatchErrorsTest {
     Status status = cancelled("rpc error: code = " + goCode + " desc = " + text);
     assertThat(status.getCode()).isEqualTo(code);
     assertThat(status.getDescription()).isEqualTo(text);
-    assertThat(EtcdErrors.hopeless(status)).isEqualTo(hopeless);
+    assertThat(EtcdErrors.isPermanent(status)).isEqualTo(hopeless);
   }
 
   @ParameterizedTest
@@ -30,7 +30,7 @@ class WatchErrorsTest {
   void retriesAfterAReasonWithoutAStatus(String reason) {
     Status status = cancelled(reason);
     assertThat(status.getDescription()).endsWith(reason);
-    assertThat(EtcdErrors.hopeless(status)).isFalse();
+    assertThat(EtcdErrors.isPermanent(status)).isFalse();
   }
 
   private static Status cancelled(String reason) {
