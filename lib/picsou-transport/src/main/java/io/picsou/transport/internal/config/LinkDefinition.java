@@ -183,10 +183,7 @@ public final class LinkDefinition {
         LinkKeys.ACK_INTERVAL,
         defaults.ackInterval().toMillis(),
         1,
-        "Time between two acknowledgments of one receiver. It is scaled up when there are"
-            + " more than "
-            + LingerTime.ENDPOINTS_PER_CPU
-            + " endpoints per CPU in the process.");
+        "Time between two acknowledgments of one receiver.");
     group.millis(
         LinkKeys.REORDER_MIN,
         defaults.minReorderWindow().toMillis(),

@@ -12,8 +12,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** The rooms of the house and the arrows between them, as docs/architecture.md draws them. */
-class RoomsTest {
+/** Checks the dependencies between modules, as docs/architecture.md lists them. */
+class DependenciesTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -21,7 +21,7 @@ class RoomsTest {
           .importPackages("io.picsou");
 
   @Test
-  void arrowsPointOneWay() {
+  void modulesDependOnEachOtherInOneDirection() {
     // The classes of picsou-common kept their released package names, so only their location
     // distinguishes them from the transport.
     DescribedPredicate<JavaClass> common =
@@ -84,9 +84,9 @@ class RoomsTest {
   }
 
   @Test
-  void packagesDoNotGoInCircles() {
-    // The public API fixes io.picsou.rsm.etcd, which holds both the entry points and the value
-    // types that their implementation uses. Only its calls into that implementation are exempt.
+  void packagesHaveNoCycles() {
+    // The public API fixes two packages that hold both entry points and the value types that their
+    // implementation uses. Only their calls into that implementation are exempt.
     slices()
         .matching("io.picsou.(**)")
         .should()
@@ -94,6 +94,9 @@ class RoomsTest {
         .ignoreDependency(
             JavaClass.Predicates.resideInAPackage("io.picsou.rsm.etcd"),
             JavaClass.Predicates.resideInAPackage("io.picsou.rsm.etcd.internal.."))
+        .ignoreDependency(
+            JavaClass.Predicates.resideInAPackage("io.picsou.transport"),
+            JavaClass.Predicates.resideInAPackage("io.picsou.transport.internal.."))
         .check(CLASSES);
   }
 }
