@@ -9,8 +9,8 @@ import java.util.Locale;
 
 /** Waits for a target to catch up with its source. Every wait has a timeout. Not thread-safe. */
 final class CatchUp {
-  /** Clients that have not written for this long count as stopped. */
-  private static final Duration QUIET = Duration.ofSeconds(3);
+  /** Clients that have not written for this long are considered stopped. */
+  private static final Duration QUIET_PERIOD = Duration.ofSeconds(3);
 
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
   private static final long POLL_MILLIS = 300;
@@ -22,7 +22,7 @@ final class CatchUp {
   private final Duration timeout;
   private final RoleStore targetStore;
 
-  /** Null without a source. */
+  /** This is null if the command does not name the source. */
   private final CopyVerifier verifier;
 
   /** Measures the time since something last happened. */
@@ -39,8 +39,11 @@ final class CatchUp {
   }
 
   /**
-   * @param source null if the command does not name it
-   * @param timeout the longest time without progress
+   * Creates an instance without contacting etcd.
+   *
+   * @param source the source, or null if the command does not name it. Only {@link #drain} works
+   *     without it
+   * @param timeout how long a wait may go without progress before it fails
    */
   CatchUp(Site source, Site target, Replication replication, Operator operator, Duration timeout) {
     this.source = source;
@@ -75,7 +78,7 @@ final class CatchUp {
                   source.name()));
           return;
         }
-        refuseCorrupt(result);
+        failIfCorrupt(result);
       }
       replication.advance();
       if (moved) {
@@ -94,7 +97,7 @@ final class CatchUp {
     }
   }
 
-  private void refuseCorrupt(Result result) {
+  private void failIfCorrupt(Result result) {
     if (result.status() == Status.CORRUPT) {
       throw RsmException.fatal(
           ("%s is not a true copy of %s: it differs in %s. To save these keys to a rescue file and"
@@ -113,38 +116,43 @@ final class CatchUp {
     Timer report = new Timer();
     Timer quiet = new Timer();
     Result before = null;
-    long leastLag = Long.MAX_VALUE;
+    long smallestLag = Long.MAX_VALUE;
     while (true) {
       Result now = verifier.compareNow();
       boolean equal = now.status() == Status.EQUAL;
       if (!equal || !hasSameWrites(before, now)) {
         quiet.reset();
-      } else if (quiet.exceeds(QUIET)) {
+      } else if (quiet.exceeds(QUIET_PERIOD)) {
         return;
       }
       before = now;
       if (!equal) {
         if (!replication.advance()) {
-          throw lacksWrites(now, "Replication does not run");
+          throw missingWritesError(now, "Replication does not run");
         }
         Checkpoint checkpoint = checkpoint(source);
         long lag = now.sourceRevision() - checkpoint.position();
-        if (lag < leastLag) {
-          leastLag = lag;
+        if (lag < smallestLag) {
+          smallestLag = lag;
           progress.reset();
         } else if (report.exceeds(REPORT_INTERVAL)) {
           report.reset();
-          refuseCorrupt(verifier.verify(now.sourceRevision()));
+          failIfCorrupt(verifier.verify(now.sourceRevision()));
           operator.say("  %s still differs in %s".formatted(target.name(), examples(now)));
         }
       }
-      if (progress.exceeds(timeout.plus(QUIET)) && !quiet.exceeds(Duration.ofMillis(POLL_MILLIS))) {
-        throw lacksWrites(now, "Clients still write to it, or replication does not run");
+      if (progress.exceeds(timeout.plus(QUIET_PERIOD))
+          && !quiet.exceeds(Duration.ofMillis(POLL_MILLIS))) {
+        throw missingWritesError(now, "Clients still write to it, or replication does not run");
       }
       Thread.sleep(POLL_MILLIS);
     }
   }
 
+  /**
+   * Returns whether two comparisons saw the same source data. A put raises the last write, and a
+   * deletion lowers the number of keys.
+   */
   private static boolean hasSameWrites(Result before, Result now) {
     return before != null
         && before.status() == Status.EQUAL
@@ -152,7 +160,7 @@ final class CatchUp {
         && before.lastWrite() == now.lastWrite();
   }
 
-  private RsmException lacksWrites(Result result, String reason) {
+  private RsmException missingWritesError(Result result, String reason) {
     return RsmException.fatal(
         ("%s was not promoted, because it lacks the last writes to %s%s. %s. Fix that and repeat"
                 + " this command. To promote %1$s without these writes, run: %s")
@@ -185,13 +193,16 @@ final class CatchUp {
     return noun + String.join(", ", result.differences());
   }
 
-  /** Waits until everything that can still reach the target is applied. */
+  /**
+   * Waits until all entries that can still reach the target are applied. The checkpoint must first
+   * stand still for {@link #QUIET_PERIOD}.
+   */
   void drain() throws InterruptedException {
     if (replication.beginDrain()) {
       Timer total = new Timer();
       Timer quiet = new Timer();
       long position = -1;
-      while (!quiet.exceeds(QUIET)) {
+      while (!quiet.exceeds(QUIET_PERIOD)) {
         long now = checkpoint(null).position();
         if (now != position) {
           position = now;
@@ -210,6 +221,7 @@ final class CatchUp {
     replication.finishDrain(() -> checkpoint(null).position());
   }
 
+  /** Reads the target's checkpoint. The peer may be null if only the position is needed. */
   private Checkpoint checkpoint(Site peer) throws InterruptedException {
     Checkpoint checkpoint = targetStore.read(peer).state().checkpoint();
     if (checkpoint == null) {

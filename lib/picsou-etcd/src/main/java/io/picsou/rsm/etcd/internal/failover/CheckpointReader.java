@@ -15,14 +15,20 @@ import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.snapshot.Marker;
 
 /**
- * Translates the stored checkpoint of a mirror or sink into what the planner needs.
+ * Converts the stored checkpoint of a mirror or sink into the planner's {@link Checkpoint}.
  *
- * @param peer the other site; null if it is unreachable
- * @param record the site's role record; null if there is none
- * @param revision of the site, at which the checkpoint was read
+ * <p>A mirror's checkpoint describes itself. A sink's holds only a sequence number, so the source
+ * revision and the completeness of the copy are derived from other keys of both clusters.
+ *
+ * @param peer the other site, or null if it is unreachable
+ * @param record the site's role record, or null if there is none
+ * @param revision the revision of the site at which the checkpoint was read
  */
 record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) {
-  /** After a source has lost history, its sequences start at the time in microseconds. */
+  /**
+   * Sequence numbers from this value on are not revisions. After a source has lost history, its log
+   * is renumbered to start at the current time in microseconds.
+   */
   private static final long RENUMBERED = 1_000_000_000_000_000L;
 
   Checkpoint read(KeyValue stored) throws InterruptedException {
@@ -57,7 +63,7 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
     long sourceRevision = sourceRevision(keys, sequence, marker);
     Completeness completeness =
         sequence == 0 ? Completeness.INCOMPLETE : completeness(keys, marker, sourceRevision);
-    boolean unknownToSource = marker != null && marker.getVersion() == 0 && !sourceHasName(keys);
+    boolean unknownToSource = marker != null && marker.getVersion() == 0 && !sourceMayKnowLog(keys);
     return new Checkpoint(
         stored.getKey(),
         completeness,
@@ -68,12 +74,16 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
         unknownToSource);
   }
 
-  private boolean sourceHasName(SinkKeys keys) throws InterruptedException {
+  /** Returns false only if the source is readable and the log is not registered there. */
+  private boolean sourceMayKnowLog(SinkKeys keys) throws InterruptedException {
     KeyValue name = readAtSource(keys.sourceName());
     return name == null || name.getVersion() > 0;
   }
 
-  /** A key of the source, of version 0 if it is absent; null if it cannot be read. */
+  /**
+   * Reads a key from the source. The result has version 0 if the key does not exist, and is null if
+   * the source is unreachable or denies access.
+   */
   private KeyValue readAtSource(ByteString key) throws InterruptedException {
     try {
       return peer == null ? null : peer.etcd().get("reading " + KeyText.of(key), key, 0);
@@ -85,6 +95,7 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
     }
   }
 
+  /** Converts a sequence number into a source revision. Returns 0 if that is not possible. */
   private long sourceRevision(SinkKeys keys, long sequence, KeyValue marker)
       throws InterruptedException {
     if (sequence == 0) {
@@ -98,6 +109,7 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
     return base > 0 && sequence < RENUMBERED ? sequence + base : 0;
   }
 
+  /** Returns the source revision before the log's first entry, or 0 if it is unknown. */
   private long baseRevision(SinkKeys keys, KeyValue marker) throws InterruptedException {
     if (record != null && !record.upstream().link().isEmpty()) {
       return record.upstream().baseRevision();
@@ -118,7 +130,10 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
     return state.isEmpty() && !inSnapshot ? Completeness.UNKNOWN : Completeness.INCOMPLETE;
   }
 
-  /** The evidence for sinks of releases that do not record their state. */
+  /**
+   * Returns whether the sink has applied the end of the source's last snapshot. This is the only
+   * evidence of a complete copy for sinks of older releases, which do not record their state.
+   */
   private static boolean hasPassedSnapshot(KeyValue marker, long sourceRevision) {
     return marker != null
         && Marker.isMarker(marker.getValue())

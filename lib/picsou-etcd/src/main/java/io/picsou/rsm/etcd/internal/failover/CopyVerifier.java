@@ -18,7 +18,7 @@ public final class CopyVerifier {
   private final Site target;
   private final RoleStore targetStore;
   private final KeyComparison comparison;
-  private Result last;
+  private Result lastResult;
 
   /** The outcome of a verification. */
   public enum Status {
@@ -30,11 +30,12 @@ public final class CopyVerifier {
   }
 
   /**
-   * One comparison.
+   * The result of one comparison.
    *
    * @param keys how many keys of the source were read
-   * @param lastWrite the newest revision in which one of them was written
-   * @param differences some keys that differ; none if nothing could be compared
+   * @param lastWrite the highest mod revision of those keys
+   * @param differences examples of keys that differ. The list is also empty if no comparison was
+   *     possible
    */
   public record Result(
       Status status,
@@ -44,7 +45,7 @@ public final class CopyVerifier {
       long lastWrite,
       List<String> differences) {
 
-    private Result as(Status other) {
+    private Result withStatus(Status other) {
       return new Result(other, sourceRevision, targetRevision, keys, lastWrite, differences);
     }
   }
@@ -56,14 +57,14 @@ public final class CopyVerifier {
     this.comparison = new KeyComparison(source, target);
   }
 
-  /** Whether the target equals the source at the given revision or a later one. */
+  /** Checks whether the target equals the source at the given revision or a later one. */
   public Result verify(long sourceRevision) throws InterruptedException {
     ClusterState state = targetStore.read(source).state();
     Checkpoint checkpoint = state.checkpoint();
     if (checkpoint == null || checkpoint.isIncomplete()) {
       return notCompared(state.revision());
     }
-    // An idle writer leaves its checkpoint behind the source although no replicated key differs.
+    // The checkpoint of an idle writer can lag although no replicated key differs.
     long revision = Math.max(sourceRevision, checkpoint.revision());
     Result result = compare(revision, state.revision());
     if (result.status() == Status.EQUAL || checkpoint.revision() == 0) {
@@ -73,29 +74,35 @@ public final class CopyVerifier {
     boolean differs =
         atCheckpoint.sourceRevision() == checkpoint.revision()
             && !atCheckpoint.differences().isEmpty();
-    return differs ? atCheckpoint.as(Status.CORRUPT) : result;
+    return differs ? atCheckpoint.withStatus(Status.CORRUPT) : result;
   }
 
-  /** Whether both sites are equal now, whatever the checkpoint says. */
+  /** Compares the current revisions of both sites, regardless of the checkpoint. */
   Result compareNow() throws InterruptedException {
     return compare(RoleStore.header(source).getRevision(), RoleStore.header(target).getRevision());
   }
 
-  /** Falls back to the current revision of the source if the wanted one is compacted. */
+  /**
+   * Compares the sites at the given revisions, and reuses the previous result if they are
+   * unchanged. If the source revision is compacted, the current one is used instead.
+   */
   private Result compare(long sourceRevision, long targetRevision) throws InterruptedException {
-    if (last == null
-        || last.sourceRevision() != sourceRevision
-        || last.targetRevision() != targetRevision) {
+    if (lastResult == null
+        || lastResult.sourceRevision() != sourceRevision
+        || lastResult.targetRevision() != targetRevision) {
       Result result = scan(sourceRevision, targetRevision);
       if (result == null) {
         result = scan(RoleStore.header(source).getRevision(), targetRevision);
       }
-      last = result == null ? notCompared(targetRevision) : result;
+      lastResult = result == null ? notCompared(targetRevision) : result;
     }
-    return last;
+    return lastResult;
   }
 
-  /** Stops after a few differences. Returns null if a revision cannot be read. */
+  /**
+   * Compares the keys until a few differences are found. Returns null if one of the revisions
+   * cannot be read.
+   */
   private Result scan(long sourceRevision, long targetRevision) throws InterruptedException {
     SideBySide keys = comparison.at(sourceRevision, targetRevision);
     List<String> differences = new ArrayList<>();

@@ -27,10 +27,10 @@ import java.util.List;
  * changed in the meantime, the request is planned again. Not thread-safe.
  */
 public final class Executor {
-  /** How often a request is planned again because the clusters have changed meanwhile. */
+  /** How many times a request is planned while the clusters keep changing. */
   private static final int ATTEMPTS = 20;
 
-  /** A source that does not take its role record within this time counts as read-only. */
+  /** A source is treated as read-only if writing its role record takes longer than this. */
   private static final Duration SOURCE_WRITE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -48,16 +48,17 @@ public final class Executor {
 
   private Observation observed;
   private Request request;
-  private String outage;
+  private String outageMessage;
   private boolean sourceIsDown;
   private boolean drained;
   private Replication.Link createdLink;
 
   /**
-   * Prepares to run requests.
+   * Creates an executor without contacting etcd.
    *
-   * @param source null for a promotion that does not name the old primary
-   * @param rescue null for a promotion, which overwrites nothing
+   * @param source the source, or null for a promotion that does not name the old primary
+   * @param rescue where overwritten keys are saved, or null for a promotion, which overwrites
+   *     nothing
    * @param timeout the longest time that a step waits without progress
    */
   public Executor(
@@ -84,10 +85,10 @@ public final class Executor {
    *
    * @return false if there was nothing to do
    * @throws RefusedException if the planner refuses it
-   * @throws RsmException if a step fails; the same request resumes from there
+   * @throws RsmException if a step fails; running the same request again resumes at that step
    */
-  public boolean run(Request wanted) throws InterruptedException {
-    request = wanted;
+  public boolean run(Request newRequest) throws InterruptedException {
+    request = newRequest;
     boolean changed = false;
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       try {
@@ -110,8 +111,8 @@ public final class Executor {
    *
    * @throws RefusedException if the planner refuses it
    */
-  public void check(Request wanted) throws InterruptedException {
-    request = wanted;
+  public void check(Request newRequest) throws InterruptedException {
+    request = newRequest;
     plan(false);
   }
 
@@ -121,8 +122,8 @@ public final class Executor {
    * @return false if there is nothing to do
    * @throws RefusedException if the planner refuses it
    */
-  public boolean dryRun(Request wanted) throws InterruptedException {
-    request = wanted;
+  public boolean dryRun(Request newRequest) throws InterruptedException {
+    request = newRequest;
     List<Step> steps = plan(false);
     if (source != null) {
       operator.say(Explanations.state(source, observed.source()));
@@ -134,7 +135,7 @@ public final class Executor {
     }
     for (Step step : steps) {
       if (step instanceof Step.Validate validate) {
-        replication.validate(validate.reader());
+        replication.validate(validate.sourceSide());
       } else if (step instanceof Step.Seed seed) {
         Differences found = compare(Side.TARGET, seed.baseline());
         if (found.diverged() > 0) {
@@ -149,7 +150,8 @@ public final class Executor {
   }
 
   /**
-   * Observes and plans until the plan needs no further observation.
+   * Returns the steps for the request. If the planner asks for a comparison or a drain first, this
+   * method performs it and plans again.
    *
    * @param mayDrain whether to run {@link Step.Drain}; if not, it is returned as the first step
    */
@@ -161,7 +163,7 @@ public final class Executor {
       Plan plan = Planner.plan(observed, request);
       if (plan.refusal() != null) {
         throw new RefusedException(
-            plan.refusal(), explanations.refusal(plan.refusal(), observed, outage));
+            plan.refusal(), explanations.refusal(plan.refusal(), observed, outageMessage));
       }
       Step first = plan.steps().isEmpty() ? null : plan.steps().get(0);
       if (first instanceof Step.Compare compare) {
@@ -184,8 +186,8 @@ public final class Executor {
 
   private void observe() throws InterruptedException {
     // A lost source is asked only once, because each attempt delays the promotion.
-    sourceIsDown = source == null || sourceIsDown || !answers(source);
-    boolean targetIsUp = answers(target);
+    sourceIsDown = source == null || sourceIsDown || !isReachable(source);
+    boolean targetIsUp = isReachable(target);
     ClusterState from =
         sourceIsDown ? ClusterState.UNREACHABLE : sourceStore.observe(targetIsUp ? target : null);
     ClusterState to =
@@ -201,18 +203,19 @@ public final class Executor {
             HexFormat.of().toHexDigits(RANDOM.nextLong()).substring(1));
   }
 
-  private boolean answers(Site site) throws InterruptedException {
+  /** Returns whether a site responds. If it does not, the reason is kept for the refusal. */
+  private boolean isReachable(Site site) throws InterruptedException {
     try {
       RoleStore.header(site);
       return true;
     } catch (RsmException e) {
-      // A lost cluster may have been rebuilt without its users.
+      // A lost cluster may have been rebuilt without its etcd users, so ignore any error from it.
       boolean lost = request instanceof Request.PromoteLost && site.equals(source);
       if (!e.retriable() && !lost) {
         throw e;
       }
       String reason = (e.getCause() == null ? e : e.getCause()).getMessage();
-      outage = "etcd of %s does not answer (%s)".formatted(site.name(), reason);
+      outageMessage = "etcd of %s does not answer (%s)".formatted(site.name(), reason);
       return false;
     }
   }
@@ -223,7 +226,7 @@ public final class Executor {
 
   private void run(Step step) throws InterruptedException {
     if (step instanceof Step.Validate validate) {
-      replication.validate(validate.reader());
+      replication.validate(validate.sourceSide());
     } else if (step instanceof Step.Confirm) {
       promoter.confirm(request, observed.target().checkpoint());
     } else if (step instanceof Step.WriteRecord write) {
@@ -268,7 +271,8 @@ public final class Executor {
     try (EtcdRequests etcd = new EtcdRequests(source.config(), SOURCE_WRITE_TIMEOUT)) {
       StaleObservationException.throwUnless(sourceStore.write(etcd, record, List.of(), fence));
     } catch (RsmException e) {
-      // A mirror or promotion needs no write access to its source. Connectors write there anyway.
+      // Mirrors and promotions work without write access to the source, so plan again without it.
+      // Connectors need that access in any case.
       if (observed.forward().areManaged()) {
         throw e;
       }
@@ -277,6 +281,7 @@ public final class Executor {
     }
   }
 
+  /** Finds the writes on the given side that the other side never had. */
   private Differences compare(Side side, Baseline baseline) throws InterruptedException {
     KeyComparison comparison =
         side == Side.TARGET ? new KeyComparison(source, target) : new KeyComparison(target, source);

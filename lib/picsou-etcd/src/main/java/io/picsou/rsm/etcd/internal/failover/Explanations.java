@@ -10,20 +10,24 @@ import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.Locale;
 
 /**
- * Puts observations, steps and refusals into words.
+ * Builds the messages that describe observations, steps and refusals to the operator.
  *
- * @param source null if the command does not name it
+ * @param source the source, or null if the command does not name it
  */
 record Explanations(Site source, Site target, Operator operator) {
-  private String from() {
+  private String sourceName() {
     return source == null ? "the old primary" : source.name();
   }
 
-  private String to() {
+  private String targetName() {
     return target.name();
   }
 
-  /** Why a request is refused, and what to do instead. */
+  /**
+   * Explains why a request is refused, and what to do instead.
+   *
+   * @param outage the message for a cluster that is unreachable
+   */
   String refusal(Refusal refusal, Observation observed, String outage) {
     String connectors =
         observed.forward().problem().isEmpty()
@@ -39,47 +43,48 @@ record Explanations(Site source, Site target, Operator operator) {
                   + " standby, run: %s%nTo give up all writes to %1$s since the promotion instead,"
                   + " add --discard-epoch %2$d")
               .formatted(
-                  to(),
+                  targetName(),
                   observed.target().epoch(),
-                  from(),
+                  sourceName(),
                   operator.replicateCommand(target, source));
       case SOURCE_IS_PRIMARY ->
           ("%s was promoted to primary in epoch %d, and %s does not have its writes. First make"
                   + " %3$s its standby: %s")
               .formatted(
-                  from(),
+                  sourceName(),
                   observed.source().epoch(),
-                  to(),
+                  targetName(),
                   operator.replicateCommand(source, target));
       case SOURCE_NOT_PRIMARY ->
           "%s is not the primary. To move clients to it, run: %s%nIf %s is lost, run: %s"
               .formatted(
-                  from(),
+                  sourceName(),
                   operator.switchCommand(target, source),
-                  to(),
+                  targetName(),
                   operator.promoteLostCommand(source));
       case SOURCE_PROMOTING ->
           "The promotion of %s was interrupted. Finish it first: %s"
-              .formatted(from(), operator.switchCommand(target, source));
+              .formatted(sourceName(), operator.switchCommand(target, source));
       case SOURCE_INCOMPLETE ->
           "%s is an incomplete copy of %s, so it may not overwrite it. To complete the copy, run: %s%nTo use it as it is, run: %s --allow-incomplete"
               .formatted(
-                  from(),
-                  to(),
+                  sourceName(),
+                  targetName(),
                   operator.replicateCommand(target, source),
                   operator.promoteLostCommand(source));
       case SOURCE_OUTDATED ->
           ("%s has lost data that %s has: it was restored or wiped. To keep that data, run: %s%nTo"
                   + " give it up, run: %s --replace")
               .formatted(
-                  from(),
-                  to(),
+                  sourceName(),
+                  targetName(),
                   operator.promoteLostCommand(target),
                   operator.replicateCommand(source, target));
       case WIDER_SCOPE ->
           ("%s is the primary for %s only, but the command covers %s. It would delete keys in %s"
                   + " that were never replicated. Use the prefixes of the original direction.")
-              .formatted(from(), observed.source().record().scope(), source.scope(), to());
+              .formatted(
+                  sourceName(), observed.source().record().scope(), source.scope(), targetName());
       case OTHER_SCOPE ->
           ("Sides with these names already replicate other keys than %s in these clusters. For a"
                   + " second pair, give its sides other names. To change the prefixes of the"
@@ -91,25 +96,25 @@ record Explanations(Site source, Site target, Operator operator) {
           ("%s is the primary, but it lacks writes to %s. To save them to a rescue file and make %s"
                   + " a standby, run: %s --replace")
               .formatted(
-                  to(),
-                  keys(observed.differences()) + " of " + from(),
-                  from(),
+                  targetName(),
+                  keys(observed.differences()) + " of " + sourceName(),
+                  sourceName(),
                   operator.replicateCommand(target, source));
       case NOT_A_STANDBY -> notAStandby();
       case TARGET_INCOMPLETE ->
           ("%s is an incomplete copy of %s: a copy of all keys was still in progress, so keys can be"
                   + " missing or outdated. If %2$s can be recovered, let replication finish."
                   + " Otherwise add --allow-incomplete.")
-              .formatted(to(), from());
+              .formatted(targetName(), sourceName());
       case CANNOT_DRAIN ->
           ("%s. %s may have received entries that it has not applied. Start its workers, or add"
                   + " --allow-incomplete to promote it without these entries.")
-              .formatted(connectors, to());
+              .formatted(connectors, targetName());
     };
   }
 
   private String ifSourceIsLost() {
-    return "If %s is lost, run: %s".formatted(from(), operator.promoteLostCommand(target));
+    return "If %s is lost, run: %s".formatted(sourceName(), operator.promoteLostCommand(target));
   }
 
   private String splitBrain(Observation observed) {
@@ -118,8 +123,8 @@ record Explanations(Site source, Site target, Operator operator) {
             + "To keep %1$s, run: %s --discard-epoch %3$d%n"
             + "To keep %2$s, run: %s --discard-epoch %3$d")
         .formatted(
-            from(),
-            to(),
+            sourceName(),
+            targetName(),
             observed.target().epoch(),
             operator.replicateCommand(source, target),
             operator.replicateCommand(target, source));
@@ -133,31 +138,35 @@ record Explanations(Site source, Site target, Operator operator) {
             : "a mirror of %s of etcd %s"
                 .formatted(origin.scope(), String.join(",", origin.addresses()));
     return "%s holds %s. Check that %s is the right source. To replace that copy, add --replace."
-        .formatted(to(), upstream, from());
+        .formatted(targetName(), upstream, sourceName());
   }
 
   String targetDiverged(Differences differences) {
     return ("%s has writes that %s never had, to %s. No key was changed. To save them to a rescue"
             + " file and make %1$s equal to %2$s, run: %s --replace")
-        .formatted(to(), from(), keys(differences), operator.replicateCommand(source, target));
+        .formatted(
+            targetName(),
+            sourceName(),
+            keys(differences),
+            operator.replicateCommand(source, target));
   }
 
   private String notAStandby() {
     if (source == null) {
-      return to() + " is not a standby: it has no checkpoint and no role record.";
+      return targetName() + " is not a standby: it has no checkpoint and no role record.";
     }
     return ("%s is not a standby of %s that this command manages. If %1$s has the data that you want"
             + " to keep, run: %s%nIf %2$s has it, run: %s")
         .formatted(
-            to(),
-            from(),
+            targetName(),
+            sourceName(),
             operator.promoteLostCommand(target)
                 + "%nor, if it never was a standby: ".formatted()
                 + operator.replicateCommand(target, source),
             operator.replicateCommand(source, target));
   }
 
-  /** The number of diverged keys, and some of them. */
+  /** Formats the number of diverged keys, with examples. */
   static String keys(Differences differences) {
     String examples = String.join(", ", differences.examples());
     if (differences.diverged() == 1) {
@@ -167,7 +176,7 @@ record Explanations(Site source, Site target, Operator operator) {
     return String.format(Locale.ROOT, "%,d keys (%s%s)", differences.diverged(), examples, more);
   }
 
-  /** The role of a site, for a dry run. */
+  /** Describes the role, revision and checkpoint of a site, for a dry run. */
   static String state(Site site, ClusterState state) {
     if (!state.isReachable()) {
       return site.name() + ": unreachable";
@@ -186,35 +195,41 @@ record Explanations(Site source, Site target, Operator operator) {
     return (checkpoint.isIncomplete() ? "incomplete copy up to " : "replicated up to ") + position;
   }
 
-  /** What a step would do, for a dry run. Null for steps that a dry run performs or omits. */
+  /**
+   * Describes what a step would do, for a dry run. Returns null for the steps that a dry run either
+   * performs or does not mention.
+   */
   String step(Step step) {
     if (step instanceof Step.WriteRecord write) {
       return "%srecord %s as %s in epoch %d"
           .formatted(
               write.fence() ? "fence its writers and " : "",
-              write.side() == Step.Side.SOURCE ? from() : to(),
+              write.side() == Step.Side.SOURCE ? sourceName() : targetName(),
               write.record().role(),
               write.record().epoch());
     } else if (step instanceof Step.RemoveConnectors) {
       return "remove the pair's old connectors, if there are any";
     } else if (step instanceof Step.CreateConnectors) {
-      return "register connectors from %s to %s".formatted(from(), to());
+      return "register connectors from %s to %s".formatted(sourceName(), targetName());
     } else if (step instanceof Step.Seed) {
-      return "make %s a standby, and copy %s from %s".formatted(to(), source.scope(), from());
+      return "make %s a standby, and copy %s from %s"
+          .formatted(targetName(), source.scope(), sourceName());
     } else if (step instanceof Step.ResumeConnectors) {
       return "start the connectors that do not run";
     } else if (step instanceof Step.AwaitCopy) {
-      return "wait until %s equals %s".formatted(to(), from());
+      return "wait until %s equals %s".formatted(targetName(), sourceName());
     } else if (step instanceof Step.AwaitLastWrites) {
-      return "wait until the clients of %s have stopped and %s equals it".formatted(from(), to());
+      return "wait until the clients of %s have stopped and %s equals it"
+          .formatted(sourceName(), targetName());
     } else if (step instanceof Step.Drain) {
-      return "apply the entries that are in transit to " + to();
+      return "apply the entries that are in transit to " + targetName();
     } else if (step instanceof Step.Fence fence) {
-      return "fence replication to %s and begin epoch %d".formatted(to(), fence.record().epoch());
+      return "fence replication to %s and begin epoch %d"
+          .formatted(targetName(), fence.record().epoch());
     } else if (step instanceof Step.VerifySource) {
-      return "verify that %s has accepted no further write".formatted(from());
+      return "verify that %s has accepted no further write".formatted(sourceName());
     } else if (step instanceof Step.FinishPromotion) {
-      return "prepare %s for clients and record it as primary".formatted(to());
+      return "prepare %s for clients and record it as primary".formatted(targetName());
     }
     return null;
   }

@@ -12,12 +12,16 @@ import io.picsou.rsm.etcd.keys.SideBySide;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the replicated keys of two sites side by side, page by page. Not thread-safe. */
+/**
+ * Compares the replicated keys of the primary with those of another site. Both are read page by
+ * page in key order, so they need not fit into memory. Not thread-safe.
+ */
 final class KeyComparison {
+  /** How many differing keys a message lists. */
   static final int EXAMPLES = 5;
 
-  /** As a revision: each page is read at the current one, which no compaction can remove. */
-  private static final long CURRENT = 0;
+  /** Reads each page at the then current revision, which no compaction can remove. */
+  private static final long CURRENT_REVISION = 0;
 
   private final Site primary;
   private final Site other;
@@ -27,9 +31,9 @@ final class KeyComparison {
   /** Receives the keys that must be saved. */
   interface Saver {
     /**
-     * Takes one key.
+     * Saves one key of the other site.
      *
-     * @param item null if the key was deleted
+     * @param item the key's current state, or null if the key was deleted there
      */
     void save(Verdict verdict, ByteString key, Page.Item item);
   }
@@ -46,9 +50,9 @@ final class KeyComparison {
   }
 
   /**
-   * Opens both sites at these revisions.
+   * Opens both sites for reading at the given revisions.
    *
-   * @return its calls throw {@link LostPlaceException} if a revision cannot be read
+   * @return a reader whose methods throw {@link LostPlaceException} if a revision cannot be read
    */
   SideBySide at(long primaryRevision, long otherRevision) {
     return new SideBySide(
@@ -59,7 +63,7 @@ final class KeyComparison {
     return pages.at(
         revision,
         site.scope().keys().without(site.reserved().prefixes()),
-        false,
+        /* keysOnly= */ false,
         site.root().size(),
         this::isReplicated);
   }
@@ -70,7 +74,7 @@ final class KeyComparison {
   }
 
   /**
-   * Classifies all keys that differ.
+   * Classifies all keys that differ, and passes those that must be saved to the saver.
    *
    * @param otherRevision the revision of the other site at which the baseline holds
    */
@@ -79,19 +83,20 @@ final class KeyComparison {
     try {
       return classify(baseline, at(baseline.primaryRevision(), otherRevision), saver);
     } catch (LostPlaceException e) {
-      // Current values can only make more keys count as diverged. Some may be saved twice.
-      return classify(baseline, at(CURRENT, CURRENT), saver);
+      // A revision was compacted. Comparing current values is safe, because it can only classify
+      // more keys as diverged. Some keys may be saved twice.
+      return classify(baseline, at(CURRENT_REVISION, CURRENT_REVISION), saver);
     }
   }
 
   private Differences classify(Baseline baseline, SideBySide keys, Saver saver)
       throws InterruptedException {
     // Without a shared history, keys that only the primary has are of no interest.
-    boolean readsAll = !baseline.equals(Baseline.NONE);
+    boolean readAllPrimaryKeys = !baseline.equals(Baseline.NONE);
     List<String> examples = new ArrayList<>();
     long diverged = 0;
-    long others = 0;
-    while ((readsAll || keys.targetHasMore()) && keys.advance()) {
+    long notDiverged = 0;
+    while ((readAllPrimaryKeys || keys.targetHasMore()) && keys.advance()) {
       if (keys.same()) {
         continue;
       }
@@ -101,11 +106,14 @@ final class KeyComparison {
         saver.save(verdict, key, keys.targetItem());
       }
       if (verdict != Verdict.DIVERGED) {
-        others++;
-      } else if (++diverged <= EXAMPLES) {
-        examples.add(KeyText.of(key));
+        notDiverged++;
+      } else {
+        diverged++;
+        if (diverged <= EXAMPLES) {
+          examples.add(KeyText.of(key));
+        }
       }
     }
-    return new Differences(diverged, examples, others);
+    return new Differences(diverged, examples, notDiverged);
   }
 }

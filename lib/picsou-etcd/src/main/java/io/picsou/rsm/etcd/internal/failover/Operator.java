@@ -1,6 +1,9 @@
 package io.picsou.rsm.etcd.internal.failover;
 
-/** The person who runs a command, and the commands that messages recommend. */
+/**
+ * The interface to the person who runs a command. It prints progress, asks for confirmation, and
+ * builds the command lines that messages recommend.
+ */
 public interface Operator {
   /** Prints one line. */
   void say(String line);
@@ -10,7 +13,7 @@ public interface Operator {
     return true;
   }
 
-  /** The command that replicates one site to another. */
+  /** Returns the command that replicates one site to another. */
   default String replicateCommand(Site from, Site to) {
     String prefixes = prefixOption("--prefix", from);
     if (!from.root().equals(to.root())) {
@@ -19,13 +22,13 @@ public interface Operator {
     return "picsou mirror %s %s%s".formatted(from.name(), to.name(), prefixes);
   }
 
-  /** The command for a planned switch. */
+  /** Returns the command for a planned switch. */
   default String switchCommand(Site from, Site to) {
     return "picsou promote %s --source %s%s"
         .formatted(to.name(), from.name(), prefixOption("--prefix", to));
   }
 
-  /** The command that promotes a site whose source is lost. */
+  /** Returns the command that promotes a site whose source is lost. */
   default String promoteLostCommand(Site site) {
     return "picsou promote --lost " + site.name() + prefixOption("--prefix", site);
   }

@@ -17,7 +17,7 @@ import java.util.List;
 
 /** Runs the steps that turn the target from a standby into the primary. Not thread-safe. */
 final class Promoter {
-  /** How often fencing is attempted while a writer keeps moving the checkpoint. */
+  /** How many times fencing is attempted while a writer keeps moving the checkpoint. */
   private static final int FENCE_ATTEMPTS = 20;
 
   private final Site source;
@@ -112,7 +112,7 @@ final class Promoter {
 
   private Standby standby(Request request, ByteString checkpointKey, long position)
       throws InterruptedException {
-    // A source that is given up may have been restored, so its revision would mislead.
+    // A lost source may have been restored from a backup, so its revision cannot be trusted.
     long sourceRevision =
         request instanceof Request.Switch ? RoleStore.header(source).getRevision() : 0;
     KeyIntervals keys = target.scope().keys().without(target.reserved().prefixes());

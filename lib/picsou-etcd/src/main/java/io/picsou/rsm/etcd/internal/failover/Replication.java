@@ -7,14 +7,35 @@ import io.picsou.rsm.etcd.internal.planner.Step.Side;
 import java.util.List;
 
 /**
- * The parts of a plan that depend on what replicates the keys. The defaults are those of
- * replication that the command does not manage, for which the planner plans no connector steps.
+ * Performs the steps of a plan that depend on how keys are replicated, which is either by a mirror
+ * or by connectors. {@link Executor} performs all other steps itself.
+ *
+ * <p>{@link #observe} is called for both directions whenever the clusters are observed. The other
+ * methods are called in the following order, and a plan skips those that it does not need.
+ *
+ * <ul>
+ *   <li>For a new copy: {@link #validate}, {@link #removeConnectors}, {@link #createConnectors},
+ *       {@link #emptyCheckpoint}, {@link #resumeConnectors}, {@link #advance} repeatedly, and
+ *       {@link #requireRunning}.
+ *   <li>For a planned switch: {@link #validate}, {@link #resumeConnectors}, and {@link #advance}
+ *       repeatedly.
+ *   <li>For a promotion without the source: {@link #beginDrain}, {@link #finishDrain}, and {@link
+ *       #removeConnectors}.
+ * </ul>
+ *
+ * <p>The default methods suit a command that manages no connectors. {@link #observe} then returns
+ * {@link Connectors#UNMANAGED}, so the planner plans no connector steps.
  */
 public interface Replication {
-  /** A link that was just registered. */
+  /**
+   * A link whose connectors were just registered.
+   *
+   * @param id the link ID in the settings of its connectors
+   * @param baseRevision the source revision just before the link's first entry
+   */
   record Link(String id, long baseRevision) {}
 
-  /** Reads the sequence in the target's checkpoint. */
+  /** Reads the sequence number of the last applied entry from the target's checkpoint. */
   interface Position {
     long read() throws InterruptedException;
   }
@@ -22,17 +43,18 @@ public interface Replication {
   /**
    * Observes the connectors of one direction.
    *
-   * @param reader the side that they read
+   * @param sourceSide the side that these connectors read from: {@code SOURCE} for the direction of
+   *     the request, and {@code TARGET} for the reverse direction
    */
-  default Connectors observe(Side reader, ClusterState source, ClusterState target)
+  default Connectors observe(Side sourceSide, ClusterState source, ClusterState target)
       throws InterruptedException {
     return Connectors.UNMANAGED;
   }
 
-  /** Fails if the workers would refuse the connectors that read this side. */
-  default void validate(Side reader) throws InterruptedException {}
+  /** Throws if the workers would reject the connectors that read from the given side. */
+  default void validate(Side sourceSide) throws InterruptedException {}
 
-  /** Removes the pair's connectors from all workers that answer. */
+  /** Removes the pair's connectors from all reachable workers. */
   default void removeConnectors() throws InterruptedException {}
 
   /** Registers stopped connectors for a new link from the source to the target. */
@@ -40,35 +62,49 @@ public interface Replication {
     throw new UnsupportedOperationException("this command does not manage connectors");
   }
 
-  /** Gives the connectors their settings and starts them. */
+  /**
+   * Updates the configuration of each connector that is out of date, and then starts the connector
+   * if it is stopped or has failed.
+   */
   default void resumeConnectors() throws InterruptedException {}
 
   /**
-   * The operations that write the checkpoint of a copy that has not begun.
+   * Returns the operations that reset the target's checkpoint to the start of a new copy. The
+   * caller commits them in one transaction with the standby's role record.
    *
-   * @param savedRevision the target's keys are saved up to this revision, and may be overwritten
+   * @param savedRevision the target revision at which its keys were saved to the rescue file. The
+   *     copy may overwrite keys up to this revision, and treats later writes as foreign writes
    */
   default List<RequestOp> emptyCheckpoint(long savedRevision) throws InterruptedException {
     throw new UnsupportedOperationException("this command does not make copies");
   }
 
   /**
-   * Called while the command waits for the target. Fails if replication has failed.
+   * Checks that replication can still advance the target, and throws if it has failed. This method
+   * does not replicate anything itself. It is polled while the command waits for the target.
    *
-   * @return false if replication certainly does not run, so that waiting is pointless
+   * @return false if replication is known not to be running, so that waiting is pointless
    */
   default boolean advance() throws InterruptedException {
     return true;
   }
 
-  /** Fails unless replication keeps running. Called once the target is up to date. */
+  /**
+   * Throws unless replication is running and stays so. It is called once the target is up to date.
+   */
   default void requireRunning() throws InterruptedException {}
 
-  /** Starts what is needed to deliver entries in transit. Returns false if none can arrive. */
+  /**
+   * Starts whatever is needed to deliver the entries in transit. Returns false if no more entries
+   * can arrive.
+   */
   default boolean beginDrain() throws InterruptedException {
     return true;
   }
 
-  /** Waits until the entries in transit are applied. Fails if received ones cannot be applied. */
+  /**
+   * Waits until the entries in transit are applied. Throws if the target's side has received
+   * entries that cannot be applied.
+   */
   default void finishDrain(Position applied) throws InterruptedException {}
 }

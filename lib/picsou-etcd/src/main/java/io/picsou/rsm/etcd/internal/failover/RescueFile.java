@@ -20,8 +20,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * Keeps the keys that a new copy overwrites. The file is created with its first entry, readable by
- * its owner only, and one process appends to one file. Not thread-safe.
+ * A local file to which keys are saved before a new copy overwrites or deletes them. The file is
+ * created with its first entry, and only its owner may read it. All entries of one instance go to
+ * the same file. Not thread-safe.
  */
 public final class RescueFile {
   /** The first line of the file. */
@@ -39,7 +40,7 @@ public final class RescueFile {
   public enum Kind {
     /** The primary never had this write. */
     DIVERGED,
-    /** The same, but the key had a lease and would have expired. */
+    /** The primary never had this write, but the key had a lease and would have expired. */
     LEASED,
     /** The primary has most likely replaced or deleted this value. */
     SUPERSEDED
@@ -48,7 +49,7 @@ public final class RescueFile {
   /**
    * One line of the file: {@code KIND put KEY VALUE} or {@code KIND delete KEY}.
    *
-   * @param value null for a deletion
+   * @param value the saved value, or null for a deletion
    */
   public record Entry(Kind kind, ByteString key, ByteString value) {
     /**
@@ -78,7 +79,7 @@ public final class RescueFile {
     }
   }
 
-  /** Prepares a file in a directory. Nothing is created yet. */
+  /** Creates an instance for the given directory, without creating the file yet. */
   public RescueFile(Path directory) {
     this.directory = directory.toAbsolutePath().normalize();
   }
@@ -106,7 +107,8 @@ public final class RescueFile {
   }
 
   /**
-   * Forces the added entries to disk. Returns the file; null if none was added since the last call.
+   * Forces the added entries to disk. Returns the path of the file, or null if no entry was added
+   * since the last call.
    */
   Path commit() {
     if (writer == null) {

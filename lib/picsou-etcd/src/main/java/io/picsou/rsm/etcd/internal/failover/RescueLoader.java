@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /** Writes the entries of a rescue file to a cluster, in batches. Not thread-safe. */
 public final class RescueLoader {
-  /** Fits etcd's default limits of 128 operations and 1.5 MB. */
+  /** The batch limits stay below etcd's default limits of 128 operations and 1.5 MB per request. */
   private static final int BATCH_ENTRIES = 100;
 
   private static final int BATCH_BYTES = 256 << 10;
@@ -28,10 +28,11 @@ public final class RescueLoader {
   private long batchBytes;
 
   /**
-   * Prepares to load.
+   * Creates a loader without contacting etcd.
    *
    * @param overwrite whether to change and delete keys that exist in the cluster
-   * @param conflicts receives the entries that were not loaded for lack of that permission
+   * @param conflicts receives the entries that were skipped because they would change an existing
+   *     key and {@code overwrite} is false
    */
   public RescueLoader(EtcdCaller etcd, boolean overwrite, Consumer<Entry> conflicts) {
     this.etcd = etcd;
@@ -61,10 +62,10 @@ public final class RescueLoader {
     batchBytes = 0;
     TxnRequest.Builder request = TxnRequest.newBuilder();
     entries.forEach(entry -> request.addSuccess(operation(entry)));
-    TxnResponse answer = etcd.call("loading a rescue file", request.build());
+    TxnResponse response = etcd.call("loading a rescue file", request.build());
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      if (!answer.getResponses(i).getResponseTxn().getSucceeded() && !isPresent(entry)) {
+      if (!response.getResponses(i).getResponseTxn().getSucceeded() && !hasSameValue(entry)) {
         conflicts.accept(entry);
       }
     }
@@ -81,7 +82,7 @@ public final class RescueLoader {
         .build();
   }
 
-  private boolean isPresent(Entry entry) throws InterruptedException {
+  private boolean hasSameValue(Entry entry) throws InterruptedException {
     return etcd.get("reading a key", entry.key(), 0).getValue().equals(entry.value());
   }
 }

@@ -33,7 +33,7 @@ import java.util.Map;
 final class RoleStore {
   private static final String READING = "reading role records and checkpoints";
 
-  /** How often a read is repeated if a compaction passes its revision. */
+  /** How many times a read is attempted if its revision is compacted in the meantime. */
   private static final int ATTEMPTS = 5;
 
   private final Site site;
@@ -42,17 +42,21 @@ final class RoleStore {
   /** The prefixes of role records that the user may read. */
   private List<ByteString> rolePrefixes = List.of();
 
-  /** No other command has written a role record up to this revision without being observed. */
+  /**
+   * All role records up to this revision were observed or written by this store. A {@link #write}
+   * fails if any role record is newer.
+   */
   private long observedRevision;
 
-  /** A role record and where it is stored. */
+  /** A role record with its key and mod revision. */
   record StoredRecord(ByteString key, long writtenAt, RoleRecord record) {}
 
   /**
-   * What the site held at one revision.
+   * The role records and checkpoints of the site at one revision.
    *
-   * @param records those that concern the site's keys, the one that counts first
-   * @param checkpoints of all replication that writes to these keys, the site's own first
+   * @param records the role records that concern the site's keys, with the effective one first
+   * @param checkpoints the checkpoints of all mirrors and sinks that write to these keys, with the
+   *     site's own first
    */
   record Contents(ClusterState state, List<StoredRecord> records, List<Checkpoint> checkpoints) {}
 
@@ -60,7 +64,7 @@ final class RoleStore {
     this.site = site;
   }
 
-  /** From now on the site is observed as one whose record cannot be written. */
+  /** Makes later observations report that the site's role record cannot be written. */
   void markReadOnly() {
     readOnly = true;
   }
@@ -68,7 +72,8 @@ final class RoleStore {
   /**
    * Reads the site for the planner. Later writes fail if another command writes a record first.
    *
-   * @param peer the other site, which knows the numbering of a log; null if it is unreachable
+   * @param peer the other site, which is needed to convert a sink's sequence number into a
+   *     revision, or null if it is unreachable
    */
   ClusterState observe(Site peer) throws InterruptedException {
     ClusterState state = read(peer).state();
@@ -89,7 +94,10 @@ final class RoleStore {
     }
   }
 
-  /** The cluster ID and current revision, read by a key that the site's user must have. */
+  /**
+   * Reads the cluster ID and the current revision. The request names a key that the site's etcd
+   * user needs access to in any case.
+   */
   static ResponseHeader header(Site site) throws InterruptedException {
     ByteString key = site.scope().include().stream().findFirst().orElse(site.checkpointKey());
     RangeRequest request = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
@@ -134,7 +142,10 @@ final class RoleStore {
     return stored.key().equals(site.recordKey()) || stored.record().scope().overlaps(site.scope());
   }
 
-  /** The highest epoch counts, then the record of exactly these keys, then the newest one. */
+  /**
+   * Sorts the effective record first. The highest epoch wins, then a record whose scope equals the
+   * site's, and then the most recently written record.
+   */
   private Comparator<StoredRecord> precedence() {
     return Comparator.<StoredRecord>comparingLong(each -> each.record().epoch())
         .thenComparing(each -> each.record().scope().isSameAs(site.scope()))
@@ -153,7 +164,10 @@ final class RoleStore {
     }
   }
 
-  /** The site's own checkpoint, those that records name, and those of overlapping mirrors. */
+  /**
+   * Reads the site's own checkpoint, the checkpoints that the records refer to, and those of
+   * mirrors whose keys overlap the site's. Fenced checkpoints are left out.
+   */
   private List<KeyValue> storedCheckpoints(List<StoredRecord> records, long revision)
       throws InterruptedException {
     List<KeyInterval> intervals = new ArrayList<>(List.of(single(site.checkpointKey())));
@@ -187,7 +201,7 @@ final class RoleStore {
     return new KeyInterval(key, KeyInterval.after(key));
   }
 
-  /** Returns null if the user may not read these keys. */
+  /** Reads an interval of keys at a revision. Returns null if the etcd user may not read it. */
   static List<KeyValue> readIfAllowed(EtcdCaller etcd, KeyInterval keys, long revision)
       throws InterruptedException {
     try {
@@ -203,8 +217,8 @@ final class RoleStore {
   /**
    * Writes the site's role record.
    *
-   * @param conditions that must hold as well
-   * @param operations for the same transaction
+   * @param conditions further conditions that must hold
+   * @param operations further operations to commit in the same transaction
    * @return false if a condition failed, or another command has written a role record
    */
   boolean write(
@@ -216,14 +230,17 @@ final class RoleStore {
     request
         .addSuccess(Requests.put(site.recordKey(), ByteString.copyFromUtf8(record.toString())))
         .addAllSuccess(operations);
-    TxnResponse answer = etcd.call("writing the role record", request.build());
-    if (answer.getSucceeded()) {
-      observedRevision = answer.getHeader().getRevision();
+    TxnResponse response = etcd.call("writing the role record", request.build());
+    if (response.getSucceeded()) {
+      observedRevision = response.getHeader().getRevision();
     }
-    return answer.getSucceeded();
+    return response.getSucceeded();
   }
 
-  /** Returns the operation that fences a checkpoint because its site gets this role record. */
+  /**
+   * Returns the operation that fences a checkpoint. The site's new role record determines the
+   * reason that is stored in the fence.
+   */
   static RequestOp fenceOperation(ByteString checkpointKey, RoleRecord record) {
     String reason =
         record.role() == Role.STANDBY

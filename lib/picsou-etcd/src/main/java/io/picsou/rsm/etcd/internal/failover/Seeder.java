@@ -31,10 +31,10 @@ record Seeder(
     Operator operator,
     RescueFile rescue) {
   /**
-   * Runs the step.
+   * Runs a {@link Step.Seed}.
    *
-   * @param observed the target's checkpoint when the step was planned; null if it had none
-   * @param createdLink the link that an earlier step has registered; null if there is none
+   * @param observed the target's checkpoint when the step was planned, or null if it had none
+   * @param createdLink the link that an earlier step has registered, or null if there is none
    */
   void seed(Step.Seed step, Checkpoint observed, Replication.Link createdLink)
       throws InterruptedException {
@@ -42,7 +42,8 @@ record Seeder(
     Contents contents = targetStore.read(source);
     long savedRevision = contents.state().revision();
     Checkpoint checkpoint = contents.state().checkpoint();
-    save(step, advance(step.baseline(), observed, checkpoint), savedRevision);
+    saveOverwrittenKeys(
+        step, advanceBaseline(step.baseline(), observed, checkpoint), savedRevision);
 
     RoleRecord record = step.record();
     if (createdLink != null) {
@@ -54,9 +55,9 @@ record Seeder(
     contents.records().stream()
         .filter(each -> !each.key().equals(target.recordKey()))
         .forEach(each -> operations.add(Requests.delete(each.key())));
-    Compare noWriter = Requests.notWrittenAfter(target.checkpointKey(), savedRevision);
+    Compare checkpointUnchanged = Requests.notWrittenAfter(target.checkpointKey(), savedRevision);
     StaleObservationException.throwUnless(
-        targetStore.write(target.etcd(), record, List.of(noWriter), operations));
+        targetStore.write(target.etcd(), record, List.of(checkpointUnchanged), operations));
     operator.say("Copying %s to %s.".formatted(source.name(), target.name()));
   }
 
@@ -71,8 +72,8 @@ record Seeder(
     }
   }
 
-  /** Moves a baseline by the entries that the target has applied since it was observed. */
-  private static Baseline advance(Baseline baseline, Checkpoint before, Checkpoint now) {
+  /** Advances a baseline by the entries that the target has applied since it was observed. */
+  private static Baseline advanceBaseline(Baseline baseline, Checkpoint before, Checkpoint now) {
     if (baseline.primaryRevision() == 0 || now == null || !now.key().equals(before.key())) {
       return baseline;
     }
@@ -80,7 +81,8 @@ record Seeder(
     return new Baseline(Math.max(0, revision), null, false);
   }
 
-  private void save(Step.Seed step, Baseline baseline, long revision) throws InterruptedException {
+  private void saveOverwrittenKeys(Step.Seed step, Baseline baseline, long revision)
+      throws InterruptedException {
     Differences found;
     Path file;
     try {

@@ -11,12 +11,13 @@ import java.util.List;
 /**
  * One cluster of a pair: how to reach it, and which of its keys are replicated. Immutable.
  *
- * @param name what the operator calls it
- * @param etcd sends the requests; the caller closes it
- * @param addresses of its members, without schemes
- * @param root the prefix of its keys that a mirror replaces with the other cluster's
- * @param checkpointKey where the checkpoint is while this cluster is the standby
- * @param recordKey where its role record is written
+ * @param name the name of the cluster in messages and commands
+ * @param etcd the client for the cluster, which the caller must close
+ * @param addresses the addresses of the cluster's members, without URL schemes
+ * @param root the key prefix that a mirror replaces with the other cluster's root. It is empty for
+ *     connectors
+ * @param checkpointKey the key of the checkpoint while this cluster is the standby
+ * @param recordKey the key of this cluster's role record
  */
 public record Site(
     String name,
@@ -28,19 +29,20 @@ public record Site(
     ByteString checkpointKey,
     ByteString recordKey) {
 
-  /** The keys under {@code picsou/mirror/} that are not checkpoints. */
+  /** The prefix of the keys under {@code picsou/mirror/} that are not checkpoints. */
   static final ByteString MIRROR_INTERNALS =
       ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/"));
 
   /**
-   * Role records are under the two prefixes that no release replicates. Each kind of replication
-   * writes under the prefix that its etcd user needs in any case.
+   * The prefix of the role records of mirrors. Mirrors and sinks each store role records next to
+   * their checkpoints, because no release replicates those prefixes, and their etcd users already
+   * have access to them.
    */
   static final ByteString MIRROR_ROLES = MIRROR_INTERNALS.concat(ByteString.copyFromUtf8("role/"));
 
   private static final String SINK_ROLES = "role/";
 
-  /** A cluster of {@code picsou mirror}. */
+  /** Returns the site for a cluster that {@code picsou mirror} replicates. */
   public static Site ofMirror(
       String name, EtcdCaller etcd, EtcdConfig config, List<String> addresses, ByteString prefix) {
     return new Site(
@@ -55,7 +57,7 @@ public record Site(
   }
 
   /**
-   * A cluster of connectors.
+   * Returns the site for a cluster that connectors replicate.
    *
    * @param log the {@code rsm.id} of the log that is applied here while it is the standby
    */
@@ -78,18 +80,18 @@ public record Site(
         ByteString.copyFromUtf8(prefix + SINK_ROLES + log));
   }
 
-  /** The source of the sink that writes to this cluster. */
+  /** Returns the site for the cluster from which this cluster's sink gets its log. */
   public Site peerOfSink(
       String peerName, EtcdCaller peerEtcd, EtcdConfig peerConfig, List<String> peerAddresses) {
     return ofSink(peerName, peerEtcd, peerConfig, peerAddresses, scope, sinkKeys().log());
   }
 
-  /** Whether this is a cluster of {@code picsou mirror}. */
+  /** Returns whether this is a cluster of {@code picsou mirror}. */
   public boolean isMirror() {
     return checkpointKey.startsWith(ReservedKeys.MIRRORS);
   }
 
-  /** The keys of the sink that writes to this cluster. */
+  /** Returns the keys in which this cluster's sink keeps its state. */
   public SinkKeys sinkKeys() {
     return sinkKeys(checkpointKey);
   }

@@ -22,15 +22,16 @@ import java.util.Map;
 /**
  * Finds the key ranges of a cluster that can be promoted, from its checkpoints and role records.
  *
- * @param name what the operator calls the cluster
- * @param addresses of its members, without schemes
+ * @param name the name of the cluster in messages and commands
+ * @param addresses the addresses of the cluster's members, without URL schemes
  */
 public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<String> addresses) {
   /**
-   * The ranges that are standbys or half promoted. If there is none, those that have any other
-   * role.
+   * Returns the key ranges that are standbys or whose promotion was interrupted. If there are none,
+   * it returns the ranges that have any other role.
    *
-   * @param wanted the keys of interest. It is also the scope of sinks that have no role record
+   * @param wanted only ranges that overlap these keys are returned. A sink without a role record is
+   *     assumed to have this scope
    */
   public List<Site> find(Scope wanted) throws InterruptedException {
     Map<ByteString, Site> standbys = new LinkedHashMap<>();
@@ -59,12 +60,15 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
     return List.copyOf((standbys.isEmpty() ? others : standbys).values());
   }
 
-  /** The checkpoints of all mirrors in a cluster, as far as the user may read them. */
+  /** Returns the checkpoints of all mirrors in a cluster, as far as the user may read them. */
   public static List<KeyValue> mirrorCheckpoints(EtcdCaller etcd) throws InterruptedException {
     return read(etcd, RoleStore.mirrorCheckpoints(), 0);
   }
 
-  /** The checkpoints of all sinks in a cluster at a revision, as far as the user may read them. */
+  /**
+   * Returns the checkpoints of all sinks in a cluster at a revision, as far as the user may read
+   * them.
+   */
   public static List<KeyValue> sinkCheckpoints(EtcdCaller etcd, String appliedPrefix, long revision)
       throws InterruptedException {
     KeyIntervals keys = new KeyIntervals(List.of(LeaseKeys.checkpoints(appliedPrefix)));
@@ -73,7 +77,9 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
         .toList();
   }
 
-  /** The prefix that the mirror of a range reads in its source, or read before a promotion. */
+  /**
+   * Returns the prefix that the mirror of a range reads in its source, or read before a promotion.
+   */
   public static ByteString sourcePrefix(Site site) throws InterruptedException {
     MirrorCheckpoint checkpoint = mark(site);
     if (checkpoint != null) {
@@ -84,7 +90,10 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
     return recorded ? record.upstream().prefix() : site.root();
   }
 
-  /** The checkpoint of a range that a mirror writes; null if there is none. */
+  /**
+   * Reads the mirror checkpoint of a site. Returns null if the site is not a mirror's, or if the
+   * checkpoint is absent or fenced.
+   */
   public static MirrorCheckpoint mark(Site site) throws InterruptedException {
     KeyValue stored = site.etcd().get("reading the checkpoint", site.checkpointKey(), 0);
     if (!site.isMirror() || stored.getVersion() == 0 || Fence.isFence(stored.getValue())) {
@@ -115,7 +124,7 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
     return Site.ofSink(name, etcd, config, addresses, scope, log.toStringUtf8());
   }
 
-  /** Leaves out the intervals that the user may not read. */
+  /** Reads keys at a revision, and skips the intervals that the etcd user may not read. */
   private static List<KeyValue> read(EtcdCaller etcd, KeyIntervals keys, long revision)
       throws InterruptedException {
     List<KeyValue> found = new ArrayList<>();

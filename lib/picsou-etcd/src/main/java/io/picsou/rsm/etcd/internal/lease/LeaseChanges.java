@@ -5,9 +5,12 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What the next transaction changes in a standby's lease records. Not thread-safe. */
+/**
+ * Collects the changes that the next transaction makes to a standby's lease records. {@link
+ * LeaseLedger#plan} turns them into writes. Not thread-safe.
+ */
 public final class LeaseChanges {
-  /** Request bytes for a record and a TTL, without the key. */
+  /** The estimated request bytes for one lease record and its TTL, not counting the key. */
   private static final int RECORD_BYTES = 160;
 
   final Map<ByteString, KeyLease> keys = new LinkedHashMap<>();
@@ -19,17 +22,17 @@ public final class LeaseChanges {
     return keys.isEmpty() && ttls.isEmpty() && facts.isEmpty();
   }
 
-  /** An estimate of the request bytes that these changes add. */
+  /** Returns an estimate of the bytes that these changes add to a request. */
   public long bytes() {
     return bytes;
   }
 
-  /** The same estimate for one key. */
+  /** Returns an estimate of the bytes that the lease of one key adds to a request. */
   public static long bytes(ByteString key) {
     return key.size() + RECORD_BYTES;
   }
 
-  /** The leases by key. */
+  /** Returns the leases that were {@link #set}, by key. */
   public Map<ByteString, KeyLease> keys() {
     return keys;
   }
@@ -41,14 +44,17 @@ public final class LeaseChanges {
     }
   }
 
-  /** Drops an earlier {@link #set}. */
+  /** Cancels an earlier {@link #set} of the key. */
   public void unset(ByteString key) {
     if (!keys.isEmpty() && keys.remove(key) != null) {
       bytes -= bytes(key);
     }
   }
 
-  /** Records a lease's granted TTL in seconds, if a key has that lease. 0 means unknown. */
+  /**
+   * Records a lease's granted TTL in seconds. It is stored only if some key has that lease. A TTL
+   * of 0 means unknown, and is ignored.
+   */
   public void setTtl(long lease, long seconds) {
     if (seconds > 0) {
       ttls.put(lease, seconds);
@@ -60,14 +66,14 @@ public final class LeaseChanges {
     facts.put(fact, number);
   }
 
-  /** Adds changes that come later. */
+  /** Adds later changes, which override the present ones. */
   public void addAll(LeaseChanges later) {
     later.keys.forEach(this::set);
     ttls.putAll(later.ttls);
     facts.putAll(later.facts);
   }
 
-  /** Takes from other changes the lease of one key with its TTL, and all facts. */
+  /** Copies the lease of one key, its TTL, and all source facts from other changes. */
   public void addFrom(LeaseChanges all, ByteString key) {
     KeyLease lease = all.keys.get(key);
     if (lease != null) {

@@ -19,16 +19,16 @@ import java.util.regex.Pattern;
  * so older sinks and other consumers can ignore these headers. All values are ASCII. Stateless.
  */
 public final class LeaseHeaders {
-  /** {@code INDEX:LEASE:CREATE_REVISION,...} for the payload's keys that have a lease. */
+  /** Lists the payload's leased keys as {@code INDEX:LEASE:CREATE_REVISION,...}. */
   private static final String LEASES = "picsou.leases";
 
-  /** A {@link TtlTable}, in an entry without operations. */
+  /** Holds a {@link TtlTable}. An entry with this header has no operations. */
   private static final String TTLS = "picsou.lease.ttls";
 
-  /** The source revision of the entry. */
+  /** Holds the source revision of the entry. */
   private static final String REVISION = "picsou.source.revision";
 
-  /** The size of the source's database in bytes. */
+  /** Holds the size of the source's database in bytes. */
   private static final String SIZE = "picsou.source.size";
 
   /** The most bytes that one key adds to the {@link #leases} header. */
@@ -39,7 +39,10 @@ public final class LeaseHeaders {
 
   private LeaseHeaders() {}
 
-  /** The header for the leases of a payload's keys, in their order; empty if none has a lease. */
+  /**
+   * Returns the header for the leases of a payload's keys, which must be given in payload order.
+   * The list is empty if no key has a lease.
+   */
   public static List<Header> leases(List<KeyLease> leases) {
     StringJoiner text = new StringJoiner(",");
     for (int i = 0; i < leases.size(); i++) {
@@ -51,17 +54,17 @@ public final class LeaseHeaders {
     return text.length() == 0 ? List.of() : List.of(header(LEASES, text));
   }
 
-  /** The header for the text of a {@link TtlTable}. */
+  /** Returns the header for the text of a {@link TtlTable}. */
   public static Header ttls(String table) {
     return header(TTLS, table);
   }
 
-  /** The header by which a sink translates sequence numbers into source revisions. */
+  /** Returns the header by which a sink translates sequence numbers into source revisions. */
   public static Header revision(long revision) {
     return header(REVISION, revision);
   }
 
-  /** The header for the size of the source's database. */
+  /** Returns the header for the size of the source's database. */
   public static Header size(long bytes) {
     return header(SIZE, bytes);
   }
@@ -71,7 +74,7 @@ public final class LeaseHeaders {
   }
 
   /**
-   * The leases of those of an entry's keys that have one.
+   * Returns the leases in an entry's header, by key. Keys without a lease are left out.
    *
    * @param payloadKeys the payload's keys in their order
    * @throws IllegalArgumentException if the header is damaged
@@ -99,7 +102,7 @@ public final class LeaseHeaders {
   }
 
   /**
-   * Adds the TTLs and the facts about the source that an entry has.
+   * Adds the TTLs and source facts in an entry's headers to the changes.
    *
    * @throws IllegalArgumentException if a header is damaged
    */

@@ -13,7 +13,7 @@ import java.util.Locale;
  *
  * <pre>
  *   PREFIX key/KEY       a {@link LeaseRecord} for each leased key
- *   PREFIX ttl/NUMBER    a {@link TtlTable}; for one lease, the highest number counts
+ *   PREFIX ttl/NUMBER    a {@link TtlTable}; a higher number overrides a lower one
  *   PREFIX source/NAME   a {@link SourceFact}
  *   PREFIX promotion/    exists only during a promotion
  * </pre>
@@ -21,64 +21,73 @@ import java.util.Locale;
  * @param prefix {@code picsou/mirror/picsou/leases/NAME/} or {@code picsou/applied/!leases/NAME/}
  */
 public record LeaseKeys(ByteString prefix) {
-  private static final ByteString OF_MIRRORS = ReservedKeys.MIRRORS.concat(utf8("picsou/leases/"));
+  private static final ByteString MIRROR_ROOT = ReservedKeys.MIRRORS.concat(utf8("picsou/leases/"));
 
-  /** Sorts before the names of logs, so that one range request reads all checkpoints without it. */
-  private static final String OF_LOGS = "!leases/";
+  /**
+   * The "!" sorts before the names of logs, so that one range request can read all checkpoints and
+   * skip the lease records.
+   */
+  private static final String SINK_DIRECTORY = "!leases/";
 
-  /** The keys that belong to a checkpoint, which is a mirror's or a sink's. */
+  /** Returns the lease keys of the mirror or sink that has the given checkpoint. */
   public static LeaseKeys of(ByteString checkpointKey, String appliedPrefix) {
     boolean mirror = isMirror(checkpointKey);
     ByteString parent = mirror ? ReservedKeys.MIRRORS : utf8(appliedPrefix);
     ByteString name =
         checkpointKey.startsWith(parent) ? checkpointKey.substring(parent.size()) : checkpointKey;
-    ByteString root = mirror ? OF_MIRRORS : utf8(appliedPrefix + OF_LOGS);
+    ByteString root = mirror ? MIRROR_ROOT : utf8(appliedPrefix + SINK_DIRECTORY);
     return new LeaseKeys(root.concat(utf8(KeyText.of(name).replace("/", "%2F") + "/")));
   }
 
-  /** Whether a checkpoint is a mirror's. */
+  /** Returns whether a checkpoint belongs to a mirror rather than a sink. */
   public static boolean isMirror(ByteString checkpointKey) {
     return checkpointKey.startsWith(ReservedKeys.MIRRORS);
   }
 
-  /** The prefixes of all lease records. There may be too many for one range request. */
+  /**
+   * Returns the prefixes of the lease records of all mirrors and sinks. They may hold too many keys
+   * for one range request.
+   */
   public static List<ByteString> roots(String appliedPrefix) {
-    return List.of(OF_MIRRORS, utf8(appliedPrefix + OF_LOGS));
+    return List.of(MIRROR_ROOT, utf8(appliedPrefix + SINK_DIRECTORY));
   }
 
-  /** The keys under {@code etcd.applied.prefix}, without the lease records. */
+  /**
+   * Returns the keys under {@code etcd.applied.prefix} that sort after the lease records. These
+   * include the checkpoints of all sinks.
+   */
   public static KeyInterval checkpoints(String appliedPrefix) {
     return new KeyInterval(
-        KeyInterval.ofPrefix(utf8(appliedPrefix + OF_LOGS)).end(),
+        KeyInterval.ofPrefix(utf8(appliedPrefix + SINK_DIRECTORY)).end(),
         KeyInterval.ofPrefix(utf8(appliedPrefix)).end());
   }
 
-  /** The prefix of all {@link #record} keys. */
+  /** Returns the prefix of all {@link #record} keys. */
   public ByteString records() {
     return prefix.concat(utf8("key/"));
   }
 
-  /** Where the lease of a key is recorded. */
+  /** Returns the key of the {@link LeaseRecord} for a replicated key. */
   public ByteString record(ByteString key) {
     return records().concat(key);
   }
 
-  /** The prefix of all {@link #table} keys. */
+  /** Returns the prefix of all {@link #table} keys. */
   public ByteString tables() {
     return prefix.concat(utf8("ttl/"));
   }
 
-  /** The key of a TTL table. Tables sort by their numbers. */
+  /** Returns the key of a TTL table. Tables sort by their numbers. */
   public ByteString table(long number) {
     return tables().concat(utf8(HexFormat.of().toHexDigits(number)));
   }
 
-  /** The key of a fact about the source. */
+  /** Returns the key of a fact about the source. */
   public ByteString fact(SourceFact fact) {
     return prefix.concat(utf8("source/" + fact.name().toLowerCase(Locale.ROOT)));
   }
 
-  /** A key that a promotion uses. With an empty name, the prefix of all of them. */
+  /** Returns a temporary key of a promotion. The empty name gives the prefix of all such keys. */
   public ByteString promotion(String name) {
     return prefix.concat(utf8("promotion/" + name));
   }

@@ -20,84 +20,88 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The lease records of a standby, in memory. With them, keys without a lease cost no additional
- * operation, and a TTL table is deleted when its last lease has ended. A ledger is valid until
- * another writer moves the checkpoint. Not thread-safe.
+ * An in-memory copy of a standby's lease records, from which the writer plans their updates.
+ * Because the ledger knows which keys have a record, writing a key without a lease needs no
+ * additional operation. It also counts references, so that a TTL table is deleted when its last
+ * lease has ended. A ledger is valid until another writer moves the checkpoint. Not thread-safe.
  *
- * <p>The record of a key that was deleted or lost its lease is stale by its revision alone. So it
- * is <em>garbage</em> that a later transaction may delete, and a revision that deletes very many
- * keys still fits into one request.
+ * <p>When a key is deleted or loses its lease, its record need not be deleted in the same
+ * transaction, because readers recognize it as stale: the key is absent or has a higher mod
+ * revision. Such a record is <em>garbage</em>, which later transactions delete. This way, a
+ * revision that deletes very many keys still fits into one request.
  */
 public final class LeaseLedger {
   private static final int LEASES_PER_TABLE = 100;
 
   private final LeaseKeys layout;
-  private final NavigableMap<ByteString, Long> leaseOfKey = new TreeMap<>(KeyInterval.ORDER);
-  private final Multiset<Long> keysOfLease = HashMultiset.create();
+  private final NavigableMap<ByteString, Long> leaseByKey = new TreeMap<>(KeyInterval.ORDER);
+  private final Multiset<Long> keyCountByLease = HashMultiset.create();
   private final Map<Long, Ttl> ttls = new HashMap<>();
-  private final Multiset<Long> leasesOfTable = HashMultiset.create();
+  private final Multiset<Long> leaseCountByTable = HashMultiset.create();
   private final Set<ByteString> garbage = new LinkedHashSet<>();
   private final Map<SourceFact, Long> facts = new EnumMap<>(SourceFact.class);
-  private long nextTable;
+  private long nextTableNumber;
 
+  /** The TTL of a lease, and the number of the table that stores it. */
   private record Ttl(long seconds, long table) {}
 
-  /** Starts from what the standby has stored. */
+  /** Creates a ledger from the stored records, which must have been read completely. */
   public LeaseLedger(LeaseKeys layout, StoredLeases stored) {
     this.layout = layout;
     stored.records().forEach((key, each) -> attach(key, each.record().lease().id()));
     stored.tables().forEach(this::addTable);
     facts.putAll(stored.facts());
-    garbage.addAll(stored.others());
+    garbage.addAll(stored.unrecognizedKeys());
   }
 
-  /** A fact about the source; null if it is not recorded. */
+  /** Returns a fact about the source, or null if it is not recorded. */
   public Long fact(SourceFact fact) {
     return facts.get(fact);
   }
 
-  /** Whether a key has a record. */
+  /** Returns whether a key has a lease record. */
   public boolean has(ByteString key) {
-    return leaseOfKey.containsKey(key);
+    return leaseByKey.containsKey(key);
   }
 
-  /** Whether stale records wait to be deleted. */
+  /** Returns whether there are stale records to delete. */
   public boolean hasGarbage() {
     return !garbage.isEmpty();
   }
 
   /**
-   * Deletes the records of keys that have no lease at the source.
+   * Adds to the changes the deletion of each record whose key has no lease at the source.
    *
-   * @param compared keys that a copy or snapshot has compared
-   * @param changes has all of them that have a lease
+   * @param compared the keys that a copy or snapshot has compared with the source
+   * @param changes must already contain every compared key that has a lease
    */
   public void sweep(KeyIntervals compared, LeaseChanges changes) {
     for (KeyInterval each : compared.intervals()) {
       Map<ByteString, Long> within =
           each.end().isEmpty()
-              ? leaseOfKey.tailMap(each.first())
-              : leaseOfKey.subMap(each.first(), each.end());
+              ? leaseByKey.tailMap(each.first())
+              : leaseByKey.subMap(each.first(), each.end());
       for (ByteString key : within.keySet()) {
-        // Not counted in the request's size: these are deleted as garbage.
+        // This bypasses the size estimate, because garbage is deleted only as far as it fits.
         changes.keys.putIfAbsent(key, KeyLease.NONE);
       }
     }
   }
 
   /**
-   * Plans one transaction. The same arguments give the same writes until one is committed.
+   * Plans the writes of lease records for one transaction. The ledger does not change until {@link
+   * Update#commit}, so a retry with the same arguments gets the same writes.
    *
-   * @param changed the keys that it puts or deletes
-   * @param maxDeletes how many stale records it may delete
-   * @param maxDeleteBytes how long their keys may be in total
+   * @param changed the keys that the transaction puts or deletes
+   * @param maxDeletes how many stale records the transaction may delete
+   * @param maxDeleteBytes the maximum total size of the keys of those records
    */
   public Update plan(
       Collection<ByteString> changed, LeaseChanges changes, int maxDeletes, long maxDeleteBytes) {
     return new Update(changed, changes, maxDeletes, maxDeleteBytes);
   }
 
-  /** The writes that go along with one transaction. */
+  /** The writes of lease records, TTL tables and source facts in one transaction. */
   public final class Update {
     private final LeaseChanges changes;
     private final List<ByteString> detached = new ArrayList<>();
@@ -118,7 +122,7 @@ public final class LeaseLedger {
             }
           });
       for (ByteString key : changed) {
-        if (!changes.keys.containsKey(key) && leaseOfKey.containsKey(key)) {
+        if (!changes.keys.containsKey(key) && leaseByKey.containsKey(key)) {
           detached.add(key);
         }
       }
@@ -137,7 +141,7 @@ public final class LeaseLedger {
       changes.ttls.forEach(
           (lease, seconds) -> {
             Ttl known = ttls.get(lease);
-            boolean used = attached.contains(lease) || keysOfLease.contains(lease);
+            boolean used = attached.contains(lease) || keyCountByLease.contains(lease);
             if (used && (known == null || known.seconds() != seconds)) {
               unrecorded.add(lease);
             }
@@ -145,7 +149,7 @@ public final class LeaseLedger {
       for (List<Long> leases : Iterables.partition(unrecorded, LEASES_PER_TABLE)) {
         Map<Long, Long> table = new LinkedHashMap<>();
         leases.forEach(lease -> table.put(lease, changes.ttls.get(lease)));
-        long number = nextTable + tables.size();
+        long number = nextTableNumber + tables.size();
         tables.put(number, table);
         writes.put(layout.table(number), StoredLeases.encodeTable(table));
       }
@@ -164,23 +168,23 @@ public final class LeaseLedger {
       }
     }
 
-    /** The values by key; null deletes the key. */
+    /** Returns the values to write, by key. A null value means that the key must be deleted. */
     public Map<ByteString, ByteString> writes() {
       return writes;
     }
 
-    /** The standby has applied the transaction. */
+    /** Updates the ledger. Call it once the standby has committed the transaction. */
     public void commit() {
       List<Long> released = new ArrayList<>();
       for (ByteString key : detached) {
-        released.add(leaseOfKey.remove(key));
+        released.add(leaseByKey.remove(key));
         garbage.add(layout.record(key));
       }
       changes.keys.forEach(
           (key, lease) -> released.add(lease.exists() ? attach(key, lease.id()) : null));
       for (Long lease : released) {
-        // After all attachments, because a lease may move from one key to another.
-        if (lease != null && keysOfLease.remove(lease, 1) == 1) {
+        // Leases are released after all attachments, because one may move to another key.
+        if (lease != null && keyCountByLease.remove(lease, 1) == 1) {
           release(ttls.remove(lease));
         }
       }
@@ -192,28 +196,29 @@ public final class LeaseLedger {
     }
   }
 
-  /** Returns the lease that the key had before, or null. */
+  /** Attaches a key to a lease, and returns the key's previous lease or null. */
   private Long attach(ByteString key, long lease) {
-    keysOfLease.add(lease);
-    return leaseOfKey.put(key, lease);
+    keyCountByLease.add(lease);
+    return leaseByKey.put(key, lease);
   }
 
   private void addTable(long number, Map<Long, Long> table) {
-    nextTable = number + 1;
+    nextTableNumber = number + 1;
     table.forEach(
         (lease, seconds) -> {
-          if (keysOfLease.contains(lease)) {
-            leasesOfTable.add(number);
+          if (keyCountByLease.contains(lease)) {
+            leaseCountByTable.add(number);
             release(ttls.put(lease, new Ttl(seconds, number)));
           }
         });
-    if (!leasesOfTable.contains(number)) {
+    if (!leaseCountByTable.contains(number)) {
       garbage.add(layout.table(number));
     }
   }
 
+  /** Drops a reference to a TTL's table. A table without references becomes garbage. */
   private void release(Ttl ttl) {
-    if (ttl != null && leasesOfTable.remove(ttl.table(), 1) == 1) {
+    if (ttl != null && leaseCountByTable.remove(ttl.table(), 1) == 1) {
       garbage.add(layout.table(ttl.table()));
     }
   }

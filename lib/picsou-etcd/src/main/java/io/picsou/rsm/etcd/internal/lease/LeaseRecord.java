@@ -10,15 +10,15 @@ import java.util.regex.Pattern;
  * The stored lease of one key: {@code v1 lease=694d81 created=812}. It is written in the
  * transaction that writes the key, so it is stale if the key has a higher mod revision.
  *
- * @param savedValue the key's value while a promotion has deleted the key to create it again,
- *     stored after {@code value=}; otherwise null
+ * @param savedValue normally null. If a promotion deletes the key to create it again, it saves the
+ *     key's value here, after {@code value=}, so that an interruption cannot lose it
  */
 public record LeaseRecord(KeyLease lease, ByteString savedValue) {
   private static final int MAX_HEAD_BYTES = 64;
   private static final Pattern HEAD =
       Pattern.compile("v1 lease=([0-9a-f]{1,16}) created=([0-9]{1,18})( value=|\\z)");
 
-  /** The stored form. */
+  /** Returns the stored form. */
   public ByteString encode() {
     String head = "v1 lease=" + Long.toHexString(lease.id()) + " created=" + lease.created();
     return savedValue == null
@@ -26,7 +26,7 @@ public record LeaseRecord(KeyLease lease, ByteString savedValue) {
         : ByteString.copyFromUtf8(head + " value=").concat(savedValue);
   }
 
-  /** The record in a stored value; null if the value has another form. */
+  /** Parses a stored value. Returns null if it is not a valid lease record. */
   public static LeaseRecord decode(ByteString value) {
     ByteString start = value.substring(0, Math.min(value.size(), MAX_HEAD_BYTES));
     Matcher head = HEAD.matcher(start.toString(ISO_8859_1));

@@ -20,17 +20,20 @@ public final class LeaseSwitch {
   public static final ByteString ON = ByteString.copyFromUtf8("v1 leases");
   public static final ByteString OFF = ByteString.copyFromUtf8("v1");
 
-  /** How long a member may lack a revision that its watch has shown. */
+  /** How long a member's reads may lag behind a revision that its watch has delivered. */
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private static final String WHAT = "reading whether the log replicates leases";
+  private static final String REQUEST_DESCRIPTION = "reading whether the log replicates leases";
 
   private final EtcdCaller source;
   private final ByteString key;
   private boolean known;
   private boolean on;
 
-  /** The key as it is now, while its history is still to be read. */
+  /**
+   * The latest state of the registration key. It is cached so that a retry of {@link #valueAt} does
+   * not read it again.
+   */
   private KeyValue current;
 
   private Long laggingSinceNanos;
@@ -40,12 +43,12 @@ public final class LeaseSwitch {
     this.key = key;
   }
 
-  /** The state at the last revision that was given to {@link #advance}. */
+  /** Returns whether leases are on at the revision that was last passed to {@link #advance}. */
   public boolean isOn() {
     return on;
   }
 
-  /** Discards the state, because the next revision does not follow the last one. */
+  /** Discards the state. Call it when the next revision does not directly follow the last one. */
   public void skip() {
     known = false;
     current = null;
@@ -75,7 +78,7 @@ public final class LeaseSwitch {
   private ByteString valueAt(long revision) throws InterruptedException {
     if (current == null) {
       RangeResponse response = read(0);
-      awaitRevision(revision, response.getHeader().getRevision());
+      requireRevision(revision, response.getHeader().getRevision());
       current = first(response);
     }
     if (current.getVersion() > 0 && current.getModRevision() <= revision) {
@@ -93,8 +96,11 @@ public final class LeaseSwitch {
     }
   }
 
-  /** A watch may show a revision a moment before it can be read. */
-  private void awaitRevision(long wanted, long reached) {
+  /**
+   * Throws unless the member has reached the wanted revision. A watch may deliver a revision
+   * shortly before it can be read, so the exception is retriable until the timeout.
+   */
+  private void requireRevision(long wanted, long reached) {
     if (reached >= wanted) {
       laggingSinceNanos = null;
       return;
@@ -113,7 +119,7 @@ public final class LeaseSwitch {
 
   private RangeResponse read(long revision) throws InterruptedException {
     return source.range(
-        WHAT,
+        REQUEST_DESCRIPTION,
         RangeRequest.newBuilder().setKey(key).setRevision(revision).setSerializable(true).build());
   }
 

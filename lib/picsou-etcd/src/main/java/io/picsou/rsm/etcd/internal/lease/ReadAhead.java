@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Limits how long a reader collects further revisions before it asks for TTLs. etcd sends each new
- * revision by itself, and a round trip for each would not keep up with concurrent writers. Not
- * thread-safe.
+ * Limits the time and bytes for which a reader collects revisions before it looks up the TTLs of
+ * their leases. etcd delivers each new revision separately, and one lookup per revision could not
+ * keep up with concurrent writers. An instance covers one batch. Not thread-safe.
  */
 public final class ReadAhead {
   /** How long to wait for the next revision. */
@@ -24,7 +24,7 @@ public final class ReadAhead {
     bytes += events.stream().mapToLong(Event::getSerializedSize).sum();
   }
 
-  /** Whether to collect more. */
+  /** Returns whether the batch is still below both limits. */
   public boolean hasRoom() {
     return bytes < MAX_BYTES && System.nanoTime() - beginNanos < MAX_NANOS;
   }

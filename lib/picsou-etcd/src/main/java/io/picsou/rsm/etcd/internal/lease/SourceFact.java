@@ -16,27 +16,28 @@ public enum SourceFact {
   private static final Pattern FORM = Pattern.compile("v1 (-?[0-9]{1,18})");
 
   /**
-   * A snapshot after a gap renumbers a log with sequence numbers above the time in microseconds.
+   * Values from this one on are not revisions. A snapshot after a gap renumbers the log with
+   * sequence numbers above the current time in microseconds.
    */
   private static final long RENUMBERED = 1_000_000_000_000_000L;
 
   /**
-   * The source revision of a log's entry; 0 if it is unknown.
+   * Returns the source revision of a log's entry, or 0 if it is unknown.
    *
-   * @param shift the {@link #SHIFT}; null if the log has not sent it, which assumes the default of
-   *     {@code etcd.base.revision}
+   * @param shift the recorded {@link #SHIFT}, or null if the log has not sent it. In that case the
+   *     default of {@code etcd.base.revision} is assumed
    */
   public static long revisionOf(long sequence, Long shift) {
     long revision = shift == null ? sequence + 1 : sequence - shift;
     return revision < 1 || revision >= RENUMBERED ? 0 : revision;
   }
 
-  /** The stored form. It is never a bare number, which would be taken for a checkpoint. */
+  /** Returns the stored form. It is never a bare number, which would be taken for a checkpoint. */
   public static ByteString encode(long number) {
     return ByteString.copyFromUtf8("v1 " + number);
   }
 
-  /** The number in a stored value; null if the value has another form. */
+  /** Parses a stored value. Returns null if it has another format. */
   public static Long decode(ByteString value) {
     Matcher form = FORM.matcher(value.toStringUtf8());
     return form.matches() ? Long.valueOf(form.group(1)) : null;

@@ -14,34 +14,46 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Reads all keys under one {@link LeaseKeys} prefix. Not thread-safe. */
+/**
+ * The parsed contents of all keys under one {@link LeaseKeys} prefix: lease records, TTL tables and
+ * source facts. The contents are complete only after {@link #read} has returned normally. Not
+ * thread-safe.
+ */
 public final class StoredLeases {
   private static final String TABLE_VERSION = "v1 ";
 
+  /** Reads each page at the then current revision. */
+  private static final long CURRENT_REVISION = 0;
+
   private final LeaseKeys layout;
-  private final Page.Reader pages;
+  private final Page.Reader reader;
   private final Map<ByteString, Stored> records = new LinkedHashMap<>();
   private final NavigableMap<Long, Map<Long, Long>> tables = new TreeMap<>();
   private final Map<SourceFact, Long> facts = new EnumMap<>(SourceFact.class);
-  private final List<ByteString> others = new ArrayList<>();
+  private final List<ByteString> unrecognizedKeys = new ArrayList<>();
   private boolean complete;
 
-  /** A record with its mod revision. */
+  /** A lease record and the mod revision of the key that stores it. */
   public record Stored(LeaseRecord record, long revision) {}
 
-  /** Prepares to read; no request is sent yet. */
+  /** Creates an empty instance without contacting etcd. */
   public StoredLeases(LeaseKeys layout, KeyPages pages) {
     this.layout = layout;
-    this.pages = pages.at(0, KeyIntervals.ofPrefixes(List.of(layout.prefix())), false);
+    KeyIntervals keys = KeyIntervals.ofPrefixes(List.of(layout.prefix()));
+    this.reader = pages.at(CURRENT_REVISION, keys, /* keysOnly= */ false);
   }
 
-  /** Reads all keys. After an exception, the next call resumes. */
+  /**
+   * Reads and parses all keys, and returns this instance. After an exception, calling it again
+   * resumes the read.
+   */
   public StoredLeases read() throws InterruptedException {
     while (!complete) {
-      Page page = pages.next();
+      Page page = reader.next();
       for (Page.Item item : page.items()) {
-        if (!addRecord(item) && !addTable(item) && !addFact(item)) {
-          others.add(item.rest());
+        boolean recognized = tryAddRecord(item) || tryAddTable(item) || tryAddFact(item);
+        if (!recognized) {
+          unrecognizedKeys.add(item.rest());
         }
       }
       complete = page.last();
@@ -49,7 +61,7 @@ public final class StoredLeases {
     return this;
   }
 
-  private boolean addRecord(Page.Item item) {
+  private boolean tryAddRecord(Page.Item item) {
     ByteString prefix = layout.records();
     LeaseRecord record = item.rest().startsWith(prefix) ? LeaseRecord.decode(item.value()) : null;
     if (record != null) {
@@ -58,7 +70,7 @@ public final class StoredLeases {
     return record != null;
   }
 
-  private boolean addTable(Page.Item item) {
+  private boolean tryAddTable(Page.Item item) {
     String text = item.value().toStringUtf8();
     if (!KeyInterval.ofPrefix(layout.tables()).contains(item.rest())
         || !text.startsWith(TABLE_VERSION)) {
@@ -75,7 +87,7 @@ public final class StoredLeases {
     }
   }
 
-  private boolean addFact(Page.Item item) {
+  private boolean tryAddFact(Page.Item item) {
     Long number = SourceFact.decode(item.value());
     for (SourceFact fact : SourceFact.values()) {
       if (number != null && item.rest().equals(layout.fact(fact))) {
@@ -90,23 +102,29 @@ public final class StoredLeases {
     return ByteString.copyFromUtf8(TABLE_VERSION + TtlTable.encode(ttls));
   }
 
-  /** The records by their keys, in key order. */
+  /** Returns the lease records in key order, each under the replicated key that it describes. */
   public Map<ByteString, Stored> records() {
     return records;
   }
 
-  /** The TTL tables by their numbers. */
+  /**
+   * Returns the TTL tables by table number, in ascending order. Each table maps the source's lease
+   * IDs to their granted TTLs in seconds. If several tables have a lease, the last one applies.
+   */
   public NavigableMap<Long, Map<Long, Long>> tables() {
     return tables;
   }
 
-  /** The facts about the source. */
+  /** Returns the facts about the source. */
   public Map<SourceFact, Long> facts() {
     return facts;
   }
 
-  /** Keys that are none of these: damaged ones, and those of a promotion. */
-  public List<ByteString> others() {
-    return others;
+  /**
+   * Returns the keys under the prefix that do not hold a valid lease record, TTL table or source
+   * fact. They are either damaged or temporary keys of a promotion.
+   */
+  public List<ByteString> unrecognizedKeys() {
+    return unrecognizedKeys;
   }
 }

@@ -7,7 +7,10 @@ import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Granted TTLs in seconds by lease ID, as text: {@code 694d81:60,694d85:3600}. Stateless. */
+/**
+ * Encodes and decodes a map from lease IDs to granted TTLs. The IDs are hexadecimal and the TTLs
+ * are in seconds, as in {@code 694d81:60,694d85:3600}.
+ */
 public final class TtlTable {
   private static final Pattern ITEM = Pattern.compile("([0-9a-f]{1,16}):([1-9][0-9]{0,9})");
 
@@ -15,20 +18,20 @@ public final class TtlTable {
 
   private TtlTable() {}
 
-  /** The text of some TTLs, which must be positive. */
+  /** Encodes TTLs by lease ID. The TTLs must be positive. */
   public static String encode(Map<Long, Long> ttls) {
     StringJoiner text = new StringJoiner(",");
     ttls.forEach((lease, ttl) -> text.add(Long.toHexString(lease) + ":" + ttl));
     return text.toString();
   }
 
-  /** Whether {@link #decode} accepts a text. */
+  /** Returns whether {@link #decode} accepts a text. */
   public static boolean isTable(String text) {
     return ITEMS.splitToStream(text).allMatch(ITEM.asMatchPredicate());
   }
 
   /**
-   * The TTLs in a text.
+   * Decodes a table into TTLs by lease ID.
    *
    * @throws IllegalArgumentException if the text has another form
    */

@@ -7,12 +7,13 @@ import java.util.List;
 /**
  * The checkpoint of a mirror or sink that writes to a cluster. Immutable.
  *
- * @param key where it is stored
- * @param position the sequence of a sink's last entry, or the revision of a mirror
- * @param revision the source revision that the cluster holds; 0 if that is not known
+ * @param key the key that stores the checkpoint
+ * @param position the sequence number of a sink's last entry, or the source revision of a mirror
+ * @param revision the source revision that the cluster holds, or 0 if that is not known
  * @param writtenAt the revision of this cluster in which the checkpoint was last written
- * @param origin what a mirror has recorded about its source; null for a sink
- * @param unknownToSource whether the other cluster answers, but has no key of the sink's log
+ * @param origin what a mirror has recorded about its source, or null for a sink
+ * @param unknownToSource whether the other cluster is reachable but has no key of the sink's log,
+ *     which suggests that it is not the cluster that the log came from
  */
 public record Checkpoint(
     ByteString key,
@@ -28,7 +29,7 @@ public record Checkpoint(
     COMPLETE,
     /** A copy of all keys, or a transaction that arrives in parts, is in progress. */
     INCOMPLETE,
-    /** The sink has not recorded it, and the source cannot be asked. */
+    /** The sink has not recorded its state, and the source provides no evidence either. */
     UNKNOWN
   }
 
@@ -36,7 +37,7 @@ public record Checkpoint(
    * The source of a mirror.
    *
    * @param clusterId etcd's cluster ID, in hexadecimal
-   * @param scope the keys that are read there
+   * @param scope the keys that the mirror reads in the source
    */
   public record Origin(String clusterId, List<String> addresses, Scope scope) {}
 

@@ -12,10 +12,12 @@ import java.util.List;
  * The observed state of one key range of a cluster, at one revision. Immutable.
  *
  * @param clusterId etcd's cluster ID, in hexadecimal
- * @param scope the keys that the command is about
- * @param checkpointKey where the command's kind of replication keeps its checkpoint here
- * @param record the role record for these keys; null if there is none
- * @param checkpoint of any replication that writes these keys; null if there is none
+ * @param scope the keys that the command applies to
+ * @param checkpointKey the key in which the command's own mirror or sink keeps its checkpoint in
+ *     this cluster
+ * @param record the role record for these keys, or null if there is none
+ * @param checkpoint the checkpoint of any mirror or sink that writes these keys, or null if there
+ *     is none
  */
 public record ClusterState(
     Access access,
@@ -27,7 +29,7 @@ public record ClusterState(
     RoleRecord record,
     Checkpoint checkpoint) {
 
-  /** A cluster that does not answer, or that the command does not name. */
+  /** The state of a cluster that is unreachable, or that the command does not name. */
   public static final ClusterState UNREACHABLE =
       new ClusterState(
           Access.UNREACHABLE, "", List.of(), 0, Scope.ALL, ByteString.EMPTY, null, null);
@@ -45,14 +47,15 @@ public record ClusterState(
     return access != Access.UNREACHABLE;
   }
 
-  /** The epoch. A cluster without a record counts as epoch 0. */
+  /** Returns the epoch of the role record, or 0 if there is no record. */
   public long epoch() {
     return record == null ? 0 : record.epoch();
   }
 
   /**
-   * The role; null if nothing is recorded. A checkpoint overrides the record, because writers obey
-   * the checkpoint, and sinks that were registered by hand write no record.
+   * Returns the role, or null if there is neither a role record nor a checkpoint. A cluster with a
+   * checkpoint is a standby whatever its record says, because writers obey only the checkpoint, and
+   * sinks that were registered by hand write no record.
    */
   public Role role() {
     if (checkpoint != null) {
@@ -61,17 +64,20 @@ public record ClusterState(
     return record == null ? null : record.role();
   }
 
-  /** Whether a promotion has made this cluster the primary, or is doing so. */
+  /** Returns whether a promotion has made this cluster the primary, or is doing so. */
   public boolean isPromoted() {
     return epoch() > 0 && (role() == Role.PRIMARY || role() == Role.PROMOTING);
   }
 
-  /** The ID in the role record; empty if there is none. */
+  /** Returns the ID in the role record, or empty if there is none. */
   String id() {
     return record == null ? "" : record.id();
   }
 
-  /** The recorded source; {@link Upstream#NONE} unless the record describes the checkpoint. */
+  /**
+   * Returns the source in the standby's role record. Returns {@link Upstream#NONE} if there is no
+   * such record, or if it refers to another checkpoint than the one that was found.
+   */
   public Upstream upstream() {
     boolean describes =
         record != null
@@ -80,6 +86,7 @@ public record ClusterState(
     return describes ? record.upstream() : Upstream.NONE;
   }
 
+  /** Returns whether the checkpoint belongs to the mirror or sink that the command is about. */
   boolean hasOwnCheckpoint() {
     return checkpoint != null && checkpoint.key().equals(checkpointKey);
   }
@@ -89,16 +96,16 @@ public record ClusterState(
   }
 
   /**
-   * Whether this cluster is a standby of the other one. Releases without role records left the old
-   * checkpoint behind when the direction was reversed. Such a checkpoint is obsolete if the other
-   * cluster has replicated the revision in which it was last written.
+   * Returns whether this cluster is a standby of the other one. Releases without role records left
+   * the old checkpoint behind when the direction was reversed. Such a checkpoint is obsolete if the
+   * other cluster has replicated the revision in which it was last written.
    */
   public boolean isStandbyOf(ClusterState other) {
     return follows(other)
         && !(other.follows(this) && other.checkpoint.revision() >= checkpoint.writtenAt());
   }
 
-  /** Whether the checkpoint was written by replication from the other cluster. */
+  /** Returns whether the checkpoint was written by replication from the other cluster. */
   boolean follows(ClusterState other) {
     if (checkpoint == null || !other.isReachable()) {
       return false;
@@ -129,21 +136,25 @@ public record ClusterState(
   }
 
   /**
-   * As {@link #follows}, for commands that start connectors. Their sources would replace the
-   * standby with an empty cluster, so a standby without a role record needs evidence in the source.
+   * Returns a stricter {@link #follows} for commands that start connectors. If the other cluster
+   * was wiped, the connectors would replace the standby's keys with an empty snapshot. So if no
+   * role record identifies the source, the source must not be known to lack the sink's log.
    */
   boolean followsForCertain(ClusterState other) {
     return follows(other) && !(upstream().id().isEmpty() && checkpoint.unknownToSource());
   }
 
-  /** Whether the source of this mirror was restored or wiped since the checkpoint. */
+  /** Returns whether the source of this mirror was restored or wiped since the checkpoint. */
   boolean isAheadOf(ClusterState source) {
     return checkpoint.origin() != null
         && (!checkpoint.origin().clusterId().equals(source.clusterId)
             || source.revision < checkpoint.revision());
   }
 
-  /** Whether this cluster was promoted in place of the other one, which is not a standby yet. */
+  /**
+   * Returns whether this cluster was promoted in place of the other one, which is not a standby
+   * yet.
+   */
   boolean hasReplaced(ClusterState other) {
     if (!isPromoted() || other.checkpoint != null) {
       return false;
@@ -154,7 +165,11 @@ public record ClusterState(
         : old.id().equals(other.id());
   }
 
-  /** This cluster as it counts if it was restored from a backup of the other one. */
+  /**
+   * Returns this state, but without its role record and checkpoint if both clusters have the same
+   * record ID. In that case this cluster was restored from a backup of the other one, and they do
+   * not describe it.
+   */
   ClusterState unlessCloneOf(ClusterState other) {
     return record != null && id().equals(other.id())
         ? new ClusterState(access, clusterId, addresses, revision, scope, checkpointKey, null, null)

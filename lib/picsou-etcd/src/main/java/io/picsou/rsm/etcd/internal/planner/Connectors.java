@@ -3,12 +3,15 @@ package io.picsou.rsm.etcd.internal.planner;
 /**
  * The four connectors that replicate in one direction, as the workers report them. Immutable.
  *
- * @param atSource the two connectors beside the cluster that is read
- * @param atTarget the two connectors beside the cluster that is written
- * @param link their link ID; empty unless both ends have the same one
- * @param baseRevision the source revision before the link's first entry; 0 if it is not known
- * @param replacing whether a release without role records is still making its first copy
- * @param problem why workers are unreachable or connectors are foreign; empty otherwise
+ * @param atSource the state of the two connectors on the source's side
+ * @param atTarget the state of the two connectors on the target's side
+ * @param link the link ID of the connectors on the target's side, or empty unless both of those are
+ *     registered
+ * @param baseRevision the source revision before the link's first entry, or 0 if it is not known
+ * @param replacing whether the connectors were registered by a release without role records, and
+ *     are still making their first copy
+ * @param problem the message that explains {@code UNREACHABLE} or {@code FOREIGN}, and otherwise
+ *     empty
  */
 public record Connectors(
     Presence atSource,
@@ -18,7 +21,7 @@ public record Connectors(
     boolean replacing,
     String problem) {
 
-  /** For commands that do not manage connectors. */
+  /** The observation of a command that does not manage connectors. */
   public static final Connectors UNMANAGED =
       new Connectors(Presence.UNMANAGED, Presence.UNMANAGED, "", 0, false, "");
 
@@ -37,16 +40,18 @@ public record Connectors(
     return atTarget != Presence.UNMANAGED;
   }
 
-  /** Whether all four are registered and belong to one link. */
+  /** Returns whether all four are registered and belong to one link. */
   public boolean areComplete() {
     return atSource == Presence.BOTH && atTarget == Presence.BOTH && !link.isEmpty();
   }
 
-  boolean are(Presence presence) {
+  /** Returns whether at least one side is in the given state. */
+  boolean eitherSideIs(Presence presence) {
     return atSource == presence || atTarget == presence;
   }
 
+  /** Returns whether any of the four connectors is registered. */
   boolean exist() {
-    return are(Presence.ONE) || are(Presence.BOTH);
+    return eitherSideIs(Presence.ONE) || eitherSideIs(Presence.BOTH);
   }
 }

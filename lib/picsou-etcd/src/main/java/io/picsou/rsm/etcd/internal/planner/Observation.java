@@ -1,13 +1,14 @@
 package io.picsou.rsm.etcd.internal.planner;
 
 /**
- * Everything that the planner decides from. Immutable.
+ * The observed state of both clusters and their connectors. Apart from the request, it is the
+ * planner's only input. Immutable.
  *
  * @param source the cluster that is read; in a promotion, the old primary
  * @param target the cluster that is written; in a promotion, the standby
  * @param forward the connectors from the source to the target
  * @param reverse the connectors from the target to the source
- * @param differences the result of {@link Step.Compare}; null before that step
+ * @param differences the result of {@link Step.Compare}, or null before that step
  * @param drained whether {@link Step.Drain} has run
  * @param nonce random text from which the planner makes new IDs
  */
@@ -20,12 +21,15 @@ public record Observation(
     boolean drained,
     String nonce) {
 
-  /** The same observation with the result of a comparison. */
+  /** Returns this observation with the result of a comparison added. */
   public Observation with(Differences found) {
     return new Observation(source, target, forward, reverse, found, drained, nonce);
   }
 
-  /** A new ID. Each purpose gives another one. */
+  /**
+   * Derives a new ID from the nonce. Callers pass a different character for each ID that they need:
+   * 'a' for the source, 'b' for the target and 'c' for the pair.
+   */
   String newId(char purpose) {
     return nonce + purpose;
   }

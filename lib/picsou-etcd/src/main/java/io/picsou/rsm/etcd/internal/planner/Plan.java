@@ -3,11 +3,12 @@ package io.picsou.rsm.etcd.internal.planner;
 import java.util.List;
 
 /**
- * The answer of the planner. Immutable.
+ * The result of planning a request: either steps or a refusal. Immutable.
  *
- * @param steps to run in order. The goal holds after the last one, unless that is a {@link
- *     Step.Compare} or {@link Step.Drain}. None means that the goal holds already
- * @param refusal null unless the request is refused
+ * @param steps the steps to run, in order. The request is fulfilled after the last one, unless that
+ *     is a {@link Step.Compare} or {@link Step.Drain}, after which it must be planned again. The
+ *     list is empty if the request is already fulfilled or is refused
+ * @param refusal why the request is refused, or null if it is not
  */
 public record Plan(List<Step> steps, Refusal refusal) {
   public Plan {

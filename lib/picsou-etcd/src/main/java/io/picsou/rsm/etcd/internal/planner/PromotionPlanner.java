@@ -24,7 +24,7 @@ final class PromotionPlanner {
     this.connectors = observed.forward();
   }
 
-  /** Plans a switch that loses nothing. */
+  /** Plans a switch, in which the source is reachable and none of its writes is lost. */
   Plan withSource() {
     Refusal refusal = checkEpochs();
     if (refusal != null) {
@@ -67,13 +67,19 @@ final class PromotionPlanner {
     return Plan.of(steps);
   }
 
-  /** Whether the roles are as requested already. The target's checkpoint may be an obsolete one. */
+  /**
+   * Returns whether the source is already a standby of the target. The target may still hold an
+   * obsolete checkpoint from the time before the direction was reversed.
+   */
   private boolean isPrimaryOfSource() {
     boolean primary = target.role() == null || target.role() == Role.PRIMARY;
     return source.isStandbyOf(target) && (primary || target.follows(source));
   }
 
-  /** A repeated switch succeeds only if the old primary has accepted no write since. */
+  /**
+   * Plans a switch to a target that is already the primary. It succeeds only if the old primary has
+   * accepted no write since the promotion.
+   */
   private Plan confirmPrimary() {
     if (observed.differences() == null) {
       return Plan.of(new Step.Compare(Side.SOURCE, Baseline.between(target, source)));
@@ -92,7 +98,7 @@ final class PromotionPlanner {
     }
   }
 
-  /** Plans a promotion that gives up what the source has not sent. */
+  /** Plans a promotion without the source. Writes that the source has not yet sent are lost. */
   Plan withoutSource(boolean allowIncomplete) {
     Refusal refusal = checkEpochs();
     if (refusal != null) {
@@ -154,14 +160,17 @@ final class PromotionPlanner {
   }
 
   /**
-   * Whether the standby of this primary may have been promoted unnoticed. The primary then takes
-   * the same next epoch, so that the split brain is detected when both clusters answer again.
+   * Returns whether the standby of this primary may have been promoted unnoticed. The primary then
+   * takes the same next epoch, so that the split brain is detected when both clusters answer again.
    */
   private boolean mayHaveBeenReplaced() {
     return !source.isReachable() && target.record().hasStandby();
   }
 
-  /** Refuses to promote a cluster that lacks the history of a promoted one. */
+  /**
+   * Returns a refusal if the source was promoted and the target lacks its history, and otherwise
+   * null.
+   */
   private Refusal checkEpochs() {
     if (!source.isPromoted() || target.follows(source) || target.epoch() > source.epoch()) {
       return null;
@@ -183,7 +192,10 @@ final class PromotionPlanner {
         .withBranch(new Branch(0, 0, 0, incomplete));
   }
 
-  /** The recorded source, or for a standby without a record what its checkpoint says. */
+  /**
+   * Returns the source in the target's role record. If none is recorded, it is derived from the
+   * checkpoint.
+   */
   private Upstream upstream() {
     if (!target.upstream().equals(Upstream.NONE)) {
       return target.upstream();

@@ -21,17 +21,19 @@ public enum Refusal {
   SOURCE_INCOMPLETE,
   /** The source has lost history that the target has. */
   SOURCE_OUTDATED,
-  /** The way back would cover keys that were never replicated. */
+  /** Replication back to the old primary would cover keys that were never replicated from it. */
   WIDER_SCOPE,
-  /** The names of the sides are in use for other keys of these clusters. */
+  /** These clusters already replicate other keys under the same side names. */
   OTHER_SCOPE,
-  /** Other replication writes to the target. */
+  /** Another mirror or sink writes to the target. */
   OTHER_UPSTREAM,
   /** The target has writes that the source never had. */
   TARGET_DIVERGED,
   /** The target is the primary already, but lacks writes of the source. */
   SOURCE_DIVERGED,
+  /** The target is not a standby that this command can promote. */
   NOT_A_STANDBY,
+  /** The target's copy of the source is incomplete. */
   TARGET_INCOMPLETE,
   /** The target's connectors cannot apply the entries that they have received. */
   CANNOT_DRAIN

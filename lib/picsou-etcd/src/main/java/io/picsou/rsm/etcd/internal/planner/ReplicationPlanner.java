@@ -25,13 +25,13 @@ final class ReplicationPlanner {
   private final Connectors connectors;
 
   /** Whether the request exchanges the roles of a pair without a promotion. */
-  private final boolean reverses;
+  private final boolean reversesDirection;
 
   /** Whether the target is a standby of the source already. */
-  private final boolean follows;
+  private final boolean targetFollowsSource;
 
   /** Whether the operator gives up the promotion of the target. */
-  private final boolean discards;
+  private final boolean discardsPromotion;
 
   ReplicationPlanner(Observation observed, Request.Replicate request) {
     this.observed = observed;
@@ -39,9 +39,9 @@ final class ReplicationPlanner {
     this.source = observed.source();
     this.target = observed.target().unlessCloneOf(source);
     this.connectors = observed.forward();
-    this.reverses = source.isStandbyOf(target);
-    this.follows = !reverses && target.hasOwnCheckpoint() && readsSameKeys();
-    this.discards = target.isPromoted() && request.discardedEpoch() == target.epoch();
+    this.reversesDirection = source.isStandbyOf(target);
+    this.targetFollowsSource = !reversesDirection && target.hasOwnCheckpoint() && readsSameKeys();
+    this.discardsPromotion = target.isPromoted() && request.discardedEpoch() == target.epoch();
   }
 
   private boolean readsSameKeys() {
@@ -68,27 +68,33 @@ final class ReplicationPlanner {
     return observed.differences().isEmpty() ? resume() : newCopy();
   }
 
-  /** Data flows from the higher epoch to the lower one, and never out of an incomplete copy. */
+  /**
+   * Returns a refusal if data must not flow from the source to the target, and otherwise null. Data
+   * may not flow from a lower epoch into a promoted cluster, or from an incomplete copy back to its
+   * origin.
+   */
   private Refusal checkDirection() {
     if (source.role() == Role.PROMOTING) {
       return Refusal.SOURCE_PROMOTING;
     }
-    if (reverses && (source.epoch() > 0 || observed.reverse().areComplete())) {
+    if (reversesDirection && (source.epoch() > 0 || observed.reverse().areComplete())) {
       return Refusal.SOURCE_NOT_PRIMARY;
     }
     if (connectors.areManaged() && source.hasOwnCheckpoint() && !source.follows(target)) {
       // The source is the standby of this pair, and its primary was rebuilt.
       return Refusal.SOURCE_NOT_PRIMARY;
     }
-    if (reverses && source.checkpoint().isIncomplete()) {
+    if (reversesDirection && source.checkpoint().isIncomplete()) {
       return Refusal.SOURCE_INCOMPLETE;
     }
     boolean samePair = source.isInPairWith(target);
-    if (target.isPromoted() && !discards && !(samePair && source.epoch() > target.epoch())) {
+    if (target.isPromoted()
+        && !discardsPromotion
+        && !(samePair && source.epoch() > target.epoch())) {
       boolean splitBrain = samePair && source.isPromoted() && source.epoch() == target.epoch();
       return splitBrain ? Refusal.SPLIT_BRAIN : Refusal.TARGET_IS_PRIMARY;
     }
-    if (source.role() == Role.DEMOTED && !follows && !discards) {
+    if (source.role() == Role.DEMOTED && !targetFollowsSource && !discardsPromotion) {
       return Refusal.SOURCE_NOT_PRIMARY;
     }
     if (source.hasReplaced(target) && !source.record().scope().contains(source.scope())) {
@@ -100,7 +106,7 @@ final class ReplicationPlanner {
   private boolean canResume() {
     boolean sameScope =
         target.upstream().equals(Upstream.NONE) || target.record().scope().isSameAs(target.scope());
-    return follows
+    return targetFollowsSource
         && sameScope
         && request.trigger() != Trigger.NEW_COPY
         && !sourceWasRestored()
@@ -108,7 +114,10 @@ final class ReplicationPlanner {
         && (!connectors.areManaged() || connectorsMatchCheckpoint());
   }
 
-  /** Each link numbers its entries from 1, so a checkpoint means nothing to any other link. */
+  /**
+   * Returns whether the registered connectors are those that wrote the checkpoint. Each link
+   * numbers its entries from 1, so no other link can resume from it.
+   */
   private boolean connectorsMatchCheckpoint() {
     String recorded = target.upstream().link();
     return connectors.areComplete()
@@ -117,12 +126,15 @@ final class ReplicationPlanner {
   }
 
   private boolean sourceWasRestored() {
-    return follows && (request.trigger() == Trigger.SOURCE_RESTORED || target.isAheadOf(source));
+    return targetFollowsSource
+        && (request.trigger() == Trigger.SOURCE_RESTORED || target.isAheadOf(source));
   }
 
-  /** Whether the target holds data of a later epoch than the source knows. */
+  /** Returns whether the target holds data of a later epoch than the source knows. */
   private boolean sourceIsOutdated() {
-    return source.access() != Access.HIDDEN && !discards && target.epoch() > source.epoch();
+    return source.access() != Access.HIDDEN
+        && !discardsPromotion
+        && target.epoch() > source.epoch();
   }
 
   private Plan resume() {
@@ -147,17 +159,17 @@ final class ReplicationPlanner {
     if (request.trigger() == Trigger.CATCH_UP) {
       return Plan.refuse(Refusal.SOURCE_OUTDATED);
     }
-    if (request.consent() != Consent.REPLACE && !discards) {
+    if (request.consent() != Consent.REPLACE && !discardsPromotion) {
       if (sourceIsOutdated()) {
         return Plan.refuse(Refusal.SOURCE_OUTDATED);
       }
       if (hasRecordOfOtherKeys(source) || hasRecordOfOtherKeys(target)) {
         return Plan.refuse(Refusal.OTHER_SCOPE);
       }
-      if (target.checkpoint() != null && !follows && !reverses) {
+      if (target.checkpoint() != null && !targetFollowsSource && !reversesDirection) {
         return Plan.refuse(Refusal.OTHER_UPSTREAM);
       }
-      if (reverses && !source.hasOwnCheckpoint()) {
+      if (reversesDirection && !source.hasOwnCheckpoint()) {
         return Plan.refuse(Refusal.SOURCE_NOT_PRIMARY);
       }
     }
@@ -176,8 +188,9 @@ final class ReplicationPlanner {
     return cluster.record() != null && !cluster.record().scope().overlaps(cluster.scope());
   }
 
+  /** Returns whether diverged writes in the target may be saved and overwritten. */
   private boolean isConsented() {
-    if (request.consent() == Consent.REPLACE || discards || sourceWasRestored()) {
+    if (request.consent() == Consent.REPLACE || discardsPromotion || sourceWasRestored()) {
       return true;
     }
     return request.consent() == Consent.LOST
@@ -219,14 +232,14 @@ final class ReplicationPlanner {
     }
   }
 
-  /** The record that the source has once the plan has run; null if it has none. */
+  /** Returns the record that the source has once the plan has run, or null if it has none. */
   private RoleRecord sourceRecord() {
     RoleRecord present = source.record();
-    boolean inChain = source.checkpoint() != null && !source.follows(target);
-    if (source.access() != Access.WRITABLE || inChain) {
+    boolean followsThirdCluster = source.checkpoint() != null && !source.follows(target);
+    if (source.access() != Access.WRITABLE || followsThirdCluster) {
       return present;
     }
-    if (discards) {
+    if (discardsPromotion) {
       String id = present == null ? observed.newId('a') : present.id();
       long epoch = Math.max(source.epoch(), target.epoch()) + 1;
       return RoleRecord.of(target.record().pair(), id, epoch, Role.PRIMARY, source.scope())
@@ -242,9 +255,11 @@ final class ReplicationPlanner {
     return present.withRole(Role.PRIMARY).withScope(source.scope()).withStandby();
   }
 
-  /** The pair ID for a source that has no record. */
+  /** Returns the pair ID for a source that has no record. */
   private String pair() {
-    return follows && target.record() != null ? target.record().pair() : observed.newId('c');
+    return targetFollowsSource && target.record() != null
+        ? target.record().pair()
+        : observed.newId('c');
   }
 
   private RoleRecord standbyRecord(String link, long baseRevision) {

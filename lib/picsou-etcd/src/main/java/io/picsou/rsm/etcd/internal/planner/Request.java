@@ -6,7 +6,7 @@ public sealed interface Request {
    * Makes the target a standby of the source, or resumes replication to it.
    *
    * @param trigger why the command runs
-   * @param discardedEpoch the epoch of a promoted target that the operator gives up; 0 for none
+   * @param discardedEpoch the epoch of a promoted target that the operator gives up, or 0 for none
    */
   record Replicate(Consent consent, Trigger trigger, long discardedEpoch) implements Request {}
 
@@ -22,11 +22,11 @@ public sealed interface Request {
 
   /** Which writes in the target may be saved to a rescue file and overwritten. */
   enum Consent {
-    /** None. */
+    /** No write may be overwritten. */
     NONE,
-    /** Those of an old primary that a promotion has left behind. */
+    /** The writes of an old primary that were lost in a promotion may be overwritten. */
     LOST,
-    /** All. */
+    /** Any write may be overwritten. */
     REPLACE
   }
 

@@ -14,16 +14,17 @@ public sealed interface Step {
   }
 
   /**
-   * Finds the diverged writes of one cluster, and has the request planned again. Changes nothing.
+   * Finds the diverged writes of one cluster without changing anything. The request is then planned
+   * again with the result.
    */
   record Compare(Side side, Baseline baseline) implements Step {}
 
   /**
    * Asks the workers whether they would accept the connectors. Changes nothing.
    *
-   * @param reader the side that the connectors read
+   * @param sourceSide the side that the connectors read from
    */
-  record Validate(Side reader) implements Step {}
+  record Validate(Side sourceSide) implements Step {}
 
   /** Asks an operator at a terminal whether to promote. Changes nothing. */
   record Confirm() implements Step {}
@@ -35,10 +36,10 @@ public sealed interface Step {
    */
   record WriteRecord(Side side, RoleRecord record, boolean fence) implements Step {}
 
-  /** Removes the pair's connectors from all workers that answer. */
+  /** Removes the pair's connectors from all reachable workers. */
   record RemoveConnectors() implements Step {}
 
-  /** Registers the connectors of a new link, stopped. */
+  /** Registers the connectors of a new link in the stopped state. */
   record CreateConnectors() implements Step {}
 
   /**
@@ -49,16 +50,16 @@ public sealed interface Step {
    */
   record Seed(RoleRecord record, Baseline baseline, boolean consented) implements Step {}
 
-  /** Gives the connectors their settings, and starts those that are stopped or have failed. */
+  /** Updates the connectors' configuration, and starts those that are stopped or have failed. */
   record ResumeConnectors() implements Step {}
 
-  /** Waits until the target equals the source at a revision that is read in this step. */
+  /** Waits until the target has everything that the source had when this step began. */
   record AwaitCopy() implements Step {}
 
   /** Waits until clients have stopped writing to the source, and the target equals it. */
   record AwaitLastWrites() implements Step {}
 
-  /** Applies the entries that are still in transit, and has the request planned again. */
+  /** Applies the entries that are still in transit. The request is then planned again. */
   record Drain() implements Step {}
 
   /**

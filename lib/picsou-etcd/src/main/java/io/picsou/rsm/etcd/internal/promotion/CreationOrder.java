@@ -9,22 +9,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Plans how leased keys get create revisions in the source's order. etcd's locks and elections go
- * to the key with the lowest create revision, but keys that were copied in one transaction share
- * theirs. Only deleting a key and creating it again changes it.
+ * Plans the order in which leased keys are created, so that their create revisions are ordered as
+ * at the source. etcd's locks and elections go to the key with the lowest create revision, but keys
+ * that were copied in one transaction all have the same one. The only way to change a create
+ * revision is to delete the key and create it again.
  *
- * <p>Each position in an order takes a transaction. So the order is kept among the keys of one
- * directory, and the directories share transactions. A few keys count as one directory.
+ * <p>Each distinct create revision needs its own transaction. To save transactions, the order is
+ * preserved only within a {@link LeasedKey#directory}, and round N contains the Nth oldest keys of
+ * every directory.
  *
- * @param recreated the keys that have to be created again, which is all keys of a directory that is
- *     out of order
- * @param rounds all keys; those of one round may share a revision
+ * @param recreated the keys that must be deleted and created again. If any key of a directory is
+ *     out of order, these include all of its keys
+ * @param rounds all keys, grouped in the order in which they are written. The keys of one round may
+ *     share a revision
  */
 record CreationOrder(List<LeasedKey> recreated, List<List<LeasedKey>> rounds) {
-  /** So many of a directory's oldest keys get distinct revisions. Later ones may share one. */
+  /** This many of a directory's oldest keys get distinct revisions. Later keys may share one. */
   static final int EXACT_POSITIONS = 1_000;
 
-  /** Up to so many keys are ordered across directories. */
+  /** If there are at most this many keys, their order is also preserved across directories. */
   static final int FEW_KEYS = 200;
 
   static CreationOrder of(List<LeasedKey> keys) {
@@ -39,6 +42,9 @@ record CreationOrder(List<LeasedKey> recreated, List<List<LeasedKey>> rounds) {
     return order;
   }
 
+  /**
+   * Assigns the keys of one directory, sorted by their create revision at the source, to rounds.
+   */
   private void add(List<LeasedKey> directory) {
     boolean inOrder = !directory.get(0).isDeleted();
     int position = 0;
@@ -47,7 +53,10 @@ record CreationOrder(List<LeasedKey> recreated, List<List<LeasedKey>> rounds) {
       if (i > 0) {
         LeasedKey before = directory.get(i - 1);
         boolean later = key.lease().created() > before.lease().created();
-        inOrder &= later ? key.created() > before.created() : key.created() == before.created();
+        inOrder &=
+            later
+                ? key.createRevision() > before.createRevision()
+                : key.createRevision() == before.createRevision();
         position = later ? Math.min(position + 1, EXACT_POSITIONS) : position;
       }
       if (position == rounds.size()) {

@@ -30,9 +30,10 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Grants the recorded leases and attaches their keys. It can be killed at any point and run again:
- * a key's record is deleted by the transaction that attaches the key, and holds the value of a key
- * that is deleted to be created again. Not thread-safe.
+ * Grants the recorded leases and attaches their keys. The process can be killed at any point and
+ * run again, for two reasons. The transaction that attaches a key also deletes its lease record.
+ * The transaction that deletes a key, to create it again, saves its value in that record. Not
+ * thread-safe.
  *
  * <p>Leases get new IDs. With the old ones a client's session would stay alive, although its lock
  * has another create revision and is no longer valid.
@@ -46,7 +47,10 @@ final class LeaseRestorer {
   private final RecordedLeases recorded;
   private final int batchKeys;
 
-  /** Makes the new IDs. It is stored, so keys that shared a lease still do after a restart. */
+  /**
+   * The salt from which new lease IDs are derived. It is stored in etcd, so that keys that shared a
+   * lease still share one if the promotion is interrupted and repeated.
+   */
   private ByteString salt;
 
   LeaseRestorer(EtcdRequests etcd, Standby standby, RecordedLeases recorded) {
@@ -59,7 +63,7 @@ final class LeaseRestorer {
 
   void run() throws InterruptedException {
     if (!recorded.keys().isEmpty()) {
-      salt = readSalt();
+      salt = readOrCreateSalt();
       CreationOrder order = CreationOrder.of(recorded.keys());
       Set<ByteString> recreated = new HashSet<>();
       for (List<LeasedKey> batch : batches(order.recreated())) {
@@ -84,7 +88,7 @@ final class LeaseRestorer {
                 deletePrefix(layout.promotion("")))));
   }
 
-  private ByteString readSalt() throws InterruptedException {
+  private ByteString readOrCreateSalt() throws InterruptedException {
     ByteString key = layout.promotion("salt");
     ByteString value = ByteString.copyFromUtf8("v1 " + UUID.randomUUID());
     etcd.call(
@@ -127,12 +131,12 @@ final class LeaseRestorer {
     ByteString saved = new LeaseRecord(key.lease(), key.value()).encode();
     return nested(
         TxnRequest.newBuilder()
-            .addCompare(writtenAt(key.key(), key.modified()))
+            .addCompare(writtenAt(key.key(), key.modRevision()))
             .addSuccess(put(layout.record(key.key()), saved))
             .addSuccess(delete(key.key())));
   }
 
-  /** The longest TTLs first, so that the short ones lose the least time. */
+  /** Grants the leases with the longest TTLs first, so that short ones lose the least time. */
   private void grant(List<Long> sourceIds) throws InterruptedException {
     List<Long> sorted =
         sourceIds.stream()
@@ -164,14 +168,17 @@ final class LeaseRestorer {
     }
   }
 
-  /** Leaves a key alone that a client has written meanwhile, or that is attached already. */
+  /**
+   * Returns the operation that attaches a key to its new lease. It does nothing if a client has
+   * written the key in the meantime, or if the key is already attached.
+   */
   private RequestOp attach(LeasedKey key, boolean recreated) {
     PutRequest.Builder put =
         PutRequest.newBuilder().setKey(key.key()).setLease(newId(key.lease().id()));
     ByteString record = layout.record(key.key());
     return nested(
         TxnRequest.newBuilder()
-            .addCompare(writtenAt(key.key(), recreated ? 0 : key.modified()))
+            .addCompare(writtenAt(key.key(), recreated ? 0 : key.modRevision()))
             .addCompare(exists(record))
             .addSuccess(put(recreated ? put.setValue(key.value()) : put.setIgnoreValue(true)))
             .addSuccess(delete(record)));

@@ -4,19 +4,27 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 
 /**
- * A key that has to get its lease back.
+ * A key on the standby that had a lease at the source, and that a promotion must attach to a new
+ * lease.
  *
- * @param lease as it was at the source
- * @param created its create revision on the standby; 0 if an interrupted promotion has deleted it
- * @param modified its mod revision on the standby; 0 likewise
+ * @param lease the key's lease ID and create revision at the source
+ * @param createRevision the key's create revision on the standby, or 0 if it {@link #isDeleted}
+ * @param modRevision the key's mod revision on the standby, or 0 if it {@link #isDeleted}
  */
-record LeasedKey(ByteString key, ByteString value, KeyLease lease, long created, long modified) {
-  /** Whether only its lease record has its value. */
+record LeasedKey(
+    ByteString key, ByteString value, KeyLease lease, long createRevision, long modRevision) {
+  /**
+   * Returns whether an interrupted promotion has deleted the key and not yet created it again. In
+   * that case {@link #value} is the copy that was saved in the key's lease record.
+   */
   boolean isDeleted() {
-    return created == 0;
+    return createRevision == 0;
   }
 
-  /** The key up to its last slash. The candidates of a lock or an election share that. */
+  /**
+   * Returns the key up to and including its last slash, or an empty string if it has no slash. All
+   * candidates for one lock or election have the same directory.
+   */
   ByteString directory() {
     int end = key.size();
     while (end > 0 && key.byteAt(end - 1) != '/') {

@@ -14,18 +14,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** The step of a promotion between fencing the standby and letting clients use it. Stateless. */
+/** Prepares a fenced standby for clients, which is the last step of a promotion. Stateless. */
 public final class Promotion {
   /** How long one request may be retried. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static final long PROGRESS_NANOS = Duration.ofSeconds(5).toNanos();
 
-  // For estimates: the lowest rates per second that were measured, with three members on two CPUs.
-  private static final double EMPTY_WRITES = 2_500;
-  private static final double GRANTS = 1_600;
-  private static final double ATTACHED_KEYS = 2_000;
-  private static final double SEQUENTIAL_WRITES = 300;
+  // These rates are used to estimate the duration. They are the lowest that were measured, with
+  // three members on two CPUs.
+  private static final double EMPTY_WRITES_PER_SECOND = 2_500;
+  private static final double GRANTS_PER_SECOND = 1_600;
+  private static final double ATTACHED_KEYS_PER_SECOND = 2_000;
+  private static final double SEQUENTIAL_WRITES_PER_SECOND = 300;
 
   private Promotion() {}
 
@@ -33,7 +34,7 @@ public final class Promotion {
    * Raises the revision, restores the leases and compacts. The leases come after the revision, so
    * that their TTLs do not run out meanwhile. It may be repeated after a failure at any point.
    *
-   * @param standby must be fenced
+   * @param standby the standby, whose checkpoint must already be fenced
    * @return false if clients that watch have to be restarted; the output says why
    * @throws RsmException if the standby refuses a request or does not answer
    */
@@ -55,7 +56,10 @@ public final class Promotion {
     }
   }
 
-  /** No request sets etcd's revision, and each write adds one. */
+  /**
+   * Raises the revision by empty writes. etcd has no request that sets the revision, but each write
+   * increments it.
+   */
   private static void raiseRevision(
       EtcdRequests etcd, Standby standby, RevisionPlan plan, Consumer<String> out)
       throws InterruptedException {
@@ -72,9 +76,9 @@ public final class Promotion {
     long left = plan.writes();
     while (left > 0) {
       int window = (int) Math.min(left, EtcdRequests.MAX_IN_FLIGHT);
-      for (TxnResponse answer :
+      for (TxnResponse response :
           etcd.calls("raising the revision", Collections.nCopies(window, write))) {
-        left = Math.min(left, plan.goal() - answer.getHeader().getRevision());
+        left = Math.min(left, plan.goal() - response.getHeader().getRevision());
       }
       if (left > 0 && System.nanoTime() - reportedNanos > PROGRESS_NANOS) {
         out.accept(
@@ -88,7 +92,11 @@ public final class Promotion {
     }
   }
 
-  /** A watch from a compacted revision fails, so its client lists again and sees what was lost. */
+  /**
+   * Compacts the standby at its current revision. A watch from an earlier revision then fails, so
+   * its client lists the keys again and notices any lost writes. Returns false if etcd refuses the
+   * compaction.
+   */
   private static boolean compact(EtcdRequests etcd, Standby standby, Consumer<String> out)
       throws InterruptedException {
     long revision = RevisionPlan.revision(etcd, standby);
@@ -114,7 +122,7 @@ public final class Promotion {
   }
 
   /**
-   * What a promotion would find and do now, in lines for an operator. It changes nothing.
+   * Describes for the operator what a promotion would find and do now. It changes nothing.
    *
    * @throws RsmException if the standby refuses a request or does not answer
    */
@@ -126,12 +134,13 @@ public final class Promotion {
       lines.add("lag: " + lag(standby, plan));
       lines.add("revision gap: " + gap(plan));
       lines.add(describe(leases, plan, "to restore"));
-      lines.add(String.format(Locale.ROOT, "estimated duration: %,d s", seconds(plan, leases)));
+      lines.add(
+          String.format(Locale.ROOT, "estimated duration: %,d s", estimateSeconds(plan, leases)));
       return lines;
     }
   }
 
-  /** The source revision of a standby's checkpoint; 0 if it is unknown. */
+  /** Returns the source revision of a standby's checkpoint, or 0 if it is unknown. */
   public static long appliedRevision(Standby standby) throws InterruptedException {
     try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
       return RevisionPlan.read(etcd, standby).applied();
@@ -205,13 +214,13 @@ public final class Promotion {
     return text.toString();
   }
 
-  private static long seconds(RevisionPlan plan, RecordedLeases leases) {
+  private static long estimateSeconds(RevisionPlan plan, RecordedLeases leases) {
     int rounds = CreationOrder.of(leases.keys()).rounds().size();
     return 1
         + Math.round(
-            plan.writes() / EMPTY_WRITES
-                + leases.ttls().size() / GRANTS
-                + leases.keys().size() / ATTACHED_KEYS
-                + rounds / SEQUENTIAL_WRITES);
+            plan.writes() / EMPTY_WRITES_PER_SECOND
+                + leases.ttls().size() / GRANTS_PER_SECOND
+                + leases.keys().size() / ATTACHED_KEYS_PER_SECOND
+                + rounds / SEQUENTIAL_WRITES_PER_SECOND);
   }
 }

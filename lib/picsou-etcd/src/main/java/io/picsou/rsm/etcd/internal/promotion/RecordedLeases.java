@@ -17,16 +17,16 @@ import java.util.Map;
 /**
  * The leases that a promotion has to restore.
  *
- * @param keys those with a valid record
- * @param ttls seconds by the source's lease ID, for all their leases
- * @param estimated how many of these TTLs were not recorded
+ * @param keys the keys that have a valid lease record
+ * @param ttls the TTL in seconds of each of their leases, by the lease ID at the source
+ * @param estimated how many of these TTLs are estimates, because they were not recorded
  * @param stale how many keys were written after their records, and get no lease
  */
 record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated, int stale) {
-  /** The TTL of etcd's client sessions, for a lease of which nothing else is known. */
+  /** The default TTL of etcd's client sessions. It is used if there is no better estimate. */
   static final long DEFAULT_TTL_SECONDS = 60;
 
-  /** Reads the records, and the keys that they are about. */
+  /** Reads the lease records in the standby's scope, and the keys that they describe. */
   static RecordedLeases read(EtcdRequests etcd, Standby standby) throws InterruptedException {
     KeyPages pages = new KeyPages(next -> etcd.range("reading lease records", next.get()));
     StoredLeases stored = new StoredLeases(standby.leaseKeys(), pages).read();
@@ -35,16 +35,16 @@ record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated,
     List<LeasedKey> keys = new ArrayList<>();
     int stale = 0;
     for (List<ByteString> window : Iterables.partition(recorded, EtcdRequests.MAX_IN_FLIGHT)) {
-      List<RangeResponse> answers =
+      List<RangeResponse> responses =
           etcd.ranges(
               "reading leased keys",
               window.stream().map(key -> RangeRequest.newBuilder().setKey(key).build()).toList());
       for (int i = 0; i < window.size(); i++) {
-        RangeResponse answer = answers.get(i);
-        LeasedKey key = validate(window.get(i), stored.records().get(window.get(i)), answer);
+        RangeResponse response = responses.get(i);
+        LeasedKey key = validate(window.get(i), stored.records().get(window.get(i)), response);
         if (key != null) {
           keys.add(key);
-        } else if (answer.getKvsCount() > 0) {
+        } else if (response.getKvsCount() > 0) {
           stale++;
         }
       }
@@ -54,16 +54,19 @@ record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated,
     return of(keys, ttls, stale);
   }
 
-  /** Null if the key was deleted or written after its record. */
+  /**
+   * Combines a lease record with its key. Returns null if the record is stale, because the key was
+   * written or deleted after it. A key that a promotion has deleted is restored from the record.
+   */
   private static LeasedKey validate(
-      ByteString name, StoredLeases.Stored stored, RangeResponse answer) {
+      ByteString name, StoredLeases.Stored stored, RangeResponse response) {
     LeaseRecord record = stored.record();
-    if (answer.getKvsCount() == 0) {
+    if (response.getKvsCount() == 0) {
       return record.savedValue() == null
           ? null
           : new LeasedKey(name, record.savedValue(), record.lease(), 0, 0);
     }
-    KeyValue key = answer.getKvs(0);
+    KeyValue key = response.getKvs(0);
     return key.getModRevision() > stored.revision()
         ? null
         : new LeasedKey(
@@ -71,8 +74,9 @@ record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated,
   }
 
   /**
-   * A TTL is missing if the lease had ended before it was asked for, or if the source was lost just
-   * after the key was written. Then the longest TTL in the key's directory is the best estimate.
+   * Estimates the TTLs that were not recorded. A TTL is missing if the lease ended before the TTL
+   * was looked up, or if the source was lost just after the key was written. Then the longest TTL
+   * in the key's directory is the best estimate.
    */
   static RecordedLeases of(List<LeasedKey> keys, Map<Long, Long> recorded, int stale) {
     Map<Long, Long> ttls = new HashMap<>();

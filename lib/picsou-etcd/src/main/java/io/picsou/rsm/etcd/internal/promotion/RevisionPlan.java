@@ -8,17 +8,20 @@ import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import java.util.Locale;
 
 /**
- * Which revision a promoted standby needs: one above all that the source's clients have seen.
+ * Determines the revision to which a promoted standby must be raised. It must exceed every revision
+ * that clients have seen at the source, or their watches would silently miss events.
  *
- * @param applied the source revision of the checkpoint; 0 if it is unknown
- * @param gap its source revision is 0 if that is unknown
- * @param margin for revisions that clients saw and the standby never learned of
+ * @param applied the source revision of the checkpoint, or 0 if it is unknown
+ * @param gap the revisions of the source and the standby. The source's is 0 if it is unknown
+ * @param margin how many revisions to add for those that clients saw but the standby never learned
+ *     of
  * @param hasLeases whether the mirror or log records leases
  */
 record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLeases) {
   /**
-   * Mirrors and sinks record the source's revision at least every 1,000 revisions; the rest is for
-   * lag. More would lengthen the outage, and with it the retry backoff of clients.
+   * The margin if the source is lost. Mirrors and sinks record the source's revision at least every
+   * 1,000 revisions, and the remainder allows for replication lag. A larger margin would lengthen
+   * the outage, and with it the retry backoff of clients.
    */
   private static final long LOST_MARGIN = 5_000;
 
@@ -47,7 +50,7 @@ record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLease
     return SourceFact.decode(etcd.get("reading the source's revision", key, 0).getValue());
   }
 
-  /** The standby's own revision. */
+  /** Returns the standby's own revision. */
   static long revision(EtcdRequests etcd, Standby standby) throws InterruptedException {
     RangeRequest checkpoint = RangeRequest.newBuilder().setKey(standby.checkpointKey()).build();
     return etcd.range("reading the revision", checkpoint).getHeader().getRevision();
@@ -57,7 +60,7 @@ record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLease
     return gap.source() > 0;
   }
 
-  /** Whether empty writes reach {@link #goal} in about a minute. */
+  /** Returns whether empty writes reach {@link #goal} in about a minute. */
   boolean isReachable() {
     return isSourceKnown() && gap.isClosable();
   }
@@ -66,12 +69,12 @@ record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLease
     return gap.source() + margin;
   }
 
-  /** How many empty writes the promotion makes. */
+  /** Returns how many empty writes the promotion makes. */
   long writes() {
     return isReachable() ? Math.max(0, goal() - gap.standby()) : 0;
   }
 
-  /** Why the revision cannot be raised, and what to do instead. */
+  /** Explains why the revision cannot be raised, and what to do instead. */
   String obstacle() {
     String why =
         isSourceKnown()

@@ -8,11 +8,11 @@ import io.picsou.rsm.etcd.keys.KeyIntervals;
 /**
  * One replicated key range of a standby.
  *
- * @param checkpointKey of the mirror or sink that writes it
+ * @param checkpointKey the checkpoint key of the mirror or sink that writes this range
  * @param scope the replicated keys, as the standby names them
  * @param checkpoint what the checkpoint held before the fence: a mirror's source revision, or a
  *     sink's sequence number
- * @param sourceRevision the source's current revision; 0 if the source is lost
+ * @param sourceRevision the source's current revision, or 0 if the source is lost
  */
 public record Standby(
     EtcdConfig config,

@@ -3,8 +3,9 @@ package io.picsou.rsm.etcd.internal.readiness;
 import java.util.Locale;
 
 /**
- * By how many revisions the source is ahead of the standby's own revision. A client that resumes a
- * watch at a revision that the standby has not reached gets neither events nor an error.
+ * The distance by which the source's revision is ahead of the standby's own. It matters after a
+ * failover: a client that resumes a watch at a revision that the standby has not reached gets
+ * neither events nor an error.
  *
  * @param source the highest revision that the source is known to have reached
  * @param standby the standby's own revision
@@ -13,20 +14,23 @@ public record RevisionGap(long source, long standby) {
   /** The largest gap that promotion closes by empty writes, which takes about a minute. */
   public static final long MAX_CLOSABLE = 250_000;
 
-  /** No cluster gets this far by writing, so a bumped standby stays ahead of its source. */
+  /**
+   * The unit of the recommended {@code --bump-revision}. No cluster gets this far by writing, so a
+   * bumped standby stays ahead of its source.
+   */
   private static final long BUMP = 1_000_000_000_000L;
 
-  /** The size of the gap; 0 if the standby is ahead. */
+  /** Returns the size of the gap, or 0 if the standby is ahead. */
   public long size() {
     return Math.max(0, source - standby);
   }
 
-  /** Whether promotion closes it. */
+  /** Returns whether the gap is small enough for a promotion to close it. */
   public boolean isClosable() {
     return size() <= MAX_CLOSABLE;
   }
 
-  /** How an operator closes it. */
+  /** Returns instructions with which an operator can close the gap manually. */
   public String bumpAdvice() {
     return "save a snapshot of this cluster (etcdctl snapshot save standby.db), stop all its"
         + " members, and restore each with `etcdutl snapshot restore standby.db --bump-revision "
@@ -34,7 +38,7 @@ public record RevisionGap(long source, long standby) {
         + " --mark-compacted` and its usual cluster flags";
   }
 
-  /** The warning for a gap that is not closable. */
+  /** Returns the warning for a gap that is not closable. */
   public String warning() {
     return String.format(
         Locale.ROOT,

@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Keeps a standby's readiness metrics, and warns once when one of them crosses its limit. One
- * thread updates it; any thread may read {@link #health}.
+ * Keeps a standby's readiness metrics, and warns when one of them crosses its limit. One thread
+ * updates it; any thread may read {@link #health}.
  */
 public final class StandbyMonitor {
-  /** The two sizes are measured at different times, so they may disagree for a moment. */
+  /**
+   * How long the standby must be too large before a warning. The two database sizes are measured at
+   * different times, so they may disagree briefly.
+   */
   private static final long GRACE_NANOS = Duration.ofSeconds(3).toNanos();
 
   private static final long REPEAT_NANOS = Duration.ofHours(1).toNanos();
@@ -17,17 +20,17 @@ public final class StandbyMonitor {
   private final Warning sizeWarning;
   private volatile StandbyHealth health = StandbyHealth.UNKNOWN;
 
-  /** Passes on warnings, each at most once an hour. */
+  /** Creates a monitor that passes each kind of warning to the consumer at most once an hour. */
   public StandbyMonitor(Consumer<String> warn) {
     this.gapWarning = new Warning(warn, 0);
     this.sizeWarning = new Warning(warn, GRACE_NANOS);
   }
 
   /**
-   * Takes new measurements.
+   * Updates the metrics with new measurements, and emits any warning that is due.
    *
-   * @param sourceBytes 0 if unknown
-   * @param targetBytes 0 if unknown
+   * @param sourceBytes the size of the source's database, or 0 if it is unknown
+   * @param targetBytes the bytes in use in the standby's database, or 0 if that is unknown
    */
   public void update(RevisionGap gap, long sourceBytes, long targetBytes, long nowNanos) {
     long source = sourceBytes == 0 ? 0 : Math.max(sourceBytes, StandbyHealth.MIN_SOURCE_BYTES);
@@ -45,7 +48,7 @@ public final class StandbyMonitor {
     }
   }
 
-  /** The latest measurements. */
+  /** Returns the latest measurements. */
   public StandbyHealth health() {
     return health;
   }

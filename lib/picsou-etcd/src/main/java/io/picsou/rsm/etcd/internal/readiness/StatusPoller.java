@@ -11,7 +11,7 @@ public final class StatusPoller {
   private static final Logger LOG = LoggerFactory.getLogger(StatusPoller.class);
   private static final long INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** etcd 3.6 may refuse the request to users other than root. */
+  /** How long to wait after a refused request. etcd 3.6 may refuse it for users other than root. */
   private static final long REFUSED_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final Request request;
@@ -29,7 +29,10 @@ public final class StatusPoller {
     this.request = request;
   }
 
-  /** The latest status, in which all numbers are 0 while it is unknown. Call it often. */
+  /**
+   * Returns the latest status, after requesting a new one if that is due. All its numbers are 0
+   * until the first response. Frequent calls are cheap.
+   */
   public StatusResponse poll() throws InterruptedException {
     long now = System.nanoTime();
     if (now - dueNanos >= 0) {

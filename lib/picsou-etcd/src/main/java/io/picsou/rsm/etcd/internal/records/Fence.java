@@ -13,12 +13,15 @@ public final class Fence {
 
   private Fence() {}
 
-  /** The value for a reason. Releases that do not know fences quote it in their error. */
+  /**
+   * Returns a fence that states the given reason. Older releases, which do not know fences, quote
+   * the value in their error message.
+   */
   public static ByteString value(String reason) {
     return PREFIX.concat(ByteString.copyFromUtf8(reason));
   }
 
-  /** Whether the value of a checkpoint key is a fence. */
+  /** Returns whether the value of a checkpoint key is a fence. */
   public static boolean isFence(ByteString value) {
     return value.startsWith(PREFIX);
   }

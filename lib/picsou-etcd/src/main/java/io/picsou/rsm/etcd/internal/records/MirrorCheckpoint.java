@@ -18,11 +18,11 @@ import java.util.regex.Pattern;
  * Immutable.
  *
  * @param revision the last source revision that was applied
- * @param copied the keys whose suffix sorts before this one have been copied and are kept up to
- *     date; null if the copy is complete
+ * @param copied how far the initial copy has got, or null if it is complete. The keys whose suffix
+ *     sorts before this value have been copied and are kept up to date
  * @param cluster the source's cluster ID in hexadecimal, as etcdctl shows it
  * @param prefix the prefix of the keys in the source
- * @param lease the lease of the active instance
+ * @param lease the ID of the leader lease of the active mirror instance
  * @param from the addresses of the source
  * @param partial whether the target also has some of the next changes, which were too large for one
  *     transaction
@@ -67,7 +67,7 @@ public record MirrorCheckpoint(
         matcher.group("partial") != null);
   }
 
-  /** Whether all keys have been copied. */
+  /** Returns whether all keys have been copied. */
   public boolean complete() {
     return copied == null;
   }

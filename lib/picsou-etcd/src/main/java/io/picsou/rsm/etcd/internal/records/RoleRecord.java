@@ -12,11 +12,12 @@ import java.util.Map;
  * The role of one key range of a cluster. It is stored in that cluster as one line of {@code
  * name=value} fields, and is never replicated. docs/failover.md describes the fields. Immutable.
  *
- * @param pair random ID that a primary shares with its standbys
- * @param id random ID of this cluster. Unlike etcd's cluster ID, it survives a restore from backup
+ * @param pair a random ID that a primary shares with its standbys
+ * @param id a random ID of this cluster. Unlike etcd's cluster ID, it survives a restore from
+ *     backup
  * @param epoch the number of promotions in the pair
  * @param upstream where the data comes from, or came from before a promotion
- * @param branch where a promoted cluster left the history of the old primary
+ * @param branch the point at which a promoted cluster's history diverged from the old primary's
  * @param hasStandby whether a standby was attached to this primary in this epoch. Only then can
  *     another cluster have been promoted in its place
  */
@@ -32,13 +33,13 @@ public record RoleRecord(
 
   /** What a key range is used for. */
   public enum Role {
-    /** Clients write to it. */
+    /** Clients write to the range. */
     PRIMARY,
-    /** Replication writes to it. Its checkpoint says whether the copy is complete. */
+    /** Replication writes to the range. Its checkpoint says whether the copy is complete. */
     STANDBY,
     /** Replication is fenced, but the cluster is not yet ready for clients. */
     PROMOTING,
-    /** It was the primary until a planned switch, and is not yet a standby. */
+    /** The cluster was the primary until a planned switch, and is not yet a standby. */
     DEMOTED;
 
     @Override
@@ -67,7 +68,7 @@ public record RoleRecord(
     public static final Upstream NONE =
         new Upstream("", "", ByteString.EMPTY, ByteString.EMPTY, "", 0);
 
-    /** The same source, replicated by another link. */
+    /** Returns the same source with another link. */
     public Upstream withLink(String newLink, long newBaseRevision) {
       return new Upstream(id, clusterId, prefix, checkpoint, newLink, newBaseRevision);
     }
@@ -78,14 +79,15 @@ public record RoleRecord(
    *
    * @param revision the last revision of the old primary that this cluster had
    * @param position what the checkpoint held: that revision, or the sequence of a sink
-   * @param promotedAt the revision of this cluster after which clients have written to it
+   * @param promotedAt this cluster's revision at the end of the promotion. Later revisions are
+   *     writes of clients
    * @param incomplete whether the operator promoted an incomplete copy
    */
   public record Branch(long revision, long position, long promotedAt, boolean incomplete) {
     public static final Branch NONE = new Branch(0, 0, 0, false);
   }
 
-  /** A record without upstream or branch point. */
+  /** Returns a record without upstream or branch point. */
   public static RoleRecord of(String pair, String id, long epoch, Role role, Scope scope) {
     return new RoleRecord(pair, id, epoch, role, scope, Upstream.NONE, Branch.NONE, false);
   }

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 /**
  * The keys that a pair replicates. Immutable.
  *
- * @param include prefixes of the replicated keys; none means all keys
- * @param exclude prefixes of the keys among these that are not replicated
+ * @param include the prefixes of the replicated keys. An empty list includes all keys
+ * @param exclude the prefixes of included keys that are nevertheless not replicated
  */
 public record Scope(List<ByteString> include, List<ByteString> exclude) {
   /** The whole key space. */
@@ -21,40 +21,40 @@ public record Scope(List<ByteString> include, List<ByteString> exclude) {
     exclude = List.copyOf(exclude);
   }
 
-  /** The keys with one prefix. */
+  /** Returns the scope of all keys with the given prefix. */
   public static Scope ofPrefix(ByteString prefix) {
     return new Scope(List.of(prefix), List.of());
   }
 
-  /** A scope from prefixes as users write them in settings. */
+  /** Returns a scope from prefixes as users write them in settings. */
   public static Scope of(List<String> include, List<String> exclude) {
     return new Scope(
         include.stream().map(ByteString::copyFromUtf8).toList(),
         exclude.stream().map(ByteString::copyFromUtf8).toList());
   }
 
-  /** The prefix of all its keys, if it includes exactly one; otherwise empty. */
+  /** Returns the included prefix if there is exactly one, and otherwise the empty prefix. */
   public ByteString prefix() {
     return include.size() == 1 ? include.get(0) : ByteString.EMPTY;
   }
 
-  /** The keys as intervals. */
+  /** Returns the keys as intervals. */
   public KeyIntervals keys() {
     return (include.isEmpty() ? KeyIntervals.ALL : KeyIntervals.ofPrefixes(include))
         .without(exclude);
   }
 
-  /** Whether both scopes select the same keys, however their prefixes are written. */
+  /** Returns whether both scopes select the same keys, however their prefixes are written. */
   public boolean isSameAs(Scope other) {
     return contains(other) && other.contains(this);
   }
 
-  /** Whether every key of the other scope is in this one. */
+  /** Returns whether every key of the other scope is in this one. */
   public boolean contains(Scope other) {
     return equals(other) || commonKeys(other).equals(other.keys());
   }
 
-  /** Whether any key is in both scopes. */
+  /** Returns whether any key is in both scopes. */
   public boolean overlaps(Scope other) {
     return equals(other) || !commonKeys(other).intervals().isEmpty();
   }

@@ -20,40 +20,49 @@ public record SinkKeys(String prefix, String log) {
 
   private static final Pattern REVISION = Pattern.compile("v1 (\\d{1,18})");
 
-  /** Holds the sequence of the last applied entry. */
+  /** Returns the key that holds the sequence of the last applied entry. */
   public ByteString checkpoint() {
     return key("");
   }
 
-  /** Holds {@link #COMPLETE} or {@link #INCOMPLETE}. It is absent before the first snapshot. */
+  /**
+   * Returns the key that holds {@link #COMPLETE} or {@link #INCOMPLETE}. It is absent before the
+   * first snapshot.
+   */
   public ByteString state() {
     return key("state/");
   }
 
   /**
-   * Holds a {@link #revision} of the target. Keys that were last written at or before it belong to
-   * the log, although the sink has not written them.
+   * Returns the key that holds the adopted {@link #revision} of the target. Keys that were last
+   * written at or before it are treated as replicated, although the sink has not written them.
    */
   public ByteString adopted() {
     return key("adopted/");
   }
 
-  /** Holds the {@link #revision} of the target after which the sink looks for foreign writes. */
+  /**
+   * Returns the key that holds the {@link #revision} of the target after which the sink looks for
+   * foreign writes.
+   */
   public ByteString scanned() {
     return key("begun/");
   }
 
-  /** Holds the list of foreign keys. */
+  /** Returns the key that holds the list of foreign keys. */
   public ByteString foreignKeys() {
     return key("others/");
   }
 
-  /** Holds the snapshot marker, in the source cluster. */
+  /** Returns the key that holds the snapshot marker, in the source cluster. */
   public ByteString snapshotMarker() {
     return key(ReservedKeys.MARKERS);
   }
 
-  /** Exists in the source cluster once a source has read the log there. */
+  /**
+   * Returns the log's registration key. It exists in the source cluster once a source connector has
+   * read the log there.
+   */
   public ByteString sourceName() {
     return key("sources/");
   }
@@ -62,7 +71,7 @@ public record SinkKeys(String prefix, String log) {
     return ByteString.copyFromUtf8(prefix + kind + log);
   }
 
-  /** The stored form of a revision. */
+  /** Returns the stored form of a revision. */
   public static ByteString revision(long revision) {
     return ByteString.copyFromUtf8("v1 " + revision);
   }
