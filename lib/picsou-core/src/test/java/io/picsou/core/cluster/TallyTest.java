@@ -45,8 +45,8 @@ class TallyTest {
       @ForAll @IntRange(min = 1, max = 100) int size) {
     long[] stakes = IntStream.range(0, size).mapToLong(i -> 1).toArray();
     Thresholds byzantine = Thresholds.byzantine(size);
-    Tally liars =
+    Tally byzantine =
         tally(cluster(byzantine, stakes), IntStream.range(0, (int) byzantine.r()).toArray());
-    assertThat(liars.isWorthAPause()).isFalse();
+    assertThat(byzantine.isWorthAPause()).isFalse();
   }
 }

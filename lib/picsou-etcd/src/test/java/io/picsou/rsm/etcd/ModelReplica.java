@@ -127,7 +127,7 @@ final class ModelReplica {
     if (found != null && found.getModRevision() <= last) {
       Marker marker = Marker.parse(found.getValue());
       if (marker.shift() != revisions.shift()) {
-        throw new LostPlaceException("counted anew", "counted anew");
+        throw new LostPlaceException("renumbered", "renumbered");
       }
       next = marker.isEnd() ? null : marker.again(found.getModRevision());
     }

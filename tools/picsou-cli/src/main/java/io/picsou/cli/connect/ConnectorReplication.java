@@ -189,7 +189,7 @@ final class ConnectorReplication implements Replication {
   }
 
   @Override
-  public List<RequestOp> emptyCheckpoint(long savedRevision) {
+  public List<RequestOp> resetCheckpointOperations(long savedRevision) {
     SinkKeys keys = session.site(wanted, wanted.to()).sinkKeys();
     return List.of(
         Requests.put(keys.checkpoint(), ByteString.copyFromUtf8("0")),
@@ -235,7 +235,7 @@ final class ConnectorReplication implements Replication {
   }
 
   @Override
-  public boolean advance() throws InterruptedException {
+  public boolean checkRunning() throws InterruptedException {
     if (resumed && !restartedWithin(STALE_STATUS)) {
       refuseFailures(workers.find(link));
     }

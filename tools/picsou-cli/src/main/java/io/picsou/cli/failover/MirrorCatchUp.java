@@ -57,7 +57,7 @@ final class MirrorCatchUp implements Replication {
   }
 
   @Override
-  public boolean advance() throws InterruptedException {
+  public boolean checkRunning() throws InterruptedException {
     if (!isActive()) {
       MirrorOptions options = new MirrorOptions(Path.of(""), 0, true);
       try (Mirror mirror = new Mirror(settings, options, this::hasStalled, out)) {
@@ -93,7 +93,7 @@ final class MirrorCatchUp implements Replication {
   }
 
   private boolean isActive() throws InterruptedException {
-    MirrorCheckpoint checkpoint = Standbys.mark(standby);
+    MirrorCheckpoint checkpoint = Standbys.readMirrorCheckpoint(standby);
     try (EtcdLease leases = new EtcdLease(target.config(), LEASE_TIMEOUT)) {
       return checkpoint != null && leases.lives(checkpoint.lease());
     }

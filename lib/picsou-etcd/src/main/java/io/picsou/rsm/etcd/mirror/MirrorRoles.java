@@ -94,7 +94,7 @@ final class MirrorRoles implements Replication {
   }
 
   @Override
-  public List<RequestOp> emptyCheckpoint(long savedRevision) throws InterruptedException {
+  public List<RequestOp> resetCheckpointOperations(long savedRevision) throws InterruptedException {
     KeyRange range = settings.range();
     if (!settings.replace() && options.discardedEpoch() == 0) {
       refuseForeignWrites();

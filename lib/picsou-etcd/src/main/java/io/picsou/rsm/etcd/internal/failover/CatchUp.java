@@ -80,7 +80,7 @@ final class CatchUp {
         }
         failIfCorrupt(result);
       }
-      replication.advance();
+      replication.checkRunning();
       if (moved) {
         progress.reset();
       } else if (progress.exceeds(timeout)) {
@@ -127,7 +127,7 @@ final class CatchUp {
       }
       before = now;
       if (!equal) {
-        if (!replication.advance()) {
+        if (!replication.checkRunning()) {
           throw missingWritesError(now, "Replication does not run");
         }
         Checkpoint checkpoint = checkpoint(source);

@@ -15,10 +15,10 @@ import java.util.List;
  *
  * <ul>
  *   <li>For a new copy: {@link #validate}, {@link #removeConnectors}, {@link #createConnectors},
- *       {@link #emptyCheckpoint}, {@link #resumeConnectors}, {@link #advance} repeatedly, and
- *       {@link #requireRunning}.
- *   <li>For a planned switch: {@link #validate}, {@link #resumeConnectors}, and {@link #advance}
- *       repeatedly.
+ *       {@link #resetCheckpointOperations}, {@link #resumeConnectors}, {@link #checkRunning}
+ *       repeatedly, and {@link #requireRunning}.
+ *   <li>For a planned switch: {@link #validate}, {@link #resumeConnectors}, and {@link
+ *       #checkRunning} repeatedly.
  *   <li>For a promotion without the source: {@link #beginDrain}, {@link #finishDrain}, and {@link
  *       #removeConnectors}.
  * </ul>
@@ -75,7 +75,8 @@ public interface Replication {
    * @param savedRevision the target revision at which its keys were saved to the rescue file. The
    *     copy may overwrite keys up to this revision, and treats later writes as foreign writes
    */
-  default List<RequestOp> emptyCheckpoint(long savedRevision) throws InterruptedException {
+  default List<RequestOp> resetCheckpointOperations(long savedRevision)
+      throws InterruptedException {
     throw new UnsupportedOperationException("this command does not make copies");
   }
 
@@ -85,7 +86,7 @@ public interface Replication {
    *
    * @return false if replication is known not to be running, so that waiting is pointless
    */
-  default boolean advance() throws InterruptedException {
+  default boolean checkRunning() throws InterruptedException {
     return true;
   }
 

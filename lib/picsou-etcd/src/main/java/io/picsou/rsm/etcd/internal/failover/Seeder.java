@@ -51,7 +51,8 @@ record Seeder(
           record.withUpstream(
               record.upstream().withLink(createdLink.id(), createdLink.baseRevision()));
     }
-    List<RequestOp> operations = new ArrayList<>(replication.emptyCheckpoint(savedRevision));
+    List<RequestOp> operations =
+        new ArrayList<>(replication.resetCheckpointOperations(savedRevision));
     contents.records().stream()
         .filter(each -> !each.key().equals(target.recordKey()))
         .forEach(each -> operations.add(Requests.delete(each.key())));

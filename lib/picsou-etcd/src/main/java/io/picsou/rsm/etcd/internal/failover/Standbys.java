@@ -81,7 +81,7 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
    * Returns the prefix that the mirror of a range reads in its source, or read before a promotion.
    */
   public static ByteString sourcePrefix(Site site) throws InterruptedException {
-    MirrorCheckpoint checkpoint = mark(site);
+    MirrorCheckpoint checkpoint = readMirrorCheckpoint(site);
     if (checkpoint != null) {
       return checkpoint.prefix();
     }
@@ -94,7 +94,7 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
    * Reads the mirror checkpoint of a site. Returns null if the site is not a mirror's, or if the
    * checkpoint is absent or fenced.
    */
-  public static MirrorCheckpoint mark(Site site) throws InterruptedException {
+  public static MirrorCheckpoint readMirrorCheckpoint(Site site) throws InterruptedException {
     KeyValue stored = site.etcd().get("reading the checkpoint", site.checkpointKey(), 0);
     if (!site.isMirror() || stored.getVersion() == 0 || Fence.isFence(stored.getValue())) {
       return null;
