@@ -11,7 +11,7 @@ import io.picsou.bench.compare.CompareOptions.Target;
 import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.CompareOptions.Workload;
 import io.picsou.bench.compare.Contenders;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -296,14 +296,14 @@ final class CompareArguments {
         duplex);
   }
 
-  private Conduct faults() {
+  private FaultMode faults() {
     if (crash) {
-      return Conduct.CRASHED;
+      return FaultMode.CRASHED;
     }
     if (byzantine == null) {
-      return Conduct.CORRECT;
+      return FaultMode.CORRECT;
     }
-    Conduct conduct = oneOf("--byzantine", byzantine, Conduct.class);
+    FaultMode conduct = oneOf("--byzantine", byzantine, FaultMode.class);
     require(conduct.lies(), "--byzantine must be ack-inf, ack-zero or ack-delay");
     return conduct;
   }

@@ -1,9 +1,9 @@
 package io.picsou.bench;
 
 import io.picsou.bench.connect.ConnectBench;
-import io.picsou.bench.connect.Contestant;
+import io.picsou.bench.connect.ConnectRound;
 import io.picsou.bench.connect.Profiler;
-import io.picsou.bench.connect.Results;
+import io.picsou.bench.connect.Replicator;
 import io.picsou.cli.Interruption;
 import io.picsou.cli.process.TemporaryFiles;
 import io.picsou.core.entry.EntryCodec;
@@ -51,7 +51,7 @@ final class ConnectCommand implements Callable<Integer> {
       paramLabel = "NAME",
       split = ",",
       description = "The systems to compare: ${COMPLETION-CANDIDATES}. Default: all")
-  private Set<Contestant> systems = EnumSet.allOf(Contestant.class);
+  private Set<Replicator> systems = EnumSet.allOf(Replicator.class);
 
   @Option(
       names = "--bytes",
@@ -112,7 +112,7 @@ final class ConnectCommand implements Callable<Integer> {
         || load < 0
         || rounds < 1
         || (warmUp != null && warmUp < 0)
-        || count(Contestant.PICSOU) < LEAST_ENTRIES) {
+        || count(Replicator.PICSOU) < LEAST_ENTRIES) {
       throw new ParameterException(
           spec.commandLine(),
           "--bytes must be 1 to %d, --entries at least %d, --load and --warm-up at least 0, and --rounds at least 1"
@@ -122,7 +122,7 @@ final class ConnectCommand implements Callable<Integer> {
   }
 
   /** Two million small entries are so few packed records that a round would end as it begins. */
-  private long count(Contestant contestant) {
+  private long count(Replicator contestant) {
     if (entries != null) {
       return entries;
     }
@@ -131,12 +131,12 @@ final class ConnectCommand implements Callable<Integer> {
     }
     long single = Math.min(MOST_RECORDS, MOST_BYTES / bytes);
     long packed = MOST_BYTES / (EntryCodec.OVERHEAD_BYTES + bytes);
-    return contestant == Contestant.PACKED ? Math.max(single, packed) : single;
+    return contestant == Replicator.PACKED ? Math.max(single, packed) : single;
   }
 
   private int run(Interruption interruption) throws IOException, InterruptedException {
     Path directory = TemporaryFiles.create(data, "picsou-connect");
-    Map<Contestant, List<Results>> all = new EnumMap<>(Contestant.class);
+    Map<Replicator, List<ConnectRound>> all = new EnumMap<>(Replicator.class);
     try (ConnectBench bench = ConnectBench.start(directory);
         Profiler profiler = profile == null ? null : bench.profiler(profile)) {
       int warmed = 0;
@@ -152,7 +152,7 @@ final class ConnectCommand implements Callable<Integer> {
         }
       }
       if (profiler != null) {
-        measure("profile", bench, profiler, new EnumMap<>(Contestant.class), interruption);
+        measure("profile", bench, profiler, new EnumMap<>(Replicator.class), interruption);
       }
     } finally {
       TemporaryFiles.delete(directory);
@@ -164,7 +164,7 @@ final class ConnectCommand implements Callable<Integer> {
   }
 
   /** Whether enough rounds were run, by what they came to. */
-  private boolean isWarm(int rounds, Map<Contestant, List<Results>> all) {
+  private boolean isWarm(int rounds, Map<Replicator, List<ConnectRound>> all) {
     if (warmUp != null || load > 0) {
       return rounds >= (warmUp == null ? 1 : warmUp);
     }
@@ -172,9 +172,10 @@ final class ConnectCommand implements Callable<Integer> {
         || (rounds > 1 && all.values().stream().noneMatch(ConnectCommand::getsFaster));
   }
 
-  private static boolean getsFaster(List<Results> rounds) {
+  private static boolean getsFaster(List<ConnectRound> rounds) {
     int last = rounds.size() - 1;
-    double best = rounds.subList(0, last).stream().mapToDouble(Results::perSecond).max().orElse(0);
+    double best =
+        rounds.subList(0, last).stream().mapToDouble(ConnectRound::perSecond).max().orElse(0);
     return rounds.get(last).perSecond() > FASTER * best;
   }
 
@@ -183,15 +184,15 @@ final class ConnectCommand implements Callable<Integer> {
       String round,
       ConnectBench bench,
       Profiler profiler,
-      Map<Contestant, List<Results>> all,
+      Map<Replicator, List<ConnectRound>> all,
       Interruption interruption)
       throws IOException, InterruptedException {
-    for (Contestant contestant : systems) {
+    for (Replicator contestant : systems) {
       if (interruption.requested()) {
         return false;
       }
       ConnectBench.Load each = new ConnectBench.Load(bytes, count(contestant), load);
-      Results results = bench.run(contestant, each, profiler);
+      ConnectRound results = bench.run(contestant, each, profiler);
       all.computeIfAbsent(contestant, key -> new ArrayList<>()).add(results);
       spec.commandLine().getErr().println(ConnectText.round(round, contestant, results));
     }

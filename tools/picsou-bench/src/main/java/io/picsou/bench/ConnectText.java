@@ -1,7 +1,7 @@
 package io.picsou.bench;
 
-import io.picsou.bench.connect.Contestant;
-import io.picsou.bench.connect.Results;
+import io.picsou.bench.connect.ConnectRound;
+import io.picsou.bench.connect.Replicator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,12 +13,12 @@ final class ConnectText {
   private ConnectText() {}
 
   /** The rates, and how they compare with MirrorMaker's if it took part. */
-  static String rates(Map<Contestant, List<Results>> all) {
+  static String rates(Map<Replicator, List<ConnectRound>> all) {
     StringBuilder text =
         new StringBuilder(line("%-12s %12s %14s", "system", "entries/s", "x MIRRORMAKER"));
-    double base = rate(all.getOrDefault(Contestant.MIRRORMAKER, List.of()));
+    double base = rate(all.getOrDefault(Replicator.MIRRORMAKER, List.of()));
     boolean unknown = false;
-    for (Map.Entry<Contestant, List<Results>> each : all.entrySet()) {
+    for (Map.Entry<Replicator, List<ConnectRound>> each : all.entrySet()) {
       double rate = rate(each.getValue());
       unknown |= rate == 0;
       text.append(
@@ -35,7 +35,7 @@ final class ConnectText {
   }
 
   /** How long entries took. */
-  static String latencies(Map<Contestant, List<Results>> all) {
+  static String latencies(Map<Replicator, List<ConnectRound>> all) {
     StringBuilder text =
         new StringBuilder(line("%-12s %12s %12s", "system", "median ms", "99 % ms"));
     all.forEach(
@@ -46,7 +46,7 @@ final class ConnectText {
   }
 
   /** One system's result of a round, for somebody who waits for the tables. */
-  static String round(String round, Contestant contestant, Results results) {
+  static String round(String round, Replicator contestant, ConnectRound results) {
     String figure =
         results.millis().isEmpty()
             ? perSecond(results.perSecond()) + " entries/s"
@@ -63,12 +63,12 @@ final class ConnectText {
   }
 
   /** The median of all rounds; 0 if most had none. */
-  private static double rate(List<Results> rounds) {
-    double[] sorted = rounds.stream().mapToDouble(Results::perSecond).sorted().toArray();
+  private static double rate(List<ConnectRound> rounds) {
+    double[] sorted = rounds.stream().mapToDouble(ConnectRound::perSecond).sorted().toArray();
     return sorted.length == 0 ? 0 : sorted[sorted.length / 2];
   }
 
-  private static long millis(List<Results> rounds, int percent) {
+  private static long millis(List<ConnectRound> rounds, int percent) {
     long[] sorted = rounds.stream().mapToLong(each -> each.percentile(percent)).sorted().toArray();
     return sorted[sorted.length / 2];
   }

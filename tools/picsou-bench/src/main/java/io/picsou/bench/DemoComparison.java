@@ -12,7 +12,7 @@ import io.picsou.bench.compare.CompareResult;
 import io.picsou.bench.compare.CompareText;
 import io.picsou.bench.compare.Contenders;
 import io.picsou.bench.compare.QuickComparison;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.cli.HeadToHead;
 import io.picsou.cli.Interruption;
 import io.picsou.cli.Picsou;
@@ -38,7 +38,7 @@ public final class DemoComparison implements HeadToHead {
             REPLICAS,
             List.of(),
             new ThresholdOptions(Preset.CRASH, null, null),
-            Conduct.CORRECT,
+            FaultMode.CORRECT,
             false),
         new Workload(BYTES, Source.GENERATOR, 0, false),
         SLICES,

@@ -1,6 +1,6 @@
 package io.picsou.bench;
 
-import io.picsou.bench.replica.Host;
+import io.picsou.bench.replica.ReplicaHost;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,7 +14,7 @@ import picocli.CommandLine.ExitCode;
 final class ReplicaCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
-    Host.serve(System.in, System.out);
+    ReplicaHost.serve(System.in, System.out);
     return ExitCode.OK;
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.bench.compare.CompareResult;
 import io.picsou.bench.compare.CompareResult.Summary;
 import io.picsou.bench.compare.CompareResult.SystemResult;
-import io.picsou.bench.compare.Promise;
+import io.picsou.bench.compare.Guarantee;
 import io.picsou.bench.compare.RoundResult;
 import io.picsou.bench.compare.Spread;
 import java.util.List;
@@ -55,7 +55,7 @@ class DemoComparisonTest {
     Summary summary =
         new Summary(
             Spread.of(12_000), Spread.of(12), 0, null, 2.5, null, null, wire, 1, 100, List.of());
-    SystemResult picsou = new SystemResult("PICSOU", Promise.EVERYTHING, List.of(round), summary);
+    SystemResult picsou = new SystemResult("PICSOU", Guarantee.EVERYTHING, List.of(round), summary);
     return new CompareResult(DemoComparison.options(), null, null, null, List.of(picsou));
   }
 }

@@ -1,6 +1,6 @@
 package io.picsou.bench.compare;
 
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.core.cluster.Thresholds;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -22,7 +22,7 @@ public record ClusterOptions(
     int receivers,
     List<Long> stakes,
     ThresholdOptions thresholds,
-    Conduct faults,
+    FaultMode faults,
     boolean duplex) {
 
   /**
@@ -73,7 +73,7 @@ public record ClusterOptions(
 
   private long faultyStake(int cluster) {
     return IntStream.range(0, size(cluster))
-        .filter(i -> conduct(i, true) != Conduct.CORRECT)
+        .filter(i -> conduct(i, true) != FaultMode.CORRECT)
         .mapToLong(this::stake)
         .sum();
   }
@@ -118,8 +118,8 @@ public record ClusterOptions(
     return IntStream.range(0, size(cluster)).mapToLong(this::stake);
   }
 
-  Conduct conduct(int replica, boolean receiving) {
+  FaultMode conduct(int replica, boolean receiving) {
     boolean faulty = replica % FAULTY_EVERY == FAULTY_EVERY - 1;
-    return faulty && (receiving || faults == Conduct.CRASHED) ? faults : Conduct.CORRECT;
+    return faulty && (receiving || faults == FaultMode.CRASHED) ? faults : FaultMode.CORRECT;
   }
 }

@@ -1,7 +1,7 @@
 package io.picsou.bench.compare;
 
-import io.picsou.bench.etcd.Updates;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.etcd.UpdateGenerator;
+import io.picsou.bench.replica.FaultMode;
 import java.util.List;
 import java.util.Map;
 
@@ -155,7 +155,7 @@ public record CompareOptions(
           "--set: there is no setting " + setting);
     }
     require(
-        clusters.faults() != Conduct.CRASHED || !systems.contains(KafkaContender.NAME),
+        clusters.faults() != FaultMode.CRASHED || !systems.contains(KafkaContender.NAME),
         "KAFKA does not tolerate crashed senders: nobody else publishes their share of the"
             + " log. Leave it out with --strategies");
     checkEtcd();
@@ -178,8 +178,9 @@ public record CompareOptions(
         "two clusters cannot be copies of each other; with --duplex use --target reconcile");
     require(target != Target.RECONCILE || clusters.duplex(), "--target reconcile needs --duplex");
     require(
-        target != Target.RECONCILE || workload.bytes() >= Updates.LEAST_SHARED_BYTES,
-        "--bytes: values to reconcile have %d or more".formatted(Updates.LEAST_SHARED_BYTES));
+        target != Target.RECONCILE || workload.bytes() >= UpdateGenerator.LEAST_SHARED_BYTES,
+        "--bytes: values to reconcile have %d or more"
+            .formatted(UpdateGenerator.LEAST_SHARED_BYTES));
     require(
         !source || !hosting.limits().shaped(),
         "etcd runs on the loopback interface only; a shaped network takes --source file or"

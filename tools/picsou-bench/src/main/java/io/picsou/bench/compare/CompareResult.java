@@ -19,7 +19,7 @@ public record CompareResult(
 
   /** One system: each round, and the medians over them. */
   public record SystemResult(
-      String name, Promise promise, List<RoundResult> rounds, Summary summary) {}
+      String name, Guarantee promise, List<RoundResult> rounds, Summary summary) {}
 
   /**
    * Medians over the rounds.

@@ -56,7 +56,7 @@ public final class CompareText {
         options.workload().bytes(),
         options.timing().rounds(),
         options.timing().seconds(),
-        OwnBrokers.COUNT,
+        LocalBrokers.COUNT,
         QuickComparison.LONG_SLICE.rounds(),
         QuickComparison.LONG_SLICE.seconds(),
         options.workload().bytes());

@@ -2,7 +2,7 @@ package io.picsou.bench.compare;
 
 import io.picsou.bench.compare.CompareOptions.Source;
 import io.picsou.bench.compare.CompareOptions.Timing;
-import io.picsou.bench.etcd.EtcdProgram;
+import io.picsou.bench.etcd.EtcdBinary;
 import io.picsou.bench.net.NetworkMeasurement;
 import io.picsou.bench.net.NetworkMeter;
 import io.picsou.bench.net.ShapedNetwork;
@@ -108,7 +108,7 @@ public final class Comparison {
     if (options.workload().source() != Source.ETCD) {
       return LogPair.maker(options.workload(), directory, FILE_BYTES);
     }
-    EtcdProgram.find();
+    EtcdBinary.find();
     return own -> EtcdPair.start(options, own);
   }
 
@@ -117,7 +117,7 @@ public final class Comparison {
     Path files = Files.createDirectory(directory.resolve(system.name() + "-" + round));
     Duration before = trial(options).multipliedBy(trials);
     watch.running(system.name(), before);
-    try (RsmPair rsms = system.promise() == Promise.NOTHING ? NO_RSMS : maker.make(files);
+    try (RsmPair rsms = system.promise() == Guarantee.NOTHING ? NO_RSMS : maker.make(files);
         Deployment deployment = system.deploy(options, sites, rsms, files);
         Fleet fleet = Fleet.start(deployment.roles(), options.hosting(), sites, main, files)) {
       Trial trial =

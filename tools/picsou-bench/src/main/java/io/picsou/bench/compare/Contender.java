@@ -10,7 +10,7 @@ import java.nio.file.Path;
 interface Contender {
   String name();
 
-  Promise promise();
+  Guarantee promise();
 
   /**
    * How many copies of an entry have to move for every receiver to have what it is promised, which

@@ -1,6 +1,6 @@
 package io.picsou.bench.compare;
 
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.core.strategy.Strategy;
 import java.util.Arrays;
 import java.util.List;
@@ -16,9 +16,9 @@ public final class Contenders {
   }
 
   /** The names of those that go on under such faults. */
-  public static List<String> bearing(Conduct faults) {
+  public static List<String> bearing(FaultMode faults) {
     return names().stream()
-        .filter(name -> faults != Conduct.CRASHED || !name.equals(KafkaContender.NAME))
+        .filter(name -> faults != FaultMode.CRASHED || !name.equals(KafkaContender.NAME))
         .toList();
   }
 

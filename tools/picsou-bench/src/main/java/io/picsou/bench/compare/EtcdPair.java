@@ -4,10 +4,10 @@ import io.picsou.bench.compare.CompareOptions.Target;
 import io.picsou.bench.compare.CompareOptions.Workload;
 import io.picsou.bench.compare.Deployment.Cost;
 import io.picsou.bench.etcd.EtcdClient;
-import io.picsou.bench.etcd.EtcdContent;
 import io.picsou.bench.etcd.EtcdLoad;
+import io.picsou.bench.etcd.KeyScanner;
 import io.picsou.bench.etcd.LocalEtcd;
-import io.picsou.bench.etcd.Updates;
+import io.picsou.bench.etcd.UpdateGenerator;
 import io.picsou.bench.replica.EtcdPlan;
 import io.picsou.bench.replica.EtcdPlan.Duty;
 import io.picsou.bench.replica.ProcessMeter;
@@ -73,10 +73,10 @@ final class EtcdPair implements RsmPair {
 
   private EtcdLoad load() {
     Workload workload = options.workload();
-    Updates updates =
+    UpdateGenerator updates =
         reconciling()
-            ? Updates.ofSharedKeys(workload.bytes())
-            : Updates.ofOwnKeys(workload.bytes());
+            ? UpdateGenerator.ofSharedKeys(workload.bytes())
+            : UpdateGenerator.ofOwnKeys(workload.bytes());
     List<LocalEtcd> written = clusters.subList(0, options.clusters().links());
     return new EtcdLoad(
         written.stream().map(LocalEtcd::endpoints).toList(), updates, workload.entriesPerSecond());
@@ -169,8 +169,7 @@ final class EtcdPair implements RsmPair {
     try (EtcdClient a = client(0);
         EtcdClient b = client(1)) {
       String marks = EtcdConfig.DEFAULT_APPLIED_PREFIX;
-      return EtcdContent.differences(
-              new EtcdContent(a, revision, marks), new EtcdContent(b, 0, marks))
+      return KeyScanner.differences(new KeyScanner(a, revision, marks), new KeyScanner(b, 0, marks))
           .stream()
           .map(difference -> "etcd of B differs from that of A: " + difference)
           .toList();

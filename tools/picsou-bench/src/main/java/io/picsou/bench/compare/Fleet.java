@@ -1,9 +1,9 @@
 package io.picsou.bench.compare;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.picsou.bench.replica.Host;
 import io.picsou.bench.replica.HostPlan;
 import io.picsou.bench.replica.HostSample;
+import io.picsou.bench.replica.ReplicaHost;
 import io.picsou.bench.replica.ReplicaReport;
 import io.picsou.bench.replica.RolePlan;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class Fleet implements AutoCloseable {
   /** The side of a process that hosts replicas of both. */
   private static final String BOTH = "all";
 
-  private static final TypeReference<Host.Done> DONE = new TypeReference<>() {};
+  private static final TypeReference<ReplicaHost.Done> DONE = new TypeReference<>() {};
   private static final TypeReference<HostSample> SAMPLE = new TypeReference<>() {};
   private static final TypeReference<List<ReplicaReport>> REPORTS = new TypeReference<>() {};
 

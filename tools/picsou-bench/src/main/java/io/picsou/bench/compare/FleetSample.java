@@ -60,9 +60,9 @@ final class FleetSample {
   }
 
   /** How much of a link's log is where it belongs. */
-  long progress(int link, Promise promise) {
+  long progress(int link, Guarantee promise) {
     Stream<ReplicaSample> receivers = of(link, RolePlan::correctReceiver);
-    return promise == Promise.SHARE
+    return promise == Guarantee.SHARE
         ? receivers.mapToLong(ReplicaSample::entries).sum()
         : receivers.mapToLong(ReplicaSample::sequence).min().orElse(0);
   }

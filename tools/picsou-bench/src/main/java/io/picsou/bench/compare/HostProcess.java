@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.picsou.bench.replica.Host;
 import io.picsou.bench.replica.HostPlan;
+import io.picsou.bench.replica.ReplicaHost;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -19,8 +19,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that hosts replicas ({@link io.picsou.bench.replica.Host}), asked line by line. It ends
- * by itself when this process does, however that ends. Not thread-safe.
+ * A process that hosts replicas ({@link io.picsou.bench.replica.ReplicaHost}), asked line by line.
+ * It ends by itself when this process does, however that ends. Not thread-safe.
  */
 final class HostProcess implements AutoCloseable {
   /** How long an answer may take; starting the process included. */
@@ -73,14 +73,14 @@ final class HostProcess implements AutoCloseable {
 
   /** Has it host these, instead of those that it hosts now; its answer is to be awaited. */
   void open(HostPlan plan) throws IOException {
-    tell(Host.OPEN + JSON.writeValueAsString(plan));
+    tell(ReplicaHost.OPEN + JSON.writeValueAsString(plan));
   }
 
   private void readAnswers() {
     try (BufferedReader in = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        if (line.startsWith(Host.ANSWER)) {
-          answers.put(line.substring(Host.ANSWER.length()));
+        if (line.startsWith(ReplicaHost.ANSWER)) {
+          answers.put(line.substring(ReplicaHost.ANSWER.length()));
         }
       }
       answers.put(ENDED);

@@ -42,8 +42,8 @@ record KafkaContender() implements Contender {
   }
 
   @Override
-  public Promise promise() {
-    return Promise.EVERYTHING;
+  public Guarantee promise() {
+    return Guarantee.EVERYTHING;
   }
 
   @Override
@@ -71,7 +71,7 @@ record KafkaContender() implements Contender {
       return new Deployment(
           roles(options, existing, topics, rsms), new ExistingBrokers(existing, topics));
     }
-    OwnBrokers brokers = OwnBrokers.start(sites, directory);
+    LocalBrokers brokers = LocalBrokers.start(sites, directory);
     return new Deployment(roles(options, brokers.bootstrap(), topics, rsms), brokers);
   }
 

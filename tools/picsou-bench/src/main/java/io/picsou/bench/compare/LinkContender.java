@@ -21,13 +21,13 @@ record LinkContender(Strategy strategy) implements Contender {
   }
 
   @Override
-  public Promise promise() {
-    return strategy == Strategy.OST ? Promise.SHARE : Promise.EVERYTHING;
+  public Guarantee promise() {
+    return strategy == Strategy.OST ? Guarantee.SHARE : Guarantee.EVERYTHING;
   }
 
   @Override
   public int copies(ClusterOptions clusters) {
-    return promise() == Promise.SHARE ? 1 : clusters.receivers();
+    return promise() == Guarantee.SHARE ? 1 : clusters.receivers();
   }
 
   @Override
@@ -35,7 +35,7 @@ record LinkContender(Strategy strategy) implements Contender {
     List<RolePlan> roles = new ArrayList<>();
     for (int link = 0; link < options.clusters().links(); link++) {
       Map<String, String> settings = settings(link, options, sites);
-      LinkRoles of = new LinkRoles(link, options, rsms, promise() == Promise.SHARE);
+      LinkRoles of = new LinkRoles(link, options, rsms, promise() == Guarantee.SHARE);
       roles.addAll(of.receivers(ReplicaKind.RECEIVER, i -> withReplica(settings, i)));
       roles.addAll(of.senders(ReplicaKind.SENDER, i -> withReplica(settings, i)));
     }

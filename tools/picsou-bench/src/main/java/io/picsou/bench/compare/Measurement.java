@@ -10,12 +10,12 @@ import java.util.stream.IntStream;
 
 /** Turns samples of a run into rates. The same for every system. */
 final class Measurement {
-  private final Promise promise;
+  private final Guarantee promise;
   private final int links;
   private final List<FleetSample> samples = new ArrayList<>();
   private int begin;
 
-  Measurement(Promise promise, int links) {
+  Measurement(Guarantee promise, int links) {
     this.promise = promise;
     this.links = links;
   }
@@ -61,7 +61,7 @@ final class Measurement {
 
   /** Growth of the highest QUACK, for each link; 0 where nothing is acknowledged. */
   List<Double> quacks() {
-    return promise == Promise.SHARE
+    return promise == Guarantee.SHARE
         ? rates(link -> 0)
         : rates(link -> last().quacked(link) - first().quacked(link));
   }

@@ -130,7 +130,7 @@ public final class QuickComparison {
   }
 
   private void kafka() throws IOException, InterruptedException {
-    try (OwnBrokers brokers = OwnBrokers.start(Sites.loopback(), directory)) {
+    try (LocalBrokers brokers = LocalBrokers.start(Sites.loopback(), directory)) {
       Hosting hosting =
           new Hosting(
               false, options.hosting().java(), options.hosting().limits(), brokers.bootstrap());

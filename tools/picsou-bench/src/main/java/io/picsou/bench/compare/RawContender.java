@@ -1,6 +1,6 @@
 package io.picsou.bench.compare;
 
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.bench.replica.RawStream;
 import io.picsou.bench.replica.ReplicaKind;
 import io.picsou.bench.replica.RolePlan;
@@ -20,8 +20,8 @@ record RawContender() implements Contender {
   }
 
   @Override
-  public Promise promise() {
-    return Promise.NOTHING;
+  public Guarantee promise() {
+    return Guarantee.NOTHING;
   }
 
   @Override
@@ -44,6 +44,6 @@ record RawContender() implements Contender {
   }
 
   private static RolePlan role(ReplicaKind kind, String cluster, Map<String, String> settings) {
-    return new RolePlan(kind, 0, cluster, 0, Conduct.CORRECT, settings, null, null);
+    return new RolePlan(kind, 0, cluster, 0, FaultMode.CORRECT, settings, null, null);
   }
 }

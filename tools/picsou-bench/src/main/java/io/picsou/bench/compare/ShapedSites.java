@@ -19,7 +19,7 @@ record ShapedSites(ShapedNetwork network) implements Sites {
   static NetworkShape shape(CompareOptions options) {
     ClusterOptions clusters = options.clusters();
     CompareOptions.Limits limits = options.hosting().limits();
-    int brokers = options.systems().contains(KafkaContender.NAME) ? OwnBrokers.COUNT : 0;
+    int brokers = options.systems().contains(KafkaContender.NAME) ? LocalBrokers.COUNT : 0;
     List<String> near = names(ClusterOptions.NAMES.get(0), clusters.senders()).toList();
     List<String> far =
         Stream.concat(

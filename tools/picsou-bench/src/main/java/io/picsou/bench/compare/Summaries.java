@@ -76,7 +76,7 @@ final class Summaries {
   /** In duplex the machine carries the same once more in the other direction. */
   private Double ofCeiling(Contender system, double rate) {
     Double raw = ratio(rate, RawContender.NAME);
-    if (raw == null || system.promise() == Promise.NOTHING) {
+    if (raw == null || system.promise() == Guarantee.NOTHING) {
       return null;
     }
     return raw * system.copies(clusters) * clusters.links();

@@ -33,7 +33,7 @@ final class Trial {
   private static final long LOSS_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final CompareOptions options;
-  private final Promise promise;
+  private final Guarantee promise;
   private final RsmPair rsms;
   private final Fleet fleet;
   private final Deployment.Servers servers;
@@ -41,7 +41,7 @@ final class Trial {
 
   Trial(
       CompareOptions options,
-      Promise promise,
+      Guarantee promise,
       RsmPair rsms,
       Fleet fleet,
       Deployment.Servers servers,
@@ -62,7 +62,7 @@ final class Trial {
     long[] last = drain();
     List<ReplicaReport> reports = fleet.report();
     Latency latency = null;
-    if (options.workload().openLoop() && promise != Promise.NOTHING) {
+    if (options.workload().openLoop() && promise != Guarantee.NOTHING) {
       latency =
           new Latencies(options.workload().entriesPerSecond(), origin)
               .between(receivers(reports, 0), measured.beginNanos(), measured.endNanos());
@@ -112,7 +112,7 @@ final class Trial {
   }
 
   private int links() {
-    return promise == Promise.NOTHING ? 1 : options.clusters().links();
+    return promise == Guarantee.NOTHING ? 1 : options.clusters().links();
   }
 
   private interface End {
@@ -157,7 +157,7 @@ final class Trial {
     for (int link = 0; link < last.length; link++) {
       last[link] = rsms.last(link, paused.read(link));
     }
-    if (promise != Promise.NOTHING) {
+    if (promise != Guarantee.NOTHING) {
       fleet.finish(last);
       awaitArrival(last);
     }
@@ -166,7 +166,7 @@ final class Trial {
 
   /** Waits until receivers have what was sent, or nothing comes any more. */
   private void awaitArrival(long[] last) throws IOException, InterruptedException {
-    long patience = promise == Promise.EVERYTHING ? STALL_NANOS : LOSS_NANOS;
+    long patience = promise == Guarantee.EVERYTHING ? STALL_NANOS : LOSS_NANOS;
     long sent = LongStream.of(last).sum();
     long before = -1;
     long since = System.nanoTime();
@@ -208,10 +208,10 @@ final class Trial {
     long entries = 0;
     long lost = 0;
     List<String> problems = new ArrayList<>();
-    for (int link = 0; link < last.length && promise != Promise.NOTHING; link++) {
+    for (int link = 0; link < last.length && promise != Guarantee.NOTHING; link++) {
       Verification verification = new Verification(rsms.source(link, 0), last[link]);
       List<String> names = names(link);
-      if (promise == Promise.SHARE) {
+      if (promise == Guarantee.SHARE) {
         lost += verification.shares(names, receivers(reports, link));
       } else {
         verification.everything(names, receivers(reports, link));

@@ -24,11 +24,11 @@ final class WarmUp {
   private static final double STEADY = 1.03;
 
   private final double leastSeconds;
-  private final Promise promise;
+  private final Guarantee promise;
   private final Deque<FleetSample> laterHalf = new ArrayDeque<>();
   private final Deque<FleetSample> earlierHalf = new ArrayDeque<>();
 
-  WarmUp(Timing timing, Promise promise) {
+  WarmUp(Timing timing, Guarantee promise) {
     this.leastSeconds = timing.warmupSeconds();
     this.promise = promise;
   }

@@ -107,23 +107,23 @@ public final class ConnectBench implements AutoCloseable {
    *
    * @param profiler records the measured time, which slows the round down; null for none
    */
-  public Results run(Contestant contestant, Load load, Profiler profiler)
+  public ConnectRound run(Replicator contestant, Load load, Profiler profiler)
       throws IOException, InterruptedException {
     String topic = "round-" + rounds++;
     String target = contestant.target(topic);
     String bootstrap = kafka.bootstrap();
     create(topic, target);
-    List<Contestant.Connector> connectors = contestant.connectors(topic, bootstrap, freeAddress());
+    List<Replicator.Connector> connectors = contestant.connectors(topic, bootstrap, freeAddress());
     try (TopicFeed feed = new TopicFeed(contestant, bootstrap, topic, load.bytes());
-        TopicTimes source = new TopicTimes(bootstrap, topic);
-        TopicTimes arrivals = new TopicTimes(bootstrap, target)) {
+        TopicTimestamps source = new TopicTimestamps(bootstrap, topic);
+        TopicTimestamps arrivals = new TopicTimestamps(bootstrap, target)) {
       boolean steady = load.perSecond() > 0;
       feed.send(steady ? 1 : load.entries());
-      for (Contestant.Connector each : connectors) {
+      for (Replicator.Connector each : connectors) {
         worker(each).put(each.name(), each.settings());
       }
       long pause = profiler == null ? PAUSE_MILLIS : PROFILED_PAUSE_MILLIS;
-      awaitEntry(steady ? 1 : Results.skipped(load.entries()), pause, arrivals, connectors);
+      awaitEntry(steady ? 1 : ConnectRound.skipped(load.entries()), pause, arrivals, connectors);
       if (profiler != null) {
         profiler.start();
       }
@@ -135,16 +135,16 @@ public final class ConnectBench implements AutoCloseable {
         profiler.stop(contestant);
       }
       TreeMap<Long, Long> times = arrivals.times();
-      return steady ? Results.ofLatency(source.times(), times) : Results.ofRate(times);
+      return steady ? ConnectRound.ofLatency(source.times(), times) : ConnectRound.ofRate(times);
     } finally {
-      for (Contestant.Connector each : connectors) {
+      for (Replicator.Connector each : connectors) {
         worker(each).delete(each.name());
       }
       admin.deleteTopics(List.of(topic, target));
     }
   }
 
-  private ConnectWorker worker(Contestant.Connector connector) {
+  private ConnectWorker worker(Replicator.Connector connector) {
     return connector.sending() ? sending : receiving;
   }
 
@@ -160,7 +160,7 @@ public final class ConnectBench implements AutoCloseable {
   }
 
   private void awaitEntry(
-      long entry, long pauseMillis, TopicTimes arrivals, List<Contestant.Connector> connectors)
+      long entry, long pauseMillis, TopicTimestamps arrivals, List<Replicator.Connector> connectors)
       throws IOException, InterruptedException {
     long last = 0;
     long moved = System.nanoTime();
@@ -174,7 +174,7 @@ public final class ConnectBench implements AutoCloseable {
       if (System.nanoTime() - moved < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
         continue; // questions would be work for the workers
       }
-      for (Contestant.Connector each : connectors) {
+      for (Replicator.Connector each : connectors) {
         worker(each).checkAlive();
         String failure = worker(each).failure(each.name());
         if (failure != null) {

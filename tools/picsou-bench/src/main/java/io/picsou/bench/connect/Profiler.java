@@ -36,7 +36,7 @@ public final class Profiler implements AutoCloseable {
   }
 
   /** Ends the recordings, and writes a file for each worker. */
-  void stop(Contestant contestant) throws IOException {
+  void stop(Replicator contestant) throws IOException {
     String name = contestant.name().toLowerCase(Locale.ROOT);
     both(sending::stop, receiving::stop);
     both(

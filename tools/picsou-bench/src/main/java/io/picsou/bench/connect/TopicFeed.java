@@ -23,7 +23,7 @@ final class TopicFeed implements AutoCloseable {
   private static final int PACKED_BYTES = 512_000;
   private static final long SEED = 1;
 
-  private final Contestant contestant;
+  private final Replicator contestant;
   private final String topic;
   private final byte[] payload;
   private final Producer<byte[], byte[]> producer;
@@ -33,11 +33,11 @@ final class TopicFeed implements AutoCloseable {
   /**
    * @param bytes the size of each entry's payload
    */
-  TopicFeed(Contestant contestant, String bootstrap, String topic, int bytes) {
+  TopicFeed(Replicator contestant, String bootstrap, String topic, int bytes) {
     this(contestant, producer(bootstrap), topic, bytes);
   }
 
-  TopicFeed(Contestant contestant, Producer<byte[], byte[]> producer, String topic, int bytes) {
+  TopicFeed(Replicator contestant, Producer<byte[], byte[]> producer, String topic, int bytes) {
     this.contestant = contestant;
     this.topic = topic;
     this.payload = new byte[bytes];
@@ -70,7 +70,7 @@ final class TopicFeed implements AutoCloseable {
    */
   void send(long entries) throws IOException {
     int each = EntryCodec.OVERHEAD_BYTES + payload.length;
-    int most = contestant == Contestant.PACKED ? Math.max(1, PACKED_BYTES / each) : 1;
+    int most = contestant == Replicator.PACKED ? Math.max(1, PACKED_BYTES / each) : 1;
     for (long left = entries; left > 0; ) {
       int count = (int) Math.min(left, most);
       // The callback is told.
@@ -102,7 +102,7 @@ final class TopicFeed implements AutoCloseable {
   private ProducerRecord<byte[], byte[]> record() {
     sent++;
     ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, 0, null, payload);
-    return contestant == Contestant.MIRRORMAKER
+    return contestant == Replicator.MIRRORMAKER
         ? record
         : withHeaders(record, EntryHeaders.SEQUENCE);
   }

@@ -19,7 +19,7 @@ public final class EtcdLoad implements AutoCloseable {
   private static final long STOP_SECONDS = 70;
 
   private final List<List<EtcdClient>> clusters;
-  private final Updates updates;
+  private final UpdateGenerator updates;
   private final double perSecond;
   private final Semaphore room;
   private final AtomicLongArray committed;
@@ -33,7 +33,7 @@ public final class EtcdLoad implements AutoCloseable {
    * @param endpoints the client URLs of each cluster's members
    * @param perSecond updates per second; 0 for as many as the clusters take
    */
-  public EtcdLoad(List<List<String>> endpoints, Updates updates, double perSecond) {
+  public EtcdLoad(List<List<String>> endpoints, UpdateGenerator updates, double perSecond) {
     this.clusters =
         endpoints.stream().map(each -> each.stream().map(EtcdClient::new).toList()).toList();
     this.updates = updates;

@@ -64,7 +64,7 @@ public final class LocalEtcd implements AutoCloseable {
    * @throws IOException if there is no etcd on this machine; nothing is left running then
    */
   public static LocalEtcd start(String cluster, Path directory, int size) throws IOException {
-    Path program = EtcdProgram.find();
+    Path program = EtcdBinary.find();
     Files.createDirectories(directory);
     LocalEtcd etcd = new LocalEtcd(cluster, directory, size);
     try {

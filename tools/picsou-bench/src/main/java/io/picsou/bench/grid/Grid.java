@@ -3,7 +3,7 @@ package io.picsou.bench.grid;
 import io.picsou.bench.compare.CompareOptions.Limits;
 import io.picsou.bench.grid.Graph.X;
 import io.picsou.bench.grid.Graph.Y;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -130,7 +130,7 @@ public final class Grid {
 
   private static Graph crashes() {
     Map<String, SortedMap<Integer, Point>> lines =
-        systems(REPLICAS, (system, n) -> Point.of(system, n, LARGE).withFaults(Conduct.CRASHED));
+        systems(REPLICAS, (system, n) -> Point.of(system, n, LARGE).withFaults(FaultMode.CRASHED));
     lines.keySet().removeAll(List.of("OST", KAFKA));
     return new Graph(
         "Crash Failures: Throughput vs Network Size",
@@ -148,7 +148,7 @@ public final class Grid {
     Map<String, SortedMap<Integer, Point>> lines = new LinkedHashMap<>();
     for (int phi : PHIS) {
       IntFunction<Point> point =
-          n -> Point.of(PICSOU, n, LARGE).withFaults(Conduct.CRASHED).withPhi(phi);
+          n -> Point.of(PICSOU, n, LARGE).withFaults(FaultMode.CRASHED).withPhi(phi);
       lines.put("φ = " + phi, line(REPLICAS, point));
     }
     return new Graph(
@@ -161,10 +161,10 @@ public final class Grid {
 
   private static Graph byzantine() {
     Map<String, SortedMap<Integer, Point>> lines = new LinkedHashMap<>();
-    Map<String, Conduct> modes = new LinkedHashMap<>();
-    modes.put("PICSOU ack-inf", Conduct.ACK_INF);
-    modes.put("PICSOU ack-zero", Conduct.ACK_ZERO);
-    modes.put("PICSOU ack-delay", Conduct.ACK_DELAY);
+    Map<String, FaultMode> modes = new LinkedHashMap<>();
+    modes.put("PICSOU ack-inf", FaultMode.ACK_INF);
+    modes.put("PICSOU ack-zero", FaultMode.ACK_ZERO);
+    modes.put("PICSOU ack-delay", FaultMode.ACK_DELAY);
     modes.forEach(
         (label, mode) ->
             lines.put(
@@ -173,7 +173,7 @@ public final class Grid {
                     REPLICAS,
                     n -> Point.of(PICSOU, n, LARGE).withFaults(mode).withPhi(PUBLISHED_PHI))));
     lines.put(
-        "ATA crash", line(REPLICAS, n -> Point.of("ATA", n, LARGE).withFaults(Conduct.CRASHED)));
+        "ATA crash", line(REPLICAS, n -> Point.of("ATA", n, LARGE).withFaults(FaultMode.CRASHED)));
     return new Graph(
         "Byzantine Failures: Throughput vs Network Size", X.REPLICAS, Y.ENTRIES, lines, Map.of());
   }

@@ -13,7 +13,7 @@ import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.CompareOptions.Workload;
 import io.picsou.bench.compare.Contenders;
 import io.picsou.bench.grid.PointResult.Kind;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +41,7 @@ public record Point(
     int bytes,
     Integer phi,
     long stake,
-    Conduct faults,
+    FaultMode faults,
     double load,
     Limits limits) {
 
@@ -55,7 +55,7 @@ public record Point(
   /** A link without faults between file RSMs, with a connector's settings. */
   public static Point of(String system, int replicas, int bytes) {
     return new Point(
-        system, Application.FILE, replicas, bytes, null, 1, Conduct.CORRECT, 0, Limits.NONE);
+        system, Application.FILE, replicas, bytes, null, 1, FaultMode.CORRECT, 0, Limits.NONE);
   }
 
   Point running(Application other) {
@@ -70,7 +70,7 @@ public record Point(
     return new Point(system, application, replicas, bytes, phi, first, faults, load, limits);
   }
 
-  Point withFaults(Conduct conduct) {
+  Point withFaults(FaultMode conduct) {
     return new Point(system, application, replicas, bytes, phi, stake, conduct, load, limits);
   }
 
@@ -101,7 +101,7 @@ public record Point(
     if (stake != 1) {
       name.append("-stake").append(stake);
     }
-    if (faults != Conduct.CORRECT) {
+    if (faults != FaultMode.CORRECT) {
       name.append('-').append(text(faults));
     }
     if (load > 0) {

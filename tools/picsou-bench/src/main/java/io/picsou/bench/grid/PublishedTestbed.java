@@ -3,7 +3,7 @@ package io.picsou.bench.grid;
 import io.picsou.bench.compare.ClusterOptions;
 import io.picsou.bench.compare.CompareOptions.Limits;
 import io.picsou.bench.compare.CompareOptions.Timing;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
@@ -60,7 +60,7 @@ final class PublishedTestbed {
     boolean apart = limits(point).rttMillis() > 0;
     double share = point.bytes() < LARGE_BYTES ? SMALL_SHARE : LARGE_SHARE;
     share = point.stake() > 1 ? Math.max(share, STAKE_SHARE) : share;
-    share = apart || point.faults() != Conduct.CORRECT ? 1 : share;
+    share = apart || point.faults() != FaultMode.CORRECT ? 1 : share;
     return new Timing(timing.warmupSeconds() * share, timing.seconds() * share, timing.rounds());
   }
 
@@ -71,7 +71,7 @@ final class PublishedTestbed {
         new Link("simulated", cluster(clusters, 0), cluster(clusters, 1)),
         options(point),
         new Load(point.bytes(), load(point)),
-        Fault.valueOf(point.faults() == Conduct.CORRECT ? "NONE" : point.faults().name()),
+        Fault.valueOf(point.faults() == FaultMode.CORRECT ? "NONE" : point.faults().name()),
         testbed(limits(point)));
   }
 

@@ -20,7 +20,7 @@ final class EtcdEntryLog {
       case APPLY -> new Applied(applier(plan));
       case APPLY_SHARE -> new Share(applier(plan));
       case FOLLOW -> new Followed(plan);
-      case RECONCILE -> new Reconciled(plan.endpoints().get(0));
+      case RECONCILE -> new ReconcilingLog(plan.endpoints().get(0));
     };
   }
 

@@ -16,18 +16,18 @@ final class LinkReceiver implements Replica {
 
   private final ReceiverEndpoint endpoint;
   private final EntrySink sink;
-  private final Worker drain;
+  private final WorkerThread drain;
 
   private LinkReceiver(RolePlan plan, ReceiverEndpoint endpoint) {
     this.endpoint = endpoint;
     this.sink = EntrySink.open(plan.sink());
-    this.drain = new Worker("drain of " + plan.name(), this::drain);
+    this.drain = new WorkerThread("drain of " + plan.name(), this::drain);
   }
 
   static Replica open(RolePlan plan) {
-    if (plan.conduct() == Conduct.CRASHED) {
+    if (plan.conduct() == FaultMode.CRASHED) {
       LinkConfig config = LinkSettings.read(plan.settings(), Side.RECEIVING);
-      return new SilentReplica(
+      return new CrashedReplica(
           ReceiverEndpoint.open(
               config.link(), config.replica(), config.options(), new SilentReceiver()));
     }
@@ -41,7 +41,7 @@ final class LinkReceiver implements Replica {
     int replica = config.replica();
     ReceiverProtocol core = options.strategy().receiver(config.link(), replica, options.link(), 0);
     if (plan.conduct().lies()) {
-      core = new LyingReceiver(core, plan.conduct(), options.link().phi());
+      core = new ByzantineReceiver(core, plan.conduct(), options.link().phi());
     }
     return new LinkReceiver(
         plan, ReceiverEndpoint.open(config.link(), replica, options, change.apply(core)));

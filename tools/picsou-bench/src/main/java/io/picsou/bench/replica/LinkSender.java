@@ -19,18 +19,18 @@ final class LinkSender implements Replica {
 
   private final SenderEndpoint endpoint;
   private final PacedSource source;
-  private final Worker feeder;
+  private final WorkerThread feeder;
 
   private LinkSender(RolePlan plan, SenderEndpoint endpoint) {
     this.endpoint = endpoint;
     this.source = new PacedSource(plan);
-    this.feeder = new Worker("feeder of " + plan.name(), this::feed);
+    this.feeder = new WorkerThread("feeder of " + plan.name(), this::feed);
   }
 
   static Replica open(RolePlan plan) {
     LinkConfig config = LinkSettings.read(plan.settings(), Side.SENDING);
-    if (plan.conduct() == Conduct.CRASHED) {
-      return new SilentReplica(
+    if (plan.conduct() == FaultMode.CRASHED) {
+      return new CrashedReplica(
           SenderEndpoint.open(
               config.link(), config.replica(), config.options(), new SilentSender()));
     }

@@ -17,7 +17,7 @@ final class RawSender implements Replica {
   private final ManagedChannel channel;
   private final Semaphore ready = new Semaphore(0);
   private final byte[] message = new byte[RawStream.MESSAGE_BYTES];
-  private final Worker worker = new Worker("raw sender", this::write);
+  private final WorkerThread worker = new WorkerThread("raw sender", this::write);
   private ClientCall<byte[], byte[]> call;
   private volatile boolean paused;
   private volatile Status ended;

@@ -19,7 +19,7 @@ public record RolePlan(
     int link,
     String cluster,
     int replica,
-    Conduct conduct,
+    FaultMode conduct,
     Map<String, String> settings,
     SourcePlan source,
     SinkPlan sink) {
@@ -31,6 +31,6 @@ public record RolePlan(
 
   /** Whether it is a receiver whose figures count. */
   public boolean correctReceiver() {
-    return kind.receiving() && conduct == Conduct.CORRECT;
+    return kind.receiving() && conduct == FaultMode.CORRECT;
   }
 }

@@ -14,8 +14,8 @@ import io.picsou.bench.compare.CompareOptions.Source;
 import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.CompareOptions.Workload;
 import io.picsou.bench.compare.CompareResult.SystemResult;
-import io.picsou.bench.replica.Conduct;
 import io.picsou.bench.replica.CorruptingHost;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.cli.Picsou;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class CompareIT {
 
   @TempDir private Path directory;
 
-  private static ClusterOptions pair(int replicas, Conduct faults, boolean duplex) {
+  private static ClusterOptions pair(int replicas, FaultMode faults, boolean duplex) {
     ThresholdOptions thresholds = new ThresholdOptions(Preset.BYZANTINE, null, null);
     return new ClusterOptions(replicas, replicas, List.of(), thresholds, faults, duplex);
   }
@@ -84,7 +84,7 @@ class CompareIT {
     List<String> kinds = List.of("PICSOU", "OST", "KAFKA");
     CompareOptions options =
         new CompareOptions(
-            kinds, pair(2, Conduct.CORRECT, false), MEMORY, SHORT, TOGETHER, Map.of());
+            kinds, pair(2, FaultMode.CORRECT, false), MEMORY, SHORT, TOGETHER, Map.of());
     CompareResult result = compare(options, Picsou.class);
     assertFine(result);
     assertThat(result.systems()).extracting(SystemResult::name).isEqualTo(kinds);
@@ -119,7 +119,7 @@ class CompareIT {
       CompareOptions options =
           new CompareOptions(
               List.of("KAFKA"),
-              pair(2, Conduct.ACK_INF, true),
+              pair(2, FaultMode.ACK_INF, true),
               MEMORY,
               SHORT,
               existing,
@@ -139,7 +139,7 @@ class CompareIT {
     Workload durable = new Workload(1_000, Source.FILE, 2_000, true);
     CompareOptions options =
         new CompareOptions(
-            List.of("PICSOU"), pair(2, Conduct.CORRECT, true), durable, SHORT, EACH, Map.of());
+            List.of("PICSOU"), pair(2, FaultMode.CORRECT, true), durable, SHORT, EACH, Map.of());
     CompareResult result = compare(options, Picsou.class);
     assertFine(result);
     RoundResult round = result.systems().get(0).rounds().get(0);
@@ -151,7 +151,7 @@ class CompareIT {
 
   @Test
   void crashedAndLyingReplicasStopNobody() throws Exception {
-    for (Conduct faults : List.of(Conduct.CRASHED, Conduct.ACK_INF)) {
+    for (FaultMode faults : List.of(FaultMode.CRASHED, FaultMode.ACK_INF)) {
       CompareOptions options =
           new CompareOptions(
               List.of("PICSOU"), pair(4, faults, false), MEMORY, LEARNT, TOGETHER, Map.of());
@@ -164,7 +164,12 @@ class CompareIT {
   void aReceiverWithOtherEntriesIsFound() throws Exception {
     CompareOptions options =
         new CompareOptions(
-            List.of("PICSOU"), pair(2, Conduct.CORRECT, false), MEMORY, SHORT, TOGETHER, Map.of());
+            List.of("PICSOU"),
+            pair(2, FaultMode.CORRECT, false),
+            MEMORY,
+            SHORT,
+            TOGETHER,
+            Map.of());
     assertThat(compare(options, CorruptingHost.class).problems())
         .containsExactly(
             "PICSOU in round 1: B1 has other entries than were sent: its digest differs");

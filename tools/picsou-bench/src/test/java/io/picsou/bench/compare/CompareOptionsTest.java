@@ -11,7 +11,7 @@ import io.picsou.bench.compare.CompareOptions.Source;
 import io.picsou.bench.compare.CompareOptions.Target;
 import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.CompareOptions.Workload;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class CompareOptionsTest {
   private static final Limits SLOW = new Limits(100, 0, 0);
 
   private static CompareOptions options(
-      List<String> systems, Conduct faults, Hosting hosting, Map<String, String> settings) {
+      List<String> systems, FaultMode faults, Hosting hosting, Map<String, String> settings) {
     ThresholdOptions thresholds = new ThresholdOptions(Preset.CRASH, null, null);
     ClusterOptions clusters = new ClusterOptions(4, 4, List.of(), thresholds, faults, false);
     return new CompareOptions(
@@ -37,14 +37,14 @@ class CompareOptionsTest {
   }
 
   private static CompareOptions of(Hosting hosting) {
-    return options(Contenders.names(), Conduct.CORRECT, hosting, Map.of());
+    return options(Contenders.names(), FaultMode.CORRECT, hosting, Map.of());
   }
 
   @Test
   void everySystemHasItsSettings() {
     Map<String, String> settings =
         Map.of("picsou.phi", "0", "linger.ms", "5", "buffer.bytes", "1", "kafka.acks.x", "1");
-    options(Contenders.names(), Conduct.CORRECT, hosting(false, Limits.NONE, null), settings)
+    options(Contenders.names(), FaultMode.CORRECT, hosting(false, Limits.NONE, null), settings)
         .check();
   }
 
@@ -53,7 +53,7 @@ class CompareOptionsTest {
     CompareOptions wrong =
         options(
             Contenders.names(),
-            Conduct.CORRECT,
+            FaultMode.CORRECT,
             hosting(false, Limits.NONE, null),
             Map.of("phi", "0"));
     assertThatThrownBy(wrong::check).hasMessage("--set: there is no setting phi");
@@ -64,7 +64,7 @@ class CompareOptionsTest {
     CompareOptions wrong =
         options(
             Contenders.names(),
-            Conduct.CORRECT,
+            FaultMode.CORRECT,
             hosting(false, Limits.NONE, null),
             Map.of("topic", "mine"));
     assertThatThrownBy(wrong::check).hasMessage("--set: there is no setting topic");
@@ -73,10 +73,10 @@ class CompareOptionsTest {
   @Test
   void crashesAreNothingForKafka() {
     Hosting local = hosting(false, Limits.NONE, null);
-    assertThatThrownBy(options(List.of("KAFKA"), Conduct.CRASHED, local, Map.of())::check)
+    assertThatThrownBy(options(List.of("KAFKA"), FaultMode.CRASHED, local, Map.of())::check)
         .hasMessageContaining("nobody else publishes their share");
-    options(Contenders.bearing(Conduct.CRASHED), Conduct.CRASHED, local, Map.of()).check();
-    assertThat(Contenders.bearing(Conduct.CORRECT)).contains("KAFKA");
+    options(Contenders.bearing(FaultMode.CRASHED), FaultMode.CRASHED, local, Map.of()).check();
+    assertThat(Contenders.bearing(FaultMode.CORRECT)).contains("KAFKA");
   }
 
   @Test
@@ -94,7 +94,7 @@ class CompareOptionsTest {
     ThresholdOptions thresholds = new ThresholdOptions(Preset.CRASH, null, null);
     return new CompareOptions(
         Contenders.names(),
-        new ClusterOptions(5, 5, List.of(), thresholds, Conduct.CORRECT, duplex),
+        new ClusterOptions(5, 5, List.of(), thresholds, FaultMode.CORRECT, duplex),
         workload,
         new Timing(1, 1, 1),
         hosting(limits.shaped(), limits, null),

@@ -11,7 +11,7 @@ import io.picsou.bench.compare.CompareOptions.Target;
 import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.CompareOptions.Workload;
 import io.picsou.bench.compare.CompareResult.SystemResult;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.cli.Picsou;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +43,7 @@ class EtcdCompareIT {
     CompareOptions options =
         new CompareOptions(
             systems,
-            new ClusterOptions(3, 3, List.of(), thresholds, Conduct.CORRECT, duplex),
+            new ClusterOptions(3, 3, List.of(), thresholds, FaultMode.CORRECT, duplex),
             new Workload(BYTES, Source.ETCD, LOAD, true, target),
             duplex ? PATIENT : SHORT,
             new Hosting(false, List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")),

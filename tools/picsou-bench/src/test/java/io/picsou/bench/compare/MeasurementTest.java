@@ -2,7 +2,7 @@ package io.picsou.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.bench.replica.HostSample;
 import io.picsou.bench.replica.ReplicaKind;
 import io.picsou.bench.replica.ReplicaSample;
@@ -15,17 +15,17 @@ import org.junit.jupiter.api.Test;
 class MeasurementTest {
   private static final long SECOND = 1_000_000_000;
 
-  private static RolePlan role(ReplicaKind kind, int replica, Conduct conduct) {
+  private static RolePlan role(ReplicaKind kind, int replica, FaultMode conduct) {
     String cluster = kind.receiving() ? "B" : "A";
     return new RolePlan(kind, 0, cluster, replica, conduct, Map.of(), null, null);
   }
 
   private static final List<RolePlan> ROLES =
       List.of(
-          role(ReplicaKind.SENDER, 0, Conduct.CORRECT),
-          role(ReplicaKind.RECEIVER, 0, Conduct.CORRECT),
-          role(ReplicaKind.RECEIVER, 1, Conduct.CORRECT),
-          role(ReplicaKind.RECEIVER, 2, Conduct.CRASHED));
+          role(ReplicaKind.SENDER, 0, FaultMode.CORRECT),
+          role(ReplicaKind.RECEIVER, 0, FaultMode.CORRECT),
+          role(ReplicaKind.RECEIVER, 1, FaultMode.CORRECT),
+          role(ReplicaKind.RECEIVER, 2, FaultMode.CRASHED));
 
   /** The receivers are at these sequences; the crashed one stays at 0. */
   private static FleetSample sample(long seconds, long quacked, long first, long second) {
@@ -49,7 +49,7 @@ class MeasurementTest {
     return new ReplicaSample(sequence, sequence, 0, new Traffic(sequence * 10, 0, 0, 0, 0, 0));
   }
 
-  private static Measurement measured(Promise promise) {
+  private static Measurement measured(Guarantee promise) {
     Measurement measurement = new Measurement(promise, 1);
     measurement.add(sample(1, 90, 100, 50));
     measurement.add(sample(2, 190, 200, 100));
@@ -60,7 +60,7 @@ class MeasurementTest {
 
   @Test
   void theSlowestCorrectReceiverCountsAfterTheWarmUp() {
-    Measurement measured = measured(Promise.EVERYTHING);
+    Measurement measured = measured(Guarantee.EVERYTHING);
     assertThat(measured.seconds()).isEqualTo(2);
     assertThat(measured.perLink()).containsExactly(150.0);
     assertThat(measured.quacks()).containsExactly(200.0);
@@ -69,12 +69,12 @@ class MeasurementTest {
 
   @Test
   void sharesAddUp() {
-    assertThat(measured(Promise.SHARE).perLink()).containsExactly(350.0);
+    assertThat(measured(Guarantee.SHARE).perLink()).containsExactly(350.0);
   }
 
   @Test
   void costsAreThoseOfTheMeasuredTime() {
-    Measurement measured = measured(Promise.EVERYTHING);
+    Measurement measured = measured(Guarantee.EVERYTHING);
     assertThat(measured.cpuSeconds()).containsExactly(Map.entry("all", 1.0));
     assertThat(measured.peakMegabytes()).containsExactly(Map.entry("all", 100.0));
     assertThat(measured.wire().copies()).isEqualTo(800 / 300.0);

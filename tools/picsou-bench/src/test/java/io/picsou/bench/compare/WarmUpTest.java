@@ -3,7 +3,7 @@ package io.picsou.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.bench.compare.CompareOptions.Timing;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.bench.replica.HostSample;
 import io.picsou.bench.replica.ReplicaKind;
 import io.picsou.bench.replica.ReplicaSample;
@@ -19,7 +19,7 @@ class WarmUpTest {
 
   private static final List<RolePlan> RECEIVER =
       List.of(
-          new RolePlan(ReplicaKind.RECEIVER, 0, null, 0, Conduct.CORRECT, Map.of(), null, null));
+          new RolePlan(ReplicaKind.RECEIVER, 0, null, 0, FaultMode.CORRECT, Map.of(), null, null));
 
   /** When it is over, given how long compilers had run at a time. */
   private static double over(double least, DoubleUnaryOperator compiled) {
@@ -29,7 +29,7 @@ class WarmUpTest {
   /** The same, given also how much was delivered. */
   private static double over(
       double least, DoubleUnaryOperator compiled, DoubleUnaryOperator delivered) {
-    WarmUp warmUp = new WarmUp(new Timing(least, 1, 1), Promise.EVERYTHING);
+    WarmUp warmUp = new WarmUp(new Timing(least, 1, 1), Guarantee.EVERYTHING);
     for (double at = TICK; ; at += TICK) {
       long sequence = (long) delivered.applyAsDouble(at);
       FleetSample sample = new FleetSample(RECEIVER);

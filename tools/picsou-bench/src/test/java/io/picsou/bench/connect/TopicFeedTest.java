@@ -39,7 +39,7 @@ class TopicFeedTest {
 
   @Test
   void aRecordThatIsMissingIsAnErrorThoughTheLastOneArrived() {
-    try (TopicFeed feed = new TopicFeed(Contestant.PICSOU, new Refusing(), "topic", 10)) {
+    try (TopicFeed feed = new TopicFeed(Replicator.PICSOU, new Refusing(), "topic", 10)) {
       assertThatThrownBy(() -> feed.send(ENTRIES))
           .isInstanceOf(IOException.class)
           .hasMessage("topic topic could not be filled")
@@ -51,7 +51,7 @@ class TopicFeedTest {
   void sendsAsManyEntriesAsTold() throws IOException {
     MockProducer<byte[], byte[]> broker =
         new MockProducer<>(true, new ByteArraySerializer(), new ByteArraySerializer());
-    try (TopicFeed feed = new TopicFeed(Contestant.PICSOU, broker, "topic", 10)) {
+    try (TopicFeed feed = new TopicFeed(Replicator.PICSOU, broker, "topic", 10)) {
       feed.send(ENTRIES);
     }
     assertThat(broker.history()).hasSize(ENTRIES);

@@ -9,7 +9,7 @@ import io.picsou.bench.compare.CompareOptions.Limits;
 import io.picsou.bench.compare.CompareOptions.Source;
 import io.picsou.bench.compare.CompareOptions.Target;
 import io.picsou.bench.grid.PointResult.Kind;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import io.picsou.core.cluster.Thresholds;
 import java.util.HashSet;
 import java.util.List;
@@ -76,12 +76,13 @@ class GridTest {
     assertThat(graph("crash failures:").lines()).containsOnlyKeys("PICSOU", "ATA", "OTU", "LL");
     assertThat(graph("crash failures:").omitted()).containsOnlyKeys("OST", "KAFKA");
     assertThat(graph("phi scaling").points())
-        .allMatch(point -> point.faults() == Conduct.CRASHED)
+        .allMatch(point -> point.faults() == FaultMode.CRASHED)
         .extracting(Point::phi)
         .containsOnly(0, 64, 128, 192, 256);
     assertThat(graph("byzantine").points())
         .extracting(Point::faults)
-        .containsOnly(Conduct.ACK_INF, Conduct.ACK_ZERO, Conduct.ACK_DELAY, Conduct.CRASHED);
+        .containsOnly(
+            FaultMode.ACK_INF, FaultMode.ACK_ZERO, FaultMode.ACK_DELAY, FaultMode.CRASHED);
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.bench.grid.PointResult.Kind;
-import io.picsou.bench.replica.Conduct;
+import io.picsou.bench.replica.FaultMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class ResultStoreTest {
 
   @Test
   void theNameOfAFileTellsTheParameters() {
-    Point crashed = Point.of("ATA", 19, 1_000_000).withFaults(Conduct.ACK_INF).withLoad(1e6);
+    Point crashed = Point.of("ATA", 19, 1_000_000).withFaults(FaultMode.ACK_INF).withLoad(1e6);
     assertThat(SampleResults.of(crashed, Kind.MEASURED).fileName())
         .isEqualTo("ata-n19-1000000B-ack-inf-load1000000-3x2s.json");
     assertThat(SampleResults.of(crashed, Kind.SIMULATED).fileName())

@@ -14,7 +14,7 @@ public final class CorruptingHost {
   private CorruptingHost() {}
 
   public static void main(String[] args) throws IOException {
-    Host.serve(
+    ReplicaHost.serve(
         System.in,
         System.out,
         role ->

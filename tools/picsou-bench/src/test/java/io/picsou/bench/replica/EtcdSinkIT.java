@@ -9,7 +9,7 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.bench.etcd.EtcdClient;
-import io.picsou.bench.etcd.EtcdContent;
+import io.picsou.bench.etcd.KeyScanner;
 import io.picsou.bench.etcd.LocalEtcd;
 import io.picsou.bench.replica.EtcdPlan.Duty;
 import io.picsou.core.entry.Entry;
@@ -129,8 +129,8 @@ class EtcdSinkIT {
     assertThat(value("shared/none")).isEqualTo("2");
   }
 
-  private static EtcdContent content(long revision) {
-    return new EtcdContent(client, revision, EtcdConfig.DEFAULT_APPLIED_PREFIX);
+  private static KeyScanner content(long revision) {
+    return new KeyScanner(client, revision, EtcdConfig.DEFAULT_APPLIED_PREFIX);
   }
 
   @Test
@@ -139,13 +139,13 @@ class EtcdSinkIT {
       put("content/" + i, "old");
     }
     long before = client.revision();
-    assertThat(EtcdContent.differences(content(before), content(0))).isEmpty();
+    assertThat(KeyScanner.differences(content(before), content(0))).isEmpty();
     put("content/7", "new");
     put("content/added", "new");
-    assertThat(EtcdContent.differences(content(before), content(0)))
+    assertThat(KeyScanner.differences(content(before), content(0)))
         .containsExactly(
             "key content/7 has another value", "key content/added should not be there");
-    assertThat(EtcdContent.differences(content(0), content(before)))
+    assertThat(KeyScanner.differences(content(0), content(before)))
         .contains("key content/added is missing");
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class RawStreamIT {
   private static RolePlan role(ReplicaKind kind, Map<String, String> settings) {
-    return new RolePlan(kind, 0, "A", 0, Conduct.CORRECT, settings, null, null);
+    return new RolePlan(kind, 0, "A", 0, FaultMode.CORRECT, settings, null, null);
   }
 
   /** In processes of their own, either end may be there first; the second time Java is warm. */

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class LyingReceiverTest {
+class ByzantineReceiverTest {
   private static final int PHI = 4;
   private static final long HELD = 10;
 
@@ -32,9 +32,9 @@ class LyingReceiverTest {
   }
 
   /** Acknowledgments that go out once entries 1 to 10 have come. */
-  private List<Ack> acks(Conduct conduct) {
-    LyingReceiver receiver =
-        new LyingReceiver(new PicsouReceiver(link, 0, LinkOptions.defaults(), 0), conduct, PHI);
+  private List<Ack> acks(FaultMode conduct) {
+    ByzantineReceiver receiver =
+        new ByzantineReceiver(new PicsouReceiver(link, 0, LinkOptions.defaults(), 0), conduct, PHI);
     Frame run = Frame.of(LongStream.rangeClosed(1, HELD).mapToObj(k -> Entry.of(k, null)).toList());
     Message data = new Message.Data(run, false, 0);
     receiver.handle(new Envelope(Peer.sender(0), new Epochs(0, 0), data), 0);
@@ -52,17 +52,17 @@ class LyingReceiverTest {
 
   @Test
   void everythingIsAcknowledged() {
-    assertThat(acks(Conduct.ACK_INF)).isNotEmpty().allMatch(ack -> ack.shows(1L << 60));
+    assertThat(acks(FaultMode.ACK_INF)).isNotEmpty().allMatch(ack -> ack.shows(1L << 60));
   }
 
   @Test
   void nothingIsAcknowledged() {
-    assertThat(acks(Conduct.ACK_ZERO)).isNotEmpty().noneMatch(ack -> ack.shows(1));
+    assertThat(acks(FaultMode.ACK_ZERO)).isNotEmpty().noneMatch(ack -> ack.shows(1));
   }
 
   @Test
   void acknowledgmentsTrail() {
-    assertThat(acks(Conduct.ACK_DELAY))
+    assertThat(acks(FaultMode.ACK_DELAY))
         .isNotEmpty()
         .allMatch(ack -> ack.held() <= HELD - PHI)
         .anyMatch(ack -> ack.held() == HELD - PHI);

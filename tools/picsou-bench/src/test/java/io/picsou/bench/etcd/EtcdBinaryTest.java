@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class EtcdProgramTest {
+class EtcdBinaryTest {
   @TempDir private Path root;
 
   private Path program(String directory) throws IOException {
@@ -24,16 +24,16 @@ class EtcdProgramTest {
     Path below = Files.createDirectories(root.resolve("checkout/module/target"));
     Path installed = program("checkout/.picsou/etcd/usr/bin");
     String path = root.resolve("nothing") + ":" + root.resolve("bin");
-    assertThat(EtcdProgram.find(path, below)).isEqualTo(installed);
-    assertThat(EtcdProgram.find(null, below)).isEqualTo(installed);
+    assertThat(EtcdBinary.find(path, below)).isEqualTo(installed);
+    assertThat(EtcdBinary.find(null, below)).isEqualTo(installed);
     Path preferred = program("bin");
-    assertThat(EtcdProgram.find(path, below)).isEqualTo(preferred);
+    assertThat(EtcdBinary.find(path, below)).isEqualTo(preferred);
   }
 
   @Test
   void withoutItTheErrorSaysWhatToInstall() throws IOException {
     Files.createDirectories(root.resolve("bin/etcd"));
-    assertThatThrownBy(() -> EtcdProgram.find(root.resolve("bin").toString(), root))
+    assertThatThrownBy(() -> EtcdBinary.find(root.resolve("bin").toString(), root))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("scripts/install-etcd.sh")
         .hasMessageContaining("etcd 3.4 or newer on PATH");

@@ -9,15 +9,15 @@ import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
 
 /** A receiver that does its work but lies about it, to senders and peers alike. */
-final class LyingReceiver implements ReceiverProtocol {
+final class ByzantineReceiver implements ReceiverProtocol {
   private static final long EVERYTHING = Long.MAX_VALUE / 4;
   private static final long[] NOTHING_MORE = {};
 
   private final ReceiverProtocol honest;
-  private final Conduct conduct;
+  private final FaultMode conduct;
   private final int phi;
 
-  LyingReceiver(ReceiverProtocol honest, Conduct conduct, int phi) {
+  ByzantineReceiver(ReceiverProtocol honest, FaultMode conduct, int phi) {
     this.honest = honest;
     this.conduct = conduct;
     this.phi = phi;

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Finds etcd: on PATH, or where {@code scripts/install-etcd.sh} of this checkout puts it. */
-public final class EtcdProgram {
+public final class EtcdBinary {
   private static final String NAME = "etcd";
   private static final String INSTALLED = ".picsou/etcd/usr/bin";
 
-  private EtcdProgram() {}
+  private EtcdBinary() {}
 
   /**
    * Where it is.
@@ -50,7 +50,7 @@ public final class EtcdProgram {
   /** The directory that this was built in. */
   private static Path built() {
     try {
-      return Path.of(EtcdProgram.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      return Path.of(EtcdBinary.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }

@@ -14,7 +14,7 @@ import java.util.Objects;
  * The keys and values of a cluster in the order of keys, read page by page: what is not to be
  * compared, appliers' marks, is left out. Not thread-safe.
  */
-public final class EtcdContent {
+public final class KeyScanner {
   /** Keys read at a time. */
   private static final int PAGE = 500;
 
@@ -34,7 +34,7 @@ public final class EtcdContent {
    * @param revision to read at; 0 for the newest
    * @param hidden keys that begin like this are left out
    */
-  public EtcdContent(EtcdClient client, long revision, String hidden) {
+  public KeyScanner(EtcdClient client, long revision, String hidden) {
     this.client = client;
     this.revision = revision;
     this.hidden = ByteString.copyFromUtf8(hidden);
@@ -65,7 +65,7 @@ public final class EtcdContent {
   }
 
   /** What is there that is not in another one as well, or differs there; empty if all is equal. */
-  public static List<String> differences(EtcdContent expected, EtcdContent found) {
+  public static List<String> differences(KeyScanner expected, KeyScanner found) {
     List<String> told = new ArrayList<>();
     long count = 0;
     KeyValue left = expected.next();

@@ -1,7 +1,7 @@
 package io.picsou.bench.replica;
 
 /** A thread that does one replica's work until it is closed, and remembers why it failed. */
-final class Worker implements AutoCloseable {
+final class WorkerThread implements AutoCloseable {
   /** One turn of the work; short, because nobody interrupts it. */
   interface Turn {
     void run() throws InterruptedException;
@@ -15,7 +15,7 @@ final class Worker implements AutoCloseable {
   private volatile boolean closed;
   private volatile Throwable failure;
 
-  Worker(String name, Turn turn) {
+  WorkerThread(String name, Turn turn) {
     this.name = name;
     this.turn = turn;
     this.thread = new Thread(this::run, name);

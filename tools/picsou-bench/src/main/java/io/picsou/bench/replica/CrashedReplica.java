@@ -1,7 +1,7 @@
 package io.picsou.bench.replica;
 
 /** A crashed replica: its endpoint is there, and nobody home. */
-record SilentReplica(AutoCloseable endpoint) implements Replica {
+record CrashedReplica(AutoCloseable endpoint) implements Replica {
   @Override
   public void start(long originNanos) {}
 

@@ -10,7 +10,7 @@ import java.util.SortedMap;
  *     steps, or all in one record, which is no rate
  * @param millis how long each entry took from topic to topic, sorted; empty if all came at once
  */
-public record Results(double perSecond, List<Long> millis) {
+public record ConnectRound(double perSecond, List<Long> millis) {
   /** At first connectors start, and producers fill their batches. */
   private static final double SKIPPED = 0.2;
 
@@ -20,11 +20,11 @@ public record Results(double perSecond, List<Long> millis) {
   }
 
   /** Of entries that were all there before the connectors. */
-  static Results ofRate(SortedMap<Long, Long> arrivals) {
+  static ConnectRound ofRate(SortedMap<Long, Long> arrivals) {
     long last = arrivals.lastKey();
     long first = arrivals.tailMap(skipped(last)).firstKey();
     long millis = arrivals.get(last) - arrivals.get(first);
-    return new Results(1_000.0 * (last - first) / Math.max(1, millis), List.of());
+    return new ConnectRound(1_000.0 * (last - first) / Math.max(1, millis), List.of());
   }
 
   /**
@@ -32,7 +32,7 @@ public record Results(double perSecond, List<Long> millis) {
    *
    * @param sent the times in the source, one for each entry
    */
-  static Results ofLatency(SortedMap<Long, Long> sent, SortedMap<Long, Long> arrivals) {
+  static ConnectRound ofLatency(SortedMap<Long, Long> sent, SortedMap<Long, Long> arrivals) {
     long first = skipped(sent.lastKey());
     List<Long> millis =
         sent.tailMap(first).entrySet().stream()
@@ -43,7 +43,7 @@ public record Results(double perSecond, List<Long> millis) {
                 })
             .sorted()
             .toList();
-    return new Results(0, millis);
+    return new ConnectRound(0, millis);
   }
 
   /** The latency that so many percent of the entries keep below. */

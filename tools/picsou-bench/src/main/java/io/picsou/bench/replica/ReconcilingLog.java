@@ -22,7 +22,7 @@ import java.util.Optional;
  * clusters end up alike, whoever hears of what first. Such a put is marked as an applier's, and
  * does not go back.
  */
-final class Reconciled implements EntryLog {
+final class ReconcilingLog implements EntryLog {
   /** Keys that are read at once; etcd takes 128 operations. */
   private static final int GROUP = 100;
 
@@ -35,7 +35,7 @@ final class Reconciled implements EntryLog {
   /**
    * @param endpoint of the own member
    */
-  Reconciled(String endpoint) {
+  ReconcilingLog(String endpoint) {
     own = new EtcdClient(endpoint);
   }
 
@@ -46,7 +46,7 @@ final class Reconciled implements EntryLog {
         if (update.deletes()) {
           throw new IllegalStateException("shared keys are never deleted: " + update.key());
         }
-        waiting.merge(update.key(), update.value(), Reconciled::greater);
+        waiting.merge(update.key(), update.value(), ReconcilingLog::greater);
         if (waiting.size() == GROUP) {
           compareAll();
         }

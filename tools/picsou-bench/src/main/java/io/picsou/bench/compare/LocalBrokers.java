@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Kafka brokers that run for one measurement, each in its place. */
-record OwnBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements Deployment.Servers {
+record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements Deployment.Servers {
   /** As many as the published evaluation had. */
   static final int COUNT = 3;
 
@@ -21,7 +21,7 @@ record OwnBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements De
    *
    * @param directory for their data
    */
-  static OwnBrokers start(Sites sites, Path directory) throws IOException, InterruptedException {
+  static LocalBrokers start(Sites sites, Path directory) throws IOException, InterruptedException {
     List<Place> places =
         IntStream.range(0, COUNT)
             .mapToObj(sites::broker)
@@ -29,7 +29,7 @@ record OwnBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements De
             .toList();
     LocalKafka kafka =
         LocalKafka.start(LocalKafkaOptions.in(directory.resolve("kafka")).at(places));
-    return new OwnBrokers(kafka, kafka.pids().stream().map(CompilerMeter::new).toList());
+    return new LocalBrokers(kafka, kafka.pids().stream().map(CompilerMeter::new).toList());
   }
 
   String bootstrap() {

@@ -1,7 +1,7 @@
 package io.picsou.bench.replica;
 
 /** How a replica behaves (docs/protocol.md, section 2). */
-public enum Conduct {
+public enum FaultMode {
   CORRECT,
   /** Drains the network, and does nothing else, as crashed replicas of the published prototype. */
   CRASHED,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A way to carry one topic into another one through Connect workers. */
-public enum Contestant {
+public enum Replicator {
   /** A link whose records have many entries each. */
   PACKED,
 

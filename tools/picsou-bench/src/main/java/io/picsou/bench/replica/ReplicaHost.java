@@ -26,7 +26,7 @@ import java.util.List;
  *
  * It ends with its standard input, so with whoever started it.
  */
-public final class Host {
+public final class ReplicaHost {
   /** The answer to what has nothing to tell. */
   public record Done(String error) {
     static final Done OK = new Done(null);
@@ -50,7 +50,7 @@ public final class Host {
     Replica open(RolePlan role);
   }
 
-  private Host(Opener opener) {
+  private ReplicaHost(Opener opener) {
     this.opener = opener;
   }
 
@@ -61,7 +61,7 @@ public final class Host {
 
   static void serve(InputStream input, PrintStream output, Opener opener) throws IOException {
     BufferedReader in = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
-    Host host = new Host(opener);
+    ReplicaHost host = new ReplicaHost(opener);
     try {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         String command = line;

@@ -14,7 +14,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Reads from a topic when the broker got its entries. Not thread-safe. */
-final class TopicTimes implements AutoCloseable {
+final class TopicTimestamps implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(200);
 
   /** A minute without any record. */
@@ -23,7 +23,7 @@ final class TopicTimes implements AutoCloseable {
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final TopicPartition partition;
 
-  TopicTimes(String bootstrap, String topic) {
+  TopicTimestamps(String bootstrap, String topic) {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", bootstrap, "max.partition.fetch.bytes", 16 << 20);
     this.partition = new TopicPartition(topic, 0);

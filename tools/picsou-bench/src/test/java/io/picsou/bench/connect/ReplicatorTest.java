@@ -10,15 +10,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The published figures hold for the settings that users get. */
-class ContestantTest {
+class ReplicatorTest {
   @Test
   void producersAreSetUpAsInTheExamples() throws IOException {
-    assertSettings("b/picsou-source.json", "producer.override.", Contestant.PRODUCER);
+    assertSettings("b/picsou-source.json", "producer.override.", Replicator.PRODUCER);
   }
 
   @Test
   void consumersAreSetUpAsInTheExamples() throws IOException {
-    assertSettings("a/picsou-sink.json", "consumer.override.", Contestant.CONSUMER);
+    assertSettings("a/picsou-sink.json", "consumer.override.", Replicator.CONSUMER);
   }
 
   private static void assertSettings(String example, String prefix, Map<String, String> measured)

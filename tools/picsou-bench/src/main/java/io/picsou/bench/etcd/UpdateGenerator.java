@@ -11,7 +11,7 @@ import java.util.Random;
  * What clients write to the clusters: update n = 1, 2, 3 … is one transaction with one put of a
  * value of the stated size. Values do not compress. Immutable and thread-safe.
  */
-public final class Updates {
+public final class UpdateGenerator {
   /** Values carry the number of their update, so that later ones are greater, and a bit more. */
   public static final int LEAST_SHARED_BYTES = 2 * Long.BYTES;
 
@@ -28,7 +28,7 @@ public final class Updates {
   private final boolean shared;
   private final byte[] noise;
 
-  private Updates(int bytes, boolean shared) {
+  private UpdateGenerator(int bytes, boolean shared) {
     this.bytes = bytes;
     this.shared = shared;
     this.noise = new byte[bytes + SPARE_BYTES];
@@ -36,8 +36,8 @@ public final class Updates {
   }
 
   /** Every update has a key of its own. */
-  public static Updates ofOwnKeys(int bytes) {
-    return new Updates(bytes, false);
+  public static UpdateGenerator ofOwnKeys(int bytes) {
+    return new UpdateGenerator(bytes, false);
   }
 
   /**
@@ -46,8 +46,8 @@ public final class Updates {
    *
    * @param bytes at least {@link #LEAST_SHARED_BYTES}
    */
-  public static Updates ofSharedKeys(int bytes) {
-    return new Updates(bytes, true);
+  public static UpdateGenerator ofSharedKeys(int bytes) {
+    return new UpdateGenerator(bytes, true);
   }
 
   /** The transaction of an update. */
