@@ -1,6 +1,11 @@
 package io.picsou.bench;
 
+import io.picsou.bench.net.ControlNamespace;
+import io.picsou.cli.Interruption;
+import io.picsou.cli.Picsou;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code picsou bench}: measurements. */
 @Command(
@@ -15,4 +20,13 @@ import picocli.CommandLine.Command;
       NetCommand.class,
       ReplicaCommand.class
     })
-final class BenchCommand {}
+final class BenchCommand {
+  /**
+   * Runs the current command line again in a {@link ControlNamespace}, and returns its exit code.
+   */
+  static int runInControlNamespace(CommandSpec spec) throws Exception {
+    List<String> arguments = spec.root().commandLine().getParseResult().originalArgs();
+    return Interruption.guard(
+        interruption -> ControlNamespace.run(Picsou.class, arguments, interruption::requested));
+  }
+}

@@ -8,6 +8,7 @@ import io.picsou.bench.compare.CompareOptions;
 import io.picsou.bench.compare.CompareResult;
 import io.picsou.bench.compare.CompareText;
 import io.picsou.bench.compare.Comparison;
+import io.picsou.bench.net.ControlNamespace;
 import io.picsou.cli.Interruption;
 import io.picsou.cli.Picsou;
 import io.picsou.cli.Progress;
@@ -63,6 +64,9 @@ final class CompareCommand implements Callable<Integer> {
       options = arguments.options();
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+    if (options.needsControlNamespace() && !ControlNamespace.isEntered()) {
+      return BenchCommand.runInControlNamespace(spec);
     }
     return Interruption.guard(interruption -> run(options, interruption));
   }

@@ -47,14 +47,28 @@ class DemoComparisonTest {
             List.of(),
             List.of(),
             null,
+            null,
             wire,
             Map.of(),
+            null,
             Map.of(),
             null,
             new RoundResult.Verdict(100, 0, problems));
     Summary summary =
         new Summary(
-            Spread.of(12_000), Spread.of(12), 0, null, 2.5, null, null, wire, 1, 100, List.of());
+            Spread.of(12_000),
+            Spread.of(12),
+            0,
+            null,
+            null,
+            2.5,
+            null,
+            null,
+            wire,
+            1,
+            null,
+            100,
+            List.of());
     SystemResult picsou = new SystemResult("PICSOU", Guarantee.EVERYTHING, List.of(round), summary);
     return new CompareResult(DemoComparison.options(), null, null, null, List.of(picsou));
   }

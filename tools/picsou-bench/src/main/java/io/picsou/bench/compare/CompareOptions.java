@@ -99,12 +99,15 @@ public record CompareOptions(
             "-XX:+UseTransparentHugePages",
             "-Dio.netty.leakDetection.level=disabled");
 
+    /** The JVM option that turns the optimizing JIT compiler off. */
+    static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
+
     /**
      * Default options on a limited network, where each replica has a process. The optimising
      * compilers of all processes together would dominate the measurement for minutes.
      */
     public static final List<String> SHAPED_JAVA =
-        List.of("-XX:+UseParallelGC", "-XX:NewRatio=1", "-XX:TieredStopAtLevel=1");
+        List.of("-XX:+UseParallelGC", "-XX:NewRatio=1", C1_ONLY);
 
     /** Default options for these limits. */
     public static List<String> defaultJava(Limits limits) {
@@ -162,8 +165,16 @@ public record CompareOptions(
     if (hosting.limits().shaped()) {
       require(hosting.each(), "a shaped network needs --processes each");
       require(hosting.bootstrap() == null, "--bootstrap is not reachable from a shaped network");
-      ShapedSites.shape(this);
+      Sites.shape(this);
     }
+  }
+
+  /**
+   * Returns true if the comparison must run in a {@link io.picsou.bench.net.ControlNamespace},
+   * because it writes to etcd clusters on a shaped network.
+   */
+  public boolean needsControlNamespace() {
+    return workload.source() == Source.ETCD && hosting.limits().shaped();
   }
 
   private void checkEtcd() {
@@ -181,10 +192,6 @@ public record CompareOptions(
         target != Target.RECONCILE || workload.bytes() >= UpdateGenerator.LEAST_SHARED_BYTES,
         "--bytes: values to reconcile have %d or more"
             .formatted(UpdateGenerator.LEAST_SHARED_BYTES));
-    require(
-        !source || !hosting.limits().shaped(),
-        "etcd runs on the loopback interface only; a shaped network takes --source file or"
-            + " generator");
   }
 
   private static void require(boolean condition, String message) {

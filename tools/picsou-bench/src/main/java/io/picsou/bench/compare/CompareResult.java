@@ -36,11 +36,13 @@ public record CompareResult(
       Spread megabytesPerSecond,
       double quacksPerSecond,
       Double committedPerSecond,
+      Spread lagSeconds,
       Double toAta,
       Double toKafka,
       Double ofCeiling,
       RoundResult.Wire wire,
       double cpuSeconds,
+      Double cpuUtilization,
       double peakMegabytes,
       List<Double> latencyMillis) {}
 

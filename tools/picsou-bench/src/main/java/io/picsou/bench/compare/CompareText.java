@@ -170,7 +170,7 @@ public final class CompareText {
   /** What the senders' etcd committed while a system ran is the most that could arrive. */
   private static List<List<String>> committed(CompareResult result) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("etcd commits", "entries/s", "MB/s", "arrived"));
+    rows.add(List.of("etcd commits", "entries/s", "MB/s", "arrived", "lag s", "min", "max"));
     for (SystemResult system : result.systems()) {
       Summary summary = system.summary();
       double rate = summary.committedPerSecond() == null ? 0 : summary.committedPerSecond();
@@ -179,7 +179,10 @@ public final class CompareText {
               system.name(),
               number(rate),
               text("%,.1f", rate * result.parameters().workload().bytes() / 1e6),
-              rate == 0 ? NONE : text("%.2f", summary.entriesPerSecond().median() / rate)));
+              rate == 0 ? NONE : text("%.2f", summary.entriesPerSecond().median() / rate),
+              text("%.1f", summary.lagSeconds().median()),
+              text("%.1f", summary.lagSeconds().min()),
+              text("%.1f", summary.lagSeconds().max())));
     }
     return rows;
   }
@@ -196,6 +199,7 @@ public final class CompareText {
             "resent",
             "dropped",
             "CPU s",
+            "machine CPU",
             "peak MB"));
     for (SystemResult system : result.systems()) {
       RoundResult.Wire wire = system.summary().wire();
@@ -209,6 +213,7 @@ public final class CompareText {
               number(wire.resent()),
               number(wire.dropped()),
               text("%.1f", system.summary().cpuSeconds()),
+              percent(system.summary().cpuUtilization()),
               number(system.summary().peakMegabytes())));
     }
     return rows;
@@ -220,6 +225,9 @@ public final class CompareText {
     for (SystemResult system : result.systems()) {
       List<String> row = new ArrayList<>(List.of(system.name()));
       system.summary().latencyMillis().forEach(millis -> row.add(text("%,.2f", millis)));
+      while (row.size() < rows.get(0).size()) {
+        row.add(NONE);
+      }
       rows.add(row);
     }
     return rows;
@@ -258,6 +266,10 @@ public final class CompareText {
 
   private static String number(double value) {
     return text("%,.0f", value);
+  }
+
+  private static String percent(Double share) {
+    return share == null ? NONE : text("%.0f%%", 100 * share);
   }
 
   private static String orNone(String format, Double value) {

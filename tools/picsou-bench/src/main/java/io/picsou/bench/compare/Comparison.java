@@ -3,6 +3,7 @@ package io.picsou.bench.compare;
 import io.picsou.bench.compare.CompareOptions.Source;
 import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.etcd.EtcdBinary;
+import io.picsou.bench.net.ControlNamespace;
 import io.picsou.bench.net.NetworkMeasurement;
 import io.picsou.bench.net.NetworkMeter;
 import io.picsou.bench.net.ShapedNetwork;
@@ -77,17 +78,20 @@ public final class Comparison {
    */
   public CompareResult run() throws IOException, InterruptedException {
     if (!options.hosting().limits().shaped()) {
-      return run(Sites.loopback(), null);
+      return run(Sites.LOOPBACK, null);
+    }
+    if (options.needsControlNamespace() && !ControlNamespace.isEntered()) {
+      throw new IllegalStateException("etcd on a shaped network needs a control namespace");
     }
     watch.running("the network's limits", Duration.ZERO);
-    try (ShapedNetwork network = ShapedNetwork.build(ShapedSites.shape(options))) {
-      return run(new ShapedSites(network), NetworkMeter.measure(network));
+    try (ShapedNetwork network = ShapedNetwork.build(Sites.shape(options))) {
+      return run(new Sites(network), NetworkMeter.measure(network));
     }
   }
 
   private CompareResult run(Sites sites, NetworkMeasurement network)
       throws IOException, InterruptedException {
-    RsmPair.Maker rsms = rsms();
+    RsmPair.Maker rsms = rsms(sites);
     results.put(new RawContender(), new ArrayList<>());
     for (String name : options.systems()) {
       results.put(Contenders.of(name), new ArrayList<>());
@@ -104,12 +108,12 @@ public final class Comparison {
         options, Environment.here(version), network, ceiling, new ArrayList<>(all.values()));
   }
 
-  private RsmPair.Maker rsms() throws IOException, InterruptedException {
+  private RsmPair.Maker rsms(Sites sites) throws IOException, InterruptedException {
     if (options.workload().source() != Source.ETCD) {
       return LogPair.maker(options.workload(), directory, FILE_BYTES);
     }
     EtcdBinary.find();
-    return own -> EtcdPair.start(options, own);
+    return own -> EtcdPair.start(options, sites, own);
   }
 
   private RoundResult run(Contender system, RsmPair.Maker maker, Sites sites, int round)
@@ -127,6 +131,7 @@ public final class Comparison {
               rsms,
               fleet,
               deployment.servers(),
+              sites.network(),
               time -> watch.running(system.name(), before.plus(time)));
       return trial.run(round);
     } finally {

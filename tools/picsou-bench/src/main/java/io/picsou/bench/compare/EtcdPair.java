@@ -8,6 +8,7 @@ import io.picsou.bench.etcd.EtcdLoad;
 import io.picsou.bench.etcd.KeyScanner;
 import io.picsou.bench.etcd.LocalEtcd;
 import io.picsou.bench.etcd.UpdateGenerator;
+import io.picsou.bench.net.Host;
 import io.picsou.bench.replica.EtcdPlan;
 import io.picsou.bench.replica.EtcdPlan.Duty;
 import io.picsou.bench.replica.ProcessMeter;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * etcd clusters with a member for each replica, new in every run, and clients that write to them.
@@ -44,7 +46,7 @@ final class EtcdPair implements RsmPair {
   /**
    * @param directory for etcd's data, and for receivers' log files if etcd is the source only
    */
-  static EtcdPair start(CompareOptions options, Path directory)
+  static EtcdPair start(CompareOptions options, Sites sites, Path directory)
       throws IOException, InterruptedException {
     RsmPair logs = new LogPair(null, options.workload(), directory);
     EtcdPair pair = new EtcdPair(options, logs);
@@ -53,8 +55,11 @@ final class EtcdPair implements RsmPair {
       int count = one ? 1 : ClusterOptions.NAMES.size();
       for (int i = 0; i < count; i++) {
         String name = ClusterOptions.NAMES.get(i);
-        pair.clusters.add(
-            LocalEtcd.start(name, directory.resolve("etcd-" + name), options.clusters().size(i)));
+        List<Host> hosts =
+            IntStream.range(0, options.clusters().size(i))
+                .mapToObj(id -> sites.replica(name, id))
+                .toList();
+        pair.clusters.add(LocalEtcd.start(directory.resolve("etcd-" + name), hosts));
       }
       for (LocalEtcd cluster : pair.clusters) {
         cluster.awaitReady();
@@ -127,7 +132,7 @@ final class EtcdPair implements RsmPair {
     List<Long> committed = new ArrayList<>();
     for (int link = 0; link < options.clusters().links(); link++) {
       clusters.get(link).requireAlive();
-      committed.add(load.committed(link));
+      committed.add(Math.max(0, load.revision(link) - BASE_REVISION));
     }
     return committed;
   }

@@ -51,10 +51,10 @@ final class Fleet implements AutoCloseable {
       for (List<RolePlan> together : groups(roles, hosting.each())) {
         RolePlan first = together.get(0);
         String name = hosting.each() ? first.name() : BOTH;
-        Sites.Site site = sites.of(first.cluster(), first.replica());
+        List<String> prefix = sites.replica(first.cluster(), first.replica()).commandPrefix();
         HostProcess host =
             HostProcess.start(
-                name, site.command(), java(hosting, count(together), count(roles)), main, output);
+                name, prefix, java(hosting, count(together), count(roles)), main, output);
         fleet.add(host, hosting.each() ? first.cluster() : BOTH, together);
       }
       fleet.awaitDone();

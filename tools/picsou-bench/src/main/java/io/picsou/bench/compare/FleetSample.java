@@ -2,6 +2,7 @@ package io.picsou.bench.compare;
 
 import io.picsou.bench.compare.Deployment.Cost;
 import io.picsou.bench.replica.HostSample;
+import io.picsou.bench.replica.MachineCpu;
 import io.picsou.bench.replica.ReplicaSample;
 import io.picsou.bench.replica.RolePlan;
 import io.picsou.bench.replica.Traffic;
@@ -22,6 +23,7 @@ final class FleetSample {
   private final Map<String, Long> cpuNanos = new TreeMap<>();
   private final Map<String, Long> peakBytes = new TreeMap<>();
   private List<Long> committed = List.of();
+  private MachineCpu machineCpu = MachineCpu.UNKNOWN;
   private long compileNanos;
 
   /** Samples of these roles will be added in their order. */
@@ -52,6 +54,19 @@ final class FleetSample {
     return committed.isEmpty()
         ? OptionalLong.empty()
         : OptionalLong.of(committed.stream().mapToLong(Long::longValue).sum());
+  }
+
+  /** Returns the last sequence that the source of a link has committed. */
+  long committed(int link) {
+    return committed.get(link);
+  }
+
+  void setMachineCpu(MachineCpu reading) {
+    machineCpu = reading;
+  }
+
+  MachineCpu machineCpu() {
+    return machineCpu;
   }
 
   /** When it was taken; processes answer within a moment of each other. */

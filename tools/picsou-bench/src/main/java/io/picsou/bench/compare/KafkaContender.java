@@ -71,7 +71,7 @@ record KafkaContender() implements Contender {
       return new Deployment(
           roles(options, existing, topics, rsms), new ExistingBrokers(existing, topics));
     }
-    LocalBrokers brokers = LocalBrokers.start(sites, directory);
+    LocalBrokers brokers = LocalBrokers.start(options.hosting(), sites, directory);
     return new Deployment(roles(options, brokers.bootstrap(), topics, rsms), brokers);
   }
 

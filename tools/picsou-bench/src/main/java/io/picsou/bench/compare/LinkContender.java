@@ -78,7 +78,14 @@ record LinkContender(Strategy strategy) implements Contender {
     String name = ClusterOptions.NAMES.get(cluster);
     return IntStream.range(0, ports.size())
         .mapToObj(
-            i -> i + "@" + sites.of(name, i).host() + ":" + ports.get(i) + "*" + clusters.stake(i))
+            i ->
+                i
+                    + "@"
+                    + sites.replica(name, i).address()
+                    + ":"
+                    + ports.get(i)
+                    + "*"
+                    + clusters.stake(i))
         .collect(Collectors.joining(","));
   }
 

@@ -3,10 +3,12 @@ package io.picsou.bench.compare;
 import io.picsou.baseline.kafka.local.LocalKafka;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions.Place;
+import io.picsou.bench.compare.CompareOptions.Hosting;
 import io.picsou.bench.replica.CompilerMeter;
 import io.picsou.bench.replica.ProcessMeter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -21,14 +23,28 @@ record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements 
    *
    * @param directory for their data
    */
-  static LocalBrokers start(Sites sites, Path directory) throws IOException, InterruptedException {
+  static LocalBrokers start(Hosting hosting, Sites sites, Path directory)
+      throws IOException, InterruptedException {
     List<Place> places =
         IntStream.range(0, COUNT)
             .mapToObj(sites::broker)
-            .map(site -> new Place(site.host(), site.command()))
+            .map(host -> new Place(host.address(), host.commandPrefix()))
             .toList();
+    LocalKafkaOptions options = LocalKafkaOptions.in(directory.resolve("kafka"));
+    List<String> jvm = new ArrayList<>(options.jvm());
+    if (hosting.limits().shaped() && hosting.java().contains(Hosting.C1_ONLY)) {
+      // The brokers use the same JIT compiler as the replicas that they are compared with.
+      jvm.add(Hosting.C1_ONLY);
+    }
     LocalKafka kafka =
-        LocalKafka.start(LocalKafkaOptions.in(directory.resolve("kafka")).at(places));
+        LocalKafka.start(
+            new LocalKafkaOptions(
+                options.libs(),
+                options.directory(),
+                places,
+                jvm,
+                options.broker(),
+                options.startTimeout()));
     return new LocalBrokers(kafka, kafka.pids().stream().map(CompilerMeter::new).toList());
   }
 

@@ -76,6 +76,48 @@ final class Measurement {
                     (last().committed().getAsLong() - first().committed().getAsLong()) / links));
   }
 
+  /**
+   * Returns the highest lag of any link during the measurement, or null unless the source is etcd.
+   * The lag is the age of the oldest committed entry that some correct receiver still lacks.
+   */
+  Double lagSeconds() {
+    if (last().committed().isEmpty()) {
+      return null;
+    }
+    double highest = 0;
+    for (FleetSample sample : samples.subList(begin, samples.size())) {
+      for (int link = 0; link < links; link++) {
+        long missing = sample.progress(link, promise) + 1;
+        if (missing <= sample.committed(link)) {
+          highest = Math.max(highest, (sample.nanos() - commitNanos(link, missing)) / 1e9);
+        }
+      }
+    }
+    return highest;
+  }
+
+  /** Estimates when an entry was committed, by interpolation between the samples around it. */
+  private long commitNanos(int link, long sequence) {
+    int next = 0;
+    while (samples.get(next).committed(link) < sequence) {
+      next++;
+    }
+    FleetSample after = samples.get(next);
+    if (next == 0) {
+      return after.nanos();
+    }
+    FleetSample before = samples.get(next - 1);
+    double share =
+        (double) (sequence - before.committed(link))
+            / (after.committed(link) - before.committed(link));
+    return before.nanos() + (long) (share * (after.nanos() - before.nanos()));
+  }
+
+  /** Returns the busy share of the machine's CPUs, or null if it is unknown. */
+  Double cpuUtilization() {
+    return last().machineCpu().utilizationSince(first().machineCpu());
+  }
+
   private interface Growth {
     long of(int link);
   }

@@ -3,6 +3,7 @@ package io.picsou.bench.compare;
 import io.picsou.bench.compare.CompareOptions.Hosting;
 import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.CompareOptions.Workload;
+import io.picsou.bench.net.Network;
 import io.picsou.cli.process.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,7 +131,7 @@ public final class QuickComparison {
   }
 
   private void kafka() throws IOException, InterruptedException {
-    try (LocalBrokers brokers = LocalBrokers.start(Sites.loopback(), directory)) {
+    try (LocalBrokers brokers = LocalBrokers.start(options.hosting(), Sites.LOOPBACK, directory)) {
       Hosting hosting =
           new Hosting(
               false, options.hosting().java(), options.hosting().limits(), brokers.bootstrap());
@@ -155,11 +156,19 @@ public final class QuickComparison {
     Contender system = Contenders.of(name);
     Path files = Files.createDirectory(directory.resolve(name + "-" + round));
     try (RsmPair rsms = LogPair.maker(how.workload(), files, 0).make(files);
-        Deployment deployment = system.deploy(how, Sites.loopback(), rsms, files);
+        Deployment deployment = system.deploy(how, Sites.LOOPBACK, rsms, files);
         Fleet fleet = Fleet.in(host, deployment.roles())) {
       Trial.Watch whileIt = time -> watch.running(number);
       RoundResult result =
-          new Trial(how, system.promise(), rsms, fleet, deployment.servers(), whileIt).run(round);
+          new Trial(
+                  how,
+                  system.promise(),
+                  rsms,
+                  fleet,
+                  deployment.servers(),
+                  Network.LOOPBACK,
+                  whileIt)
+              .run(round);
       compileNanos = fleet.sample().compileNanos();
       return result;
     } finally {

@@ -32,7 +32,7 @@ record RawContender() implements Contender {
   @Override
   public Deployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory) {
     String receiver = ClusterOptions.NAMES.get(1);
-    String address = sites.of(receiver, 0).host() + ":" + LocalPorts.next();
+    String address = sites.replica(receiver, 0).address() + ":" + LocalPorts.next();
     int entryBytes = EntryCodec.OVERHEAD_BYTES + options.workload().bytes();
     Map<String, String> settings =
         Map.of(RawStream.ADDRESS, address, RawStream.ENTRY_BYTES, String.valueOf(entryBytes));

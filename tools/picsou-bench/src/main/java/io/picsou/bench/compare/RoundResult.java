@@ -32,8 +32,10 @@ public record RoundResult(
     List<Double> perLink,
     List<Double> curve,
     Double committedPerSecond,
+    Double lagSeconds,
     Wire wire,
     Map<String, Double> cpuSeconds,
+    Double cpuUtilization,
     Map<String, Double> peakMegabytes,
     Latency latency,
     Verdict verdict) {

@@ -1,39 +1,49 @@
 package io.picsou.bench.compare;
 
+import io.picsou.bench.net.Host;
+import io.picsou.bench.net.Network;
+import io.picsou.bench.net.NetworkShape;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Where replicas and brokers run. */
-interface Sites {
+/**
+ * Assigns replicas and brokers to the hosts of a network. Each has its own host, and an etcd member
+ * shares the host of its replica. Cluster A is one region. Cluster B and the brokers are the other.
+ */
+record Sites(Network network) {
+  static final Sites LOOPBACK = new Sites(Network.LOOPBACK);
+
+  private static final String BROKER = "kafka";
+
   /**
-   * Where one of them runs.
+   * Returns the shaped network that a comparison needs.
    *
-   * @param host that it listens on
-   * @param command that its process is started by, such as one that enters a network namespace;
-   *     empty for none
+   * @throws IllegalArgumentException if a limit is out of range
    */
-  record Site(String host, List<String> command) {
-    static final Site LOOPBACK = new Site("127.0.0.1", List.of());
+  static NetworkShape shape(CompareOptions options) {
+    ClusterOptions clusters = options.clusters();
+    CompareOptions.Limits limits = options.hosting().limits();
+    int brokers = options.systems().contains(KafkaContender.NAME) ? LocalBrokers.COUNT : 0;
+    List<String> regionA = names(ClusterOptions.NAMES.get(0), clusters.senders()).toList();
+    List<String> regionB =
+        Stream.concat(
+                names(ClusterOptions.NAMES.get(1), clusters.receivers()), names(BROKER, brokers))
+            .toList();
+    return new NetworkShape(
+        List.of(regionA, regionB), limits.nicMbit(), limits.pairMbit(), limits.rttMillis());
   }
 
-  Site of(String cluster, int replica);
+  private static Stream<String> names(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> prefix + i);
+  }
 
-  /**
-   * @param number of a Kafka broker, counted from 0
-   */
-  Site broker(int number);
+  Host replica(String cluster, int id) {
+    return network.host(cluster + id);
+  }
 
-  /** All on the loopback interface. */
-  static Sites loopback() {
-    return new Sites() {
-      @Override
-      public Site of(String cluster, int replica) {
-        return Site.LOOPBACK;
-      }
-
-      @Override
-      public Site broker(int number) {
-        return Site.LOOPBACK;
-      }
-    };
+  /** Returns the host of a Kafka broker. Brokers are numbered from 0. */
+  Host broker(int number) {
+    return network.host(BROKER + number);
   }
 }

@@ -14,7 +14,7 @@ public record Spread(double median, double min, double max) {
   /**
    * @throws IllegalArgumentException if there are no values
    */
-  static Spread of(Stream<Double> values) {
+  public static Spread of(Stream<Double> values) {
     List<Double> sorted = values.sorted().toList();
     if (sorted.isEmpty()) {
       throw new IllegalArgumentException("no values");

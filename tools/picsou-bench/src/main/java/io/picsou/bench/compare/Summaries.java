@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /** Turns rounds into medians and ratios of medians. */
@@ -39,12 +40,14 @@ final class Summaries {
         rate,
         Spread.of(measured.stream().map(RoundResult::megabytesPerSecond)),
         median(measured, RoundResult::quacksPerSecond),
-        committed(measured),
+        medianOrNull(measured, RoundResult::committedPerSecond),
+        spreadOrNull(measured, RoundResult::lagSeconds),
         ratio(rate.median(), ATA),
         ratio(rate.median(), KafkaContender.NAME),
         ofCeiling(system, rate.median()),
         wire(measured),
         median(measured, RoundResult::totalCpuSeconds),
+        medianOrNull(measured, RoundResult::cpuUtilization),
         median(measured, RoundResult::totalPeakMegabytes),
         latency(measured));
   }
@@ -53,10 +56,16 @@ final class Summaries {
     return Spread.median(measured.stream().map(figure::applyAsDouble).toList());
   }
 
-  private static Double committed(List<RoundResult> measured) {
-    List<Double> rates =
-        measured.stream().map(RoundResult::committedPerSecond).filter(Objects::nonNull).toList();
-    return rates.isEmpty() ? null : Spread.median(rates);
+  private static Spread spreadOrNull(
+      List<RoundResult> measured, Function<RoundResult, Double> metric) {
+    List<Double> values = measured.stream().map(metric).filter(Objects::nonNull).toList();
+    return values.isEmpty() ? null : Spread.of(values.stream());
+  }
+
+  private static Double medianOrNull(
+      List<RoundResult> measured, Function<RoundResult, Double> metric) {
+    Spread spread = spreadOrNull(measured, metric);
+    return spread == null ? null : spread.median();
   }
 
   private Double rate(String name) {
@@ -93,14 +102,13 @@ final class Summaries {
   }
 
   private static List<Double> latency(List<RoundResult> measured) {
-    List<RoundResult> timed =
-        measured.stream().filter(round -> Objects.nonNull(round.latency())).toList();
-    if (timed.isEmpty()) {
+    // Leaving out only the rounds without a latency would leave out the slowest ones.
+    if (measured.stream().anyMatch(round -> round.latency() == null)) {
       return List.of();
     }
     return List.of(
-        median(timed, round -> round.latency().p50()),
-        median(timed, round -> round.latency().p99()),
-        median(timed, round -> round.latency().p999()));
+        median(measured, round -> round.latency().p50()),
+        median(measured, round -> round.latency().p99()),
+        median(measured, round -> round.latency().p999()));
   }
 }

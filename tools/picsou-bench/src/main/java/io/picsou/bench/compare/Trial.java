@@ -3,6 +3,8 @@ package io.picsou.bench.compare;
 import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.RoundResult.Latency;
 import io.picsou.bench.compare.RoundResult.Verdict;
+import io.picsou.bench.net.Network;
+import io.picsou.bench.replica.MachineCpu;
 import io.picsou.bench.replica.ReplicaReport;
 import io.picsou.bench.replica.RolePlan;
 import io.picsou.bench.replica.SourcePlan;
@@ -32,11 +34,18 @@ final class Trial {
   /** The same where entries may get lost. */
   private static final long LOSS_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /**
+   * A system that lags by more than this cannot keep up with its source. It would take many times
+   * as long as the measurement to deliver its backlog, so the links' limits are lifted for that.
+   */
+  private static final double OVERLOAD_LAG_SECONDS = 5;
+
   private final CompareOptions options;
   private final Guarantee promise;
   private final RsmPair rsms;
   private final Fleet fleet;
   private final Deployment.Servers servers;
+  private final Network network;
   private final Watch watch;
 
   Trial(
@@ -45,12 +54,14 @@ final class Trial {
       RsmPair rsms,
       Fleet fleet,
       Deployment.Servers servers,
+      Network network,
       Watch watch) {
     this.options = options;
     this.promise = promise;
     this.rsms = rsms;
     this.fleet = fleet;
     this.servers = servers;
+    this.network = network;
     this.watch = watch;
   }
 
@@ -59,10 +70,16 @@ final class Trial {
     fleet.start(origin);
     rsms.start(origin);
     Measurement measured = measure(origin);
+    Double lag = measured.lagSeconds();
+    boolean liftLimits =
+        options.hosting().limits().pairMbit() > 0 && lag != null && lag > OVERLOAD_LAG_SECONDS;
+    network.limitPairs(!liftLimits);
     long[] last = drain();
+    network.limitPairs(true);
     List<ReplicaReport> reports = fleet.report();
     Latency latency = null;
-    if (options.workload().openLoop() && promise != Guarantee.NOTHING) {
+    // Entries that arrive without the limits would make the latency look better than it is.
+    if (options.workload().openLoop() && promise != Guarantee.NOTHING && !liftLimits) {
       latency =
           new Latencies(options.workload().entriesPerSecond(), origin)
               .between(receivers(reports, 0), measured.beginNanos(), measured.endNanos());
@@ -86,8 +103,10 @@ final class Trial {
         measured.perLink(),
         measured.curve(),
         measured.committed(),
+        measured.lagSeconds(),
         measured.wire(),
         measured.cpuSeconds(),
+        measured.cpuUtilization(),
         measured.peakMegabytes(),
         latency,
         verdict);
@@ -138,6 +157,7 @@ final class Trial {
   private FleetSample sample() throws IOException, InterruptedException {
     FleetSample sample = fleet.sample();
     sample.addCommitted(rsms.committed());
+    sample.setMachineCpu(MachineCpu.now());
     servers.cost().ifPresent(cost -> sample.add("servers", cost));
     rsms.cost().ifPresent(cost -> sample.add("etcd", cost));
     return sample;

@@ -22,7 +22,7 @@ public final class EtcdLoad implements AutoCloseable {
   private final UpdateGenerator updates;
   private final double perSecond;
   private final Semaphore room;
-  private final AtomicLongArray committed;
+  private final AtomicLongArray revisions;
   private final Thread thread = new Thread(this::run, "etcd-load");
   private long originNanos;
   private volatile long stopNanos;
@@ -39,7 +39,7 @@ public final class EtcdLoad implements AutoCloseable {
     this.updates = updates;
     this.perSecond = perSecond;
     this.room = new Semaphore(OUTSTANDING * clusters.size());
-    this.committed = new AtomicLongArray(clusters.size());
+    this.revisions = new AtomicLongArray(clusters.size());
     thread.setDaemon(true);
   }
 
@@ -86,7 +86,7 @@ public final class EtcdLoad implements AutoCloseable {
     return perSecond > 0 && dueNanos(n) - stopNanos <= 0;
   }
 
-  /** Counts what was written: a transaction that had nothing to do answers without a put. */
+  /** Records the revision in the response to one update. */
   private final class Answer implements StreamObserver<TxnResponse> {
     private final int cluster;
 
@@ -96,9 +96,7 @@ public final class EtcdLoad implements AutoCloseable {
 
     @Override
     public void onNext(TxnResponse answer) {
-      if (answer.getResponsesCount() > 0) {
-        committed.incrementAndGet(cluster);
-      }
+      revisions.accumulateAndGet(cluster, answer.getHeader().getRevision(), Math::max);
     }
 
     @Override
@@ -114,15 +112,19 @@ public final class EtcdLoad implements AutoCloseable {
   }
 
   /**
-   * How many updates a cluster has committed.
+   * Returns the highest revision that a cluster has reported, or 0 before its first response.
    *
    * @throws IOException if one was refused or not answered
    */
-  public long committed(int cluster) throws IOException {
+  public long revision(int cluster) throws IOException {
+    checkFailure();
+    return revisions.get(cluster);
+  }
+
+  private void checkFailure() throws IOException {
     if (failure != null) {
       throw new IOException("an update of etcd failed: " + failure.getMessage(), failure);
     }
-    return committed.get(cluster);
   }
 
   /**
@@ -143,7 +145,7 @@ public final class EtcdLoad implements AutoCloseable {
       throw new IOException("etcd has not answered an update for %d s".formatted(STOP_SECONDS));
     }
     room.release(all);
-    committed(0);
+    checkFailure();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.picsou.bench.etcd;
 
+import io.picsou.bench.net.Host;
 import io.picsou.local.BoundProcess;
 import io.picsou.local.LocalPorts;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * A new etcd cluster on the loopback interface, each member a process of its own. They end when
@@ -36,37 +36,37 @@ public final class LocalEtcd implements AutoCloseable {
           "--logger", "zap",
           "--log-level", "error");
 
-  private record Member(String name, String clientUrl, String peerUrl) {}
+  private record Member(Host host, String clientUrl, String peerUrl) {
+    String name() {
+      return host.name();
+    }
+  }
 
   private final Path directory;
   private final List<Member> members;
   private final List<Process> processes = new ArrayList<>();
 
-  private LocalEtcd(String cluster, Path directory, int size) throws IOException {
+  private LocalEtcd(Path directory, List<Host> hosts) {
     this.directory = directory;
-    List<Integer> ports = LocalPorts.next(2 * size);
     this.members =
-        IntStream.range(0, size)
-            .mapToObj(
-                i -> new Member(cluster + i, url(ports.get(2 * i)), url(ports.get(2 * i + 1))))
-            .toList();
+        hosts.stream().map(host -> new Member(host, newUrl(host), newUrl(host))).toList();
   }
 
-  private static String url(int port) {
-    return "http://127.0.0.1:" + port;
+  private static String newUrl(Host host) {
+    return "http://" + host.address() + ":" + LocalPorts.next();
   }
 
   /**
    * Starts the processes; {@link #awaitReady} waits for them.
    *
-   * @param cluster its name
+   * @param hosts one for each member, which is named after it
    * @param directory for the members' data and output; made if it is not there
    * @throws IOException if there is no etcd on this machine; nothing is left running then
    */
-  public static LocalEtcd start(String cluster, Path directory, int size) throws IOException {
+  public static LocalEtcd start(Path directory, List<Host> hosts) throws IOException {
     Path program = EtcdBinary.find();
     Files.createDirectories(directory);
-    LocalEtcd etcd = new LocalEtcd(cluster, directory, size);
+    LocalEtcd etcd = new LocalEtcd(directory, hosts);
     try {
       String token = UUID.randomUUID().toString();
       for (Member member : etcd.members) {
@@ -94,7 +94,9 @@ public final class LocalEtcd implements AutoCloseable {
         members.stream()
             .map(each -> each.name() + "=" + each.peerUrl())
             .collect(Collectors.joining(",")));
-    List<String> command = new ArrayList<>(List.of(program.toString()));
+    List<String> command = new ArrayList<>(member.host().commandPrefix());
+    // etcd would send its Raft traffic to an HTTP proxy that the environment names.
+    command.addAll(List.of("env", "NO_PROXY=*", program.toString()));
     flags.forEach((flag, value) -> command.addAll(List.of(flag, value)));
     return command;
   }

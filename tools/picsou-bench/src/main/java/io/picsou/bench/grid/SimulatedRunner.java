@@ -153,8 +153,10 @@ public record SimulatedRunner(String version) implements PointRunner {
         List.of(rate),
         List.of(),
         null,
+        null,
         wire,
         Map.of(),
+        null,
         Map.of(),
         null,
         new RoundResult.Verdict(0, 0, List.of()));
@@ -175,8 +177,10 @@ public record SimulatedRunner(String version) implements PointRunner {
         null,
         null,
         null,
+        null,
         round.wire(),
         0,
+        null,
         0,
         List.of());
   }

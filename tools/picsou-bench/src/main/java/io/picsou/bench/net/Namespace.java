@@ -27,6 +27,10 @@ final class Namespace {
     return namespace;
   }
 
+  static Namespace existing(NetworkTools tools, String name) {
+    return new Namespace(tools, name);
+  }
+
   /** All namespaces that dead owners have left behind. */
   static List<Namespace> orphans(NetworkTools tools) throws IOException {
     List<Namespace> orphans = new ArrayList<>();

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Java virtual machine ends; and if that was killed, when the next network is built. Linux and root
  * only. Thread-safe.
  */
-public final class ShapedNetwork implements AutoCloseable {
+public final class ShapedNetwork implements Network, AutoCloseable {
   private static final AtomicInteger RUNS = new AtomicInteger();
   private static final String BRIDGES = "bridges";
 
@@ -27,8 +27,10 @@ public final class ShapedNetwork implements AutoCloseable {
   private final int run = RUNS.incrementAndGet();
   private final List<Namespace> namespaces = new ArrayList<>();
   private final List<Host> hosts = new ArrayList<>();
+  private final List<Namespace> hostNamespaces = new ArrayList<>();
   private final Thread hook = new Thread(this::closeAtExit, "shaped-network");
   private Delay delay = Delay.NONE;
+  private boolean pairsLimited = true;
   private boolean closed;
 
   private ShapedNetwork(NetworkShape shape, NetworkTools tools) {
@@ -74,6 +76,9 @@ public final class ShapedNetwork implements AutoCloseable {
       for (int i = 0; i < names.size(); i++) {
         addHost(names.get(i), region, ADDRESS.formatted(region, i + 1));
       }
+      if (ControlNamespace.isEntered()) {
+        ControlNamespace.connect(tools, bridges, region);
+      }
     }
   }
 
@@ -102,6 +107,24 @@ public final class ShapedNetwork implements AutoCloseable {
     host.tc(limits.sender("eth0", farAddresses(region)));
     bridges.tc(limits.nic(port));
     hosts.add(new Host(name, region, address, host.commandPrefix()));
+    hostNamespaces.add(host);
+  }
+
+  @Override
+  public synchronized void limitPairs(boolean limited) throws IOException {
+    if (shape.pairMbit() == 0 || limited == pairsLimited) {
+      return;
+    }
+    pairsLimited = limited;
+    TrafficLimits limits = new TrafficLimits(shape);
+    for (int i = 0; i < hosts.size(); i++) {
+      hostNamespaces
+          .get(i)
+          .tc(
+              limited
+                  ? limits.sender("eth0", farAddresses(hosts.get(i).region()))
+                  : List.of("qdisc del dev eth0 root"));
+    }
   }
 
   private List<String> farAddresses(int region) {
@@ -127,9 +150,7 @@ public final class ShapedNetwork implements AutoCloseable {
     return List.copyOf(hosts);
   }
 
-  /**
-   * @throws IllegalArgumentException if the shape does not name this host
-   */
+  @Override
   public Host host(String name) {
     return hosts().stream()
         .filter(host -> host.name().equals(name))

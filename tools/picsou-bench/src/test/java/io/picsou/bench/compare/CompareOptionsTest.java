@@ -113,6 +113,17 @@ class CompareOptionsTest {
     between(workload(Source.ETCD, true, Target.RECONCILE), true, Limits.NONE).check();
   }
 
+  @Test
+  void etcdOnAShapedNetworkNeedsAControlNamespace() {
+    Workload mirror = workload(Source.ETCD, true, Target.ETCD);
+    between(mirror, false, SLOW).check();
+    between(workload(Source.ETCD, true, Target.RECONCILE), true, SLOW).check();
+
+    assertThat(between(mirror, false, SLOW).needsControlNamespace()).isTrue();
+    assertThat(between(mirror, false, Limits.NONE).needsControlNamespace()).isFalse();
+    assertThat(of(hosting(true, SLOW, null)).needsControlNamespace()).isFalse();
+  }
+
   private static void assertRefused(CompareOptions options, String why) {
     assertThatThrownBy(options::check)
         .isInstanceOf(IllegalArgumentException.class)
@@ -128,14 +139,14 @@ class CompareOptionsTest {
     assertRefused(between(workload(Source.ETCD, false, Target.ETCD), false, none), "durable");
     assertRefused(between(mirror, true, none), "copies of each other");
     assertRefused(between(shared, false, none), "needs --duplex");
-    assertRefused(between(mirror, false, SLOW), "loopback");
+
     Workload tiny = new Workload(15, Source.ETCD, 0, true, Target.RECONCILE);
     assertRefused(between(tiny, true, none), "16 or more");
   }
 
   @Test
   void brokersStandBesideTheReceivers() {
-    assertThat(ShapedSites.shape(of(hosting(true, SLOW, null))).regions())
+    assertThat(Sites.shape(of(hosting(true, SLOW, null))).regions())
         .containsExactly(
             List.of("A0", "A1", "A2", "A3"),
             List.of("B0", "B1", "B2", "B3", "kafka0", "kafka1", "kafka2"));

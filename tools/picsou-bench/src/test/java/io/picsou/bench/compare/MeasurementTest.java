@@ -67,6 +67,37 @@ class MeasurementTest {
     assertThat(measured.curve()).containsExactly(50.0, 150.0);
   }
 
+  /** The source commits 100 entries per second. */
+  private static Measurement withSource(long... slowestReceiver) {
+    Measurement measurement = new Measurement(Guarantee.EVERYTHING, 1);
+    for (int second = 0; second < slowestReceiver.length; second++) {
+      FleetSample sample = sample(second, 0, 100L * second, slowestReceiver[second]);
+      sample.addCommitted(List.of(100L * second));
+      measurement.add(sample);
+      if (second == 3) {
+        measurement.begin();
+      }
+    }
+    return measurement;
+  }
+
+  @Test
+  void lagIsTheHighestAgeOfAnEntryThatACorrectReceiverLacks() {
+    assertThat(withSource(0, 0, 0, 249, 249, 449).lagSeconds())
+        .as("entry 250, committed after 2.5 s and missing after 4 s")
+        .isEqualTo(1.5);
+  }
+
+  @Test
+  void lagDuringTheWarmUpDoesNotCount() {
+    assertThat(withSource(0, 0, 0, 300, 400).lagSeconds()).isZero();
+  }
+
+  @Test
+  void aGeneratedLogHasNoLag() {
+    assertThat(measured(Guarantee.EVERYTHING).lagSeconds()).isNull();
+  }
+
   @Test
   void sharesAddUp() {
     assertThat(measured(Guarantee.SHARE).perLink()).containsExactly(350.0);

@@ -47,7 +47,19 @@ public final class SampleResults {
     Spread megabytes = new Spread(rate * megabyte, rate * 0.8 * megabyte, rate * 1.25 * megabyte);
     CompareResult.Summary summary =
         new CompareResult.Summary(
-            entries, megabytes, rate * 1.02, null, null, null, null, WIRE, 1, 1, List.of());
+            entries,
+            megabytes,
+            rate * 1.02,
+            null,
+            null,
+            null,
+            null,
+            null,
+            WIRE,
+            1,
+            null,
+            1,
+            List.of());
     boolean measured = kind == Kind.MEASURED;
     List<RoundResult> rounds =
         measured ? Collections.nCopies(TIMING.rounds(), round(rate, megabyte)) : List.of();
@@ -66,8 +78,10 @@ public final class SampleResults {
         List.of(rate),
         List.of(),
         null,
+        null,
         WIRE,
         Map.of("all", 1.0),
+        null,
         Map.of("all", 1.0),
         null,
         new RoundResult.Verdict(1, 0, List.of()));

@@ -11,6 +11,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.bench.etcd.EtcdClient;
 import io.picsou.bench.etcd.KeyScanner;
 import io.picsou.bench.etcd.LocalEtcd;
+import io.picsou.bench.net.Network;
 import io.picsou.bench.replica.EtcdPlan.Duty;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
@@ -35,7 +36,7 @@ class EtcdSinkIT {
 
   @BeforeAll
   static void start() throws Exception {
-    etcd = LocalEtcd.start("B", directory, 1);
+    etcd = LocalEtcd.start(directory, List.of(Network.LOOPBACK.host("B0")));
     etcd.awaitReady();
     client = new EtcdClient(etcd.endpoints().get(0));
   }
