@@ -4,6 +4,10 @@ import io.picsou.bench.connect.ConnectBench;
 import io.picsou.bench.connect.ConnectRound;
 import io.picsou.bench.connect.Profiler;
 import io.picsou.bench.connect.Replicator;
+import io.picsou.bench.connect.Topology;
+import io.picsou.bench.net.ControlNamespace;
+import io.picsou.bench.net.Network;
+import io.picsou.bench.net.ShapedNetwork;
 import io.picsou.cli.Interruption;
 import io.picsou.cli.process.TemporaryFiles;
 import io.picsou.core.entry.EntryCodec;
@@ -24,27 +28,29 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code picsou bench connect}: what Connect workers carry from topic to topic. */
+/** {@code picsou bench connect}: compares Picsou with MirrorMaker 2 on Connect workers. */
 @Command(
     name = "connect",
     sortOptions = false,
     description = {
-      "Benchmarks topic replication through real Connect workers: over a link with one"
-          + " replica per side, with packed and with single records, and with MirrorMaker 2.",
+      "Benchmarks topic replication through real Connect workers: one ordered log over a"
+          + " link, with packed and with single records, and with MirrorMaker 2.",
       "All use the same producer and consumer settings. Uncounted rounds warm up the JIT"
           + " compiler first, which takes a few minutes. Each round is reported on standard"
           + " error."
     })
 final class ConnectCommand implements Callable<Integer> {
-  private static final long MOST_RECORDS = 2_000_000;
-  private static final long MOST_BYTES = 1_000_000_000;
-  private static final int LATENCY_SECONDS = 20;
-  private static final int MOST_ENTRY_BYTES = 15_000_000;
-  private static final int LEAST_ENTRIES = 10;
-  private static final int MOST_WARM_UP = 10;
+  private static final long MAX_RECORDS = 2_000_000;
+  private static final long MAX_ROUND_BYTES = 1_000_000_000;
+  private static final int ROUND_SECONDS = 20;
+  private static final int MAX_ENTRY_BYTES = 15_000_000;
+  private static final int MIN_ENTRIES = 10;
+  private static final int MAX_WARM_UP_ROUNDS = 10;
 
-  /** Workers that get less than so much faster are warm. */
-  private static final double FASTER = 1.1;
+  private static final int SHAPED_WORKERS = 3;
+
+  /** The warm-up continues while a round is this many times as fast as the best before it. */
+  private static final double SPEED_UP = 1.1;
 
   @Option(
       names = "--systems",
@@ -64,15 +70,37 @@ final class ConnectCommand implements Callable<Integer> {
       names = "--entries",
       paramLabel = "N",
       description =
-          "Number of entries. Default: 1 GB, in at most 2,000,000 records; with --load, 20"
-              + " seconds' worth")
+          "Number of entries. Default: 1 GB, in at most 2,000,000 records; with --load or"
+              + " --pair-mbit, 20 seconds' worth")
   private Long entries;
 
   @Option(
       names = "--load",
       paramLabel = "N",
-      description = "Entries per second, to measure latency. Default: as many as possible")
+      description = "Entries per second, to measure lag and latency. Default: as many as possible")
   private int load;
+
+  @Option(
+      names = "--workers",
+      paramLabel = "N",
+      description =
+          "Number of workers, and of Picsou replicas, on each side. With more than one, each"
+              + " side has its own Kafka cluster. Default: 1, on a shaped network 3")
+  private Integer workers;
+
+  @Option(
+      names = "--pair-mbit",
+      paramLabel = "N",
+      description =
+          "Bandwidth from one worker or broker to one of the other side, in Mbit/s. Each side"
+              + " has its own Kafka cluster (Linux, as root). Default: no limit")
+  private int pairMbit;
+
+  @Option(
+      names = "--rtt-ms",
+      paramLabel = "N",
+      description = "Round-trip time between the sides, in ms (Linux, as root). Default: no delay")
+  private int rttMillis;
 
   @Option(
       names = "--rounds",
@@ -86,115 +114,160 @@ final class ConnectCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Number of warm-up rounds. Default: until no system gets a tenth faster, at most"
-              + " 10; with --load, 1")
+              + " 10; with --load or --pair-mbit, 1")
   private Integer warmUp;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Directory for the broker's data. Default: the system's temporary directory")
+      description = "Directory for the brokers' data. Default: the system's temporary directory")
   private Path data;
 
   @Option(
       names = "--profile",
       paramLabel = "DIR",
       description =
-          "Add an uncounted round, and write Java Flight Recorder profiles of both workers to"
-              + " this directory.")
+          "Add an uncounted round, and write Java Flight Recorder profiles of one worker of"
+              + " each side to this directory.")
   private Path profile;
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws Exception {
-    if (bytes < 1
-        || bytes > MOST_ENTRY_BYTES
-        || load < 0
-        || rounds < 1
-        || (warmUp != null && warmUp < 0)
-        || count(Replicator.PICSOU) < LEAST_ENTRIES) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--bytes must be 1 to %d, --entries at least %d, --load and --warm-up at least 0, and --rounds at least 1"
-              .formatted(MOST_ENTRY_BYTES, LEAST_ENTRIES));
+    try {
+      checkArguments();
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+    if (topology().isShaped() && !ControlNamespace.isEntered()) {
+      return BenchCommand.runInControlNamespace(spec);
     }
     return Interruption.guard(this::run);
   }
 
-  /** Two million small entries are so few packed records that a round would end as it begins. */
-  private long count(Replicator contestant) {
+  private void checkArguments() {
+    require(
+        workers == null || (workers >= 1 && workers <= Topology.MAX_WORKERS),
+        "--workers must be 1 to " + Topology.MAX_WORKERS);
+    topology().shape(); // Checks the ranges of --pair-mbit and --rtt-ms.
+    require(bytes >= 1 && bytes <= MAX_ENTRY_BYTES, "--bytes must be 1 to " + MAX_ENTRY_BYTES);
+    require(load >= 0, "--load must not be negative");
+    require(rounds >= 1, "--rounds must be at least 1");
+    require(warmUp == null || warmUp >= 0, "--warm-up must not be negative");
+    require(
+        entryCount(Replicator.PICSOU) >= MIN_ENTRIES, "--entries must be at least " + MIN_ENTRIES);
+    require(
+        profile == null || !topology().isShaped(),
+        "--profile cannot reach workers on a shaped network");
+  }
+
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
+    }
+  }
+
+  private Topology topology() {
+    int defaultWorkers = pairMbit > 0 || rttMillis > 0 ? SHAPED_WORKERS : 1;
+    return new Topology(workers == null ? defaultWorkers : workers, pairMbit, rttMillis);
+  }
+
+  /** Returns the number of entries in one round of a system. */
+  private long entryCount(Replicator system) {
     if (entries != null) {
       return entries;
     }
     if (load > 0) {
-      return (long) load * LATENCY_SECONDS;
+      return (long) load * ROUND_SECONDS;
     }
-    long single = Math.min(MOST_RECORDS, MOST_BYTES / bytes);
-    long packed = MOST_BYTES / (EntryCodec.OVERHEAD_BYTES + bytes);
-    return contestant == Replicator.PACKED ? Math.max(single, packed) : single;
+    long roundBytes = MAX_ROUND_BYTES;
+    if (pairMbit > 0) {
+      long bytesPerSecond = topology().pairBytesPerSecond() * system.links(topology());
+      roundBytes = Math.min(roundBytes, bytesPerSecond * ROUND_SECONDS);
+    }
+    long single = Math.max(MIN_ENTRIES, Math.min(MAX_RECORDS, roundBytes / bytes));
+    // Two million small entries fit into so few packed records that a round would end at once.
+    long packed = roundBytes / (EntryCodec.OVERHEAD_BYTES + bytes);
+    return system == Replicator.PACKED ? Math.max(single, packed) : single;
   }
 
   private int run(Interruption interruption) throws IOException, InterruptedException {
+    if (!topology().isShaped()) {
+      return run(Network.LOOPBACK, interruption);
+    }
+    try (ShapedNetwork network = ShapedNetwork.build(topology().shape())) {
+      return run(network, interruption);
+    }
+  }
+
+  private int run(Network network, Interruption interruption)
+      throws IOException, InterruptedException {
     Path directory = TemporaryFiles.create(data, "picsou-connect");
-    Map<Replicator, List<ConnectRound>> all = new EnumMap<>(Replicator.class);
-    try (ConnectBench bench = ConnectBench.start(directory);
+    Map<Replicator, List<ConnectRound>> results = new EnumMap<>(Replicator.class);
+    try (ConnectBench bench = ConnectBench.start(topology(), network, directory);
         Profiler profiler = profile == null ? null : bench.profiler(profile)) {
-      int warmed = 0;
-      while (!isWarm(warmed, all)
-          && measure("warm-up " + (warmed + 1), bench, null, all, interruption)) {
-        warmed++;
+      for (int done = 0; !isWarm(done, results) && !interruption.requested(); done++) {
+        runRound("warm-up " + (done + 1), bench, null, results, interruption);
       }
-      all.clear();
+      results.clear();
       for (int round = 1; round <= rounds; round++) {
-        if (!measure("round " + round + " of " + rounds, bench, null, all, interruption)) {
+        if (!runRound("round " + round + " of " + rounds, bench, null, results, interruption)) {
           spec.commandLine().getErr().println("interrupted; nothing was reported");
           return ExitCode.SOFTWARE;
         }
       }
       if (profiler != null) {
-        measure("profile", bench, profiler, new EnumMap<>(Replicator.class), interruption);
+        runRound("profile", bench, profiler, new EnumMap<>(Replicator.class), interruption);
       }
     } finally {
       TemporaryFiles.delete(directory);
     }
     PrintWriter out = spec.commandLine().getOut();
-    out.print(load > 0 ? ConnectText.latencies(all) : ConnectText.rates(all));
+    out.print(ConnectText.rates(results));
+    if (load > 0) {
+      out.println();
+      out.print(ConnectText.lags(results));
+    }
     out.flush();
     return ExitCode.OK;
   }
 
-  /** Whether enough rounds were run, by what they came to. */
-  private boolean isWarm(int rounds, Map<Replicator, List<ConnectRound>> all) {
-    if (warmUp != null || load > 0) {
-      return rounds >= (warmUp == null ? 1 : warmUp);
+  /** Returns true if the warm-up rounds that are done, with these results, are enough. */
+  private boolean isWarm(int done, Map<Replicator, List<ConnectRound>> results) {
+    if (warmUp != null) {
+      return done >= warmUp;
     }
-    return rounds == MOST_WARM_UP
-        || (rounds > 1 && all.values().stream().noneMatch(ConnectCommand::getsFaster));
+    if (load > 0 || pairMbit > 0) {
+      return done >= 1;
+    }
+    return done == MAX_WARM_UP_ROUNDS
+        || (done > 1 && results.values().stream().noneMatch(ConnectCommand::isSpeedingUp));
   }
 
-  private static boolean getsFaster(List<ConnectRound> rounds) {
+  private static boolean isSpeedingUp(List<ConnectRound> rounds) {
     int last = rounds.size() - 1;
     double best =
         rounds.subList(0, last).stream().mapToDouble(ConnectRound::perSecond).max().orElse(0);
-    return rounds.get(last).perSecond() > FASTER * best;
+    return rounds.get(last).perSecond() > SPEED_UP * best;
   }
 
-  /** Adds a round of each system; false if the user has interrupted it. */
-  private boolean measure(
-      String round,
+  /** Runs each system once and adds its result. Returns false if the user has interrupted it. */
+  private boolean runRound(
+      String name,
       ConnectBench bench,
       Profiler profiler,
-      Map<Replicator, List<ConnectRound>> all,
+      Map<Replicator, List<ConnectRound>> results,
       Interruption interruption)
       throws IOException, InterruptedException {
-    for (Replicator contestant : systems) {
+    for (Replicator system : systems) {
       if (interruption.requested()) {
         return false;
       }
-      ConnectBench.Load each = new ConnectBench.Load(bytes, count(contestant), load);
-      ConnectRound results = bench.run(contestant, each, profiler);
-      all.computeIfAbsent(contestant, key -> new ArrayList<>()).add(results);
-      spec.commandLine().getErr().println(ConnectText.round(round, contestant, results));
+      ConnectRound round =
+          bench.run(system, new ConnectBench.Load(bytes, entryCount(system), load), profiler);
+      results.computeIfAbsent(system, key -> new ArrayList<>()).add(round);
+      spec.commandLine().getErr().println(ConnectText.round(name, system, round));
     }
     return true;
   }

@@ -1,75 +1,93 @@
 package io.picsou.bench;
 
+import io.picsou.bench.compare.Spread;
 import io.picsou.bench.connect.ConnectRound;
 import io.picsou.bench.connect.Replicator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 
-/** What {@code picsou bench connect} measured, as tables with a line for each system. */
+/** Formats the results of {@code picsou bench connect} as tables with one row for each system. */
 final class ConnectText {
-  private static final String NO_RATE = "-";
+  private static final String NONE = "-";
+  private static final String ROW = "%-12s %12s %12s %12s %14s %12s%n";
 
   private ConnectText() {}
 
-  /** The rates, and how they compare with MirrorMaker's if it took part. */
-  static String rates(Map<Replicator, List<ConnectRound>> all) {
-    StringBuilder text =
-        new StringBuilder(line("%-12s %12s %14s", "system", "entries/s", "x MIRRORMAKER"));
-    double base = rate(all.getOrDefault(Replicator.MIRRORMAKER, List.of()));
-    boolean unknown = false;
-    for (Map.Entry<Replicator, List<ConnectRound>> each : all.entrySet()) {
-      double rate = rate(each.getValue());
-      unknown |= rate == 0;
-      text.append(
-          line(
-              "%-12s %12s %14s",
-              each.getKey(),
-              perSecond(rate),
-              rate == 0 || base == 0 ? NO_RATE : String.format(Locale.ROOT, "%.2f", rate / base)));
+  /** Returns the median throughput with its range, and its ratio to MirrorMaker 2's. */
+  static String rates(Map<Replicator, List<ConnectRound>> results) {
+    StringBuilder table =
+        new StringBuilder(
+            ROW.formatted("system", "entries/s", "min", "max", "x MIRRORMAKER", "machine CPU"));
+    Spread base =
+        spread(results.getOrDefault(Replicator.MIRRORMAKER, List.of()), ConnectRound::perSecond);
+    boolean rateMissing = false;
+    for (Map.Entry<Replicator, List<ConnectRound>> system : results.entrySet()) {
+      Spread rate = spread(system.getValue(), ConnectRound::perSecond);
+      Spread cpu = spread(system.getValue(), ConnectRound::cpuUtilization);
+      boolean comparable = rate.median() > 0 && base != null && base.median() > 0;
+      rateMissing |= rate.median() == 0;
+      table.append(
+          ROW.formatted(
+              system.getKey(),
+              perSecond(rate.median()),
+              perSecond(rate.min()),
+              perSecond(rate.max()),
+              comparable ? format("%.2f", rate.median() / base.median()) : NONE,
+              cpu == null ? NONE : format("%.0f%%", 100 * cpu.median())));
     }
-    if (unknown) {
-      text.append(line("%s: all entries came in one record. Set more --entries.", NO_RATE));
+    if (rateMissing) {
+      table.append(format("%s: too few records arrived for a rate. Set more --entries.%n", NONE));
     }
-    return text.toString();
+    return table.toString();
   }
 
-  /** How long entries took. */
-  static String latencies(Map<Replicator, List<ConnectRound>> all) {
-    StringBuilder text =
-        new StringBuilder(line("%-12s %12s %12s", "system", "median ms", "99 % ms"));
-    all.forEach(
-        (contestant, results) ->
-            text.append(
-                line("%-12s %,12d %,12d", contestant, millis(results, 50), millis(results, 99))));
-    return text.toString();
+  /** Returns the median lag with its range, and the latency of the systems that kept up. */
+  static String lags(Map<Replicator, List<ConnectRound>> results) {
+    StringBuilder table =
+        new StringBuilder(ROW.formatted("system", "lag ms", "min", "max", "median ms", "99 % ms"));
+    results.forEach(
+        (system, rounds) -> {
+          Spread lag = spread(rounds, ConnectRound::lagMillis);
+          table.append(
+              ROW.formatted(
+                  system,
+                  format("%,.0f", lag.median()),
+                  format("%,.0f", lag.min()),
+                  format("%,.0f", lag.max()),
+                  latency(rounds, 50),
+                  latency(rounds, 99)));
+        });
+    return table.toString();
   }
 
-  /** One system's result of a round, for somebody who waits for the tables. */
-  static String round(String round, Replicator contestant, ConnectRound results) {
-    String figure =
-        results.millis().isEmpty()
-            ? perSecond(results.perSecond()) + " entries/s"
-            : "median " + results.percentile(50) + " ms";
-    return round + ": " + contestant + " " + figure;
+  /** Returns one line of progress, with the result of one round. */
+  static String round(String name, Replicator system, ConnectRound round) {
+    String line = name + ": " + system + " " + perSecond(round.perSecond()) + " entries/s";
+    return round.lagMillis() == null ? line : line + format(", lag %,d ms", round.lagMillis());
+  }
+
+  private static String latency(List<ConnectRound> rounds, int percent) {
+    if (rounds.stream().anyMatch(round -> round.millis().isEmpty())) {
+      return NONE;
+    }
+    return format("%,.0f", spread(rounds, round -> round.percentile(percent)).median());
+  }
+
+  /** Returns null if no round has the metric. */
+  private static Spread spread(List<ConnectRound> rounds, Function<ConnectRound, Number> metric) {
+    List<Double> values =
+        rounds.stream().map(metric).filter(Objects::nonNull).map(Number::doubleValue).toList();
+    return values.isEmpty() ? null : Spread.of(values.stream());
   }
 
   private static String perSecond(double rate) {
-    return rate == 0 ? NO_RATE : String.format(Locale.ROOT, "%,.0f", rate);
+    return rate == 0 ? NONE : format("%,.0f", rate);
   }
 
-  private static String line(String format, Object... values) {
-    return String.format(Locale.ROOT, format + "%n", values);
-  }
-
-  /** The median of all rounds; 0 if most had none. */
-  private static double rate(List<ConnectRound> rounds) {
-    double[] sorted = rounds.stream().mapToDouble(ConnectRound::perSecond).sorted().toArray();
-    return sorted.length == 0 ? 0 : sorted[sorted.length / 2];
-  }
-
-  private static long millis(List<ConnectRound> rounds, int percent) {
-    long[] sorted = rounds.stream().mapToLong(each -> each.percentile(percent)).sorted().toArray();
-    return sorted[sorted.length / 2];
+  private static String format(String format, Object... values) {
+    return String.format(Locale.ROOT, format, values);
   }
 }

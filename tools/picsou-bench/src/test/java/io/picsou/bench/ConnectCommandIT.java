@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A few entries through real Connect workers, by each system. */
+/** Each system replicates a few entries through real Connect workers. */
 @Tag("slow")
 @Timeout(300)
 class ConnectCommandIT {
@@ -41,8 +41,10 @@ class ConnectCommandIT {
     String entries = "--entries=20000";
     assertThat(run(entries, "--rounds=1", "--warm-up=0", "--profile=" + profile).lines())
         .hasSize(4)
-        .anySatisfy(line -> assertThat(line).matches("PACKED +[0-9,]+ +[0-9.]+"))
-        .anySatisfy(line -> assertThat(line).matches("MIRRORMAKER +[0-9,]+ +1.00"));
+        .anySatisfy(
+            line -> assertThat(line).matches("PACKED +[0-9,]+ +[0-9,]+ +[0-9,]+ +[0-9.]+ +\\S+"))
+        .anySatisfy(
+            line -> assertThat(line).matches("MIRRORMAKER +[0-9,]+ +[0-9,]+ +[0-9,]+ +1.00 +\\S+"));
     assertThat(RecordingFile.readAllEvents(profile.resolve("packed-sending.jfr"))).isNotEmpty();
     assertThat(profile.resolve("mirrormaker-receiving.jfr")).isNotEmptyFile();
   }

@@ -11,53 +11,64 @@ import org.junit.jupiter.api.Test;
 
 class ConnectTextTest {
   private static ConnectRound rate(double perSecond) {
-    return new ConnectRound(perSecond, List.of());
+    return new ConnectRound(perSecond, null, List.of(), 0.25);
+  }
+
+  private static ConnectRound lag(long millis, Long... latencies) {
+    return new ConnectRound(100, millis, List.of(latencies), null);
   }
 
   @Test
-  void theMedianRoundCounts() {
-    Map<Replicator, List<ConnectRound>> all =
+  void showsTheMedianRoundAndTheRange() {
+    Map<Replicator, List<ConnectRound>> results =
         new TreeMap<>(
             Map.of(
                 Replicator.PICSOU, List.of(rate(0), rate(9_000), rate(3_000)),
                 Replicator.MIRRORMAKER, List.of(rate(2_000))));
-    assertThat(ConnectText.rates(all).lines())
+
+    assertThat(ConnectText.rates(results).lines())
         .containsExactly(
-            "system          entries/s  x MIRRORMAKER",
-            "PICSOU              3,000           1.50",
-            "MIRRORMAKER         2,000           1.00");
+            "system          entries/s          min          max  x MIRRORMAKER  machine CPU",
+            "PICSOU              3,000            -        9,000           1.50          25%",
+            "MIRRORMAKER         2,000        2,000        2,000           1.00          25%");
   }
 
   @Test
-  void oneRecordHasNoRate() {
-    Map<Replicator, List<ConnectRound>> all =
+  void explainsAMissingRate() {
+    Map<Replicator, List<ConnectRound>> results =
         new TreeMap<>(
             Map.of(
                 Replicator.PACKED, List.of(rate(0)),
                 Replicator.MIRRORMAKER, List.of(rate(2_000))));
-    assertThat(ConnectText.rates(all).lines())
+
+    assertThat(ConnectText.rates(results).lines())
         .hasSize(4)
-        .contains("PACKED                  -              -")
+        .contains("PACKED                  -            -            -              -          25%")
         .last()
         .asString()
         .contains("--entries");
   }
 
   @Test
-  void aRoundShowsItsRateOrItsLatency() {
+  void aRoundShowsItsRateAndAnyLag() {
     assertThat(ConnectText.round("warm-up 2", Replicator.PACKED, rate(12_345)))
         .isEqualTo("warm-up 2: PACKED 12,345 entries/s");
-    assertThat(
-            ConnectText.round(
-                "profile", Replicator.PICSOU, new ConnectRound(0, List.of(1L, 7L, 9L))))
-        .isEqualTo("profile: PICSOU median 7 ms");
+    assertThat(ConnectText.round("profile", Replicator.PICSOU, lag(1_200)))
+        .isEqualTo("profile: PICSOU 100 entries/s, lag 1,200 ms");
   }
 
   @Test
-  void latenciesAreShownWhereEntriesCameInSteps() {
-    ConnectRound steps = new ConnectRound(0, List.of(1L, 2L, 3L, 1_000L));
-    assertThat(ConnectText.latencies(Map.of(Replicator.PICSOU, List.of(steps))).lines())
+  void showsLatenciesOnlyForASystemThatKeptUpInEveryRound() {
+    Map<Replicator, List<ConnectRound>> results =
+        new TreeMap<>(
+            Map.of(
+                Replicator.PICSOU, List.of(lag(1_000, 1L, 2L, 3L, 1_000L)),
+                Replicator.MIRRORMAKER, List.of(lag(4_000, 4_000L), lag(7_000), lag(6_000))));
+
+    assertThat(ConnectText.lags(results).lines())
         .containsExactly(
-            "system          median ms      99 % ms", "PICSOU                  3        1,000");
+            "system             lag ms          min          max      median ms      99 % ms",
+            "PICSOU              1,000        1,000        1,000              3        1,000",
+            "MIRRORMAKER         6,000        4,000        7,000              -            -");
   }
 }

@@ -2,197 +2,329 @@ package io.picsou.bench.connect;
 
 import io.picsou.baseline.kafka.local.LocalKafka;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions;
+import io.picsou.baseline.kafka.local.LocalKafkaOptions.Place;
+import io.picsou.bench.connect.Replicator.Connector;
+import io.picsou.bench.net.Host;
+import io.picsou.bench.net.Network;
+import io.picsou.bench.replica.MachineCpu;
 import io.picsou.local.LocalPorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /**
- * One broker, a sending and a receiving Connect worker, and one contestant after the other between
- * them. Not thread-safe.
+ * The brokers and Connect workers of both sides, on which the systems run one round after another.
+ * Not thread-safe.
  */
 public final class ConnectBench implements AutoCloseable {
-  private static final Duration STALLED = Duration.ofMinutes(2);
-  private static final long PAUSE_MILLIS = 500;
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
+  private static final long POLL_MILLIS = 500;
 
-  /** A recording begins and ends this much late, and a round may take only a second. */
-  private static final long PROFILED_PAUSE_MILLIS = 40;
-
-  private final LocalKafka kafka;
-  private final Admin admin;
-  private final ConnectWorker sending;
-  private final ConnectWorker receiving;
-  private int rounds;
+  /** A recording starts and stops up to this much late, and a round may take only a second. */
+  private static final long PROFILED_POLL_MILLIS = 40;
 
   /**
-   * How entries come.
+   * A system that is more than this many seconds of load behind cannot keep up. It would take many
+   * times as long as the round to deliver its backlog, so the links' limits are lifted for that.
+   */
+  private static final int OVERLOAD_SECONDS = 5;
+
+  /**
+   * With many JVMs on one machine, their optimizing compilers would keep the CPUs busy for minutes,
+   * although the links are meant to be the bottleneck.
+   */
+  private static final List<String> SHAPED_JVM =
+      List.of("-Xmx1g", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1");
+
+  /**
+   * The entries of one round.
    *
-   * @param bytes of each entry's payload
-   * @param perSecond in steady steps; 0: all are there before the connectors start
+   * @param bytes the size of each payload
+   * @param perSecond the steady rate at which they are written, or 0 to write all of them before
+   *     the connectors start
    */
   public record Load(int bytes, long entries, int perSecond) {}
 
-  private ConnectBench(
-      LocalKafka kafka, Admin admin, ConnectWorker sending, ConnectWorker receiving) {
-    this.kafka = kafka;
-    this.admin = admin;
-    this.sending = sending;
-    this.receiving = receiving;
+  /** One side's Kafka cluster and workers. */
+  private record Side(String bootstrap, Admin admin, ConnectCluster connect) {}
+
+  private final Topology topology;
+  private final Network network;
+  private final Path directory;
+
+  /** What {@link #close} must do, last started first. */
+  private final Deque<Runnable> cleanups = new ArrayDeque<>();
+
+  private Side sending;
+  private Side receiving;
+  private int rounds;
+
+  private ConnectBench(Topology topology, Network network, Path directory) {
+    this.topology = topology;
+    this.network = network;
+    this.directory = directory;
   }
 
   /**
-   * Starts the broker and both workers.
+   * Starts the brokers and workers, and waits until they are ready.
    *
-   * @param directory for their data
+   * @param network must have the hosts of the topology, and be reachable from this process
+   * @param directory for their data and logs
    */
-  public static ConnectBench start(Path directory) throws IOException, InterruptedException {
-    LocalKafkaOptions options =
-        LocalKafkaOptions.in(directory).at(List.of(LocalKafkaOptions.Place.loopback()));
-    Path plugins = plugins(directory);
-    LocalKafka kafka = LocalKafka.start(options);
-    ConnectWorker sending = null;
+  public static ConnectBench start(Topology topology, Network network, Path directory)
+      throws IOException, InterruptedException {
+    ConnectBench bench = new ConnectBench(topology, network, directory);
     try {
-      String bootstrap = kafka.bootstrap();
-      sending =
-          ConnectWorker.start(
-              "sending", directory, bootstrap, options.libs(), plugins, freeAddress());
-      ConnectWorker receiving =
-          ConnectWorker.start(
-              "receiving", directory, bootstrap, options.libs(), plugins, freeAddress());
-      Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
-      return new ConnectBench(kafka, admin, sending, receiving);
+      bench.startSides();
+      return bench;
     } catch (IOException | InterruptedException | RuntimeException e) {
-      if (sending != null) {
-        sending.close();
-      }
-      kafka.close();
+      bench.close();
       throw e;
     }
   }
 
-  /** A plugin path with the connectors that this program was built with. */
-  private static Path plugins(Path directory) throws IOException {
+  private void startSides() throws IOException, InterruptedException {
+    Path plugins = linkPlugins();
+    String source = startBroker(Topology.SENDING);
+    String target = topology.sharesBroker() ? source : startBroker(Topology.RECEIVING);
+    sending = startWorkers(Topology.SENDING, source, plugins);
+    receiving = startWorkers(Topology.RECEIVING, target, plugins);
+    sending.connect().awaitReady();
+    receiving.connect().awaitReady();
+  }
+
+  /** Creates a plugin path with the connectors on this program's class path. */
+  private Path linkPlugins() throws IOException {
     Path plugins = directory.resolve("plugins");
-    Path own = Files.createDirectories(plugins.resolve("picsou"));
-    for (String each : System.getProperty("java.class.path").split(File.pathSeparator)) {
-      Path jar = Path.of(each).toAbsolutePath();
-      if (each.endsWith(".jar") && Files.exists(jar)) {
-        Files.createSymbolicLink(own.resolve(jar.getFileName()), jar);
+    Path picsou = Files.createDirectories(plugins.resolve("picsou"));
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      Path jar = Path.of(entry).toAbsolutePath();
+      if (entry.endsWith(".jar") && Files.exists(jar)) {
+        Files.createSymbolicLink(picsou.resolve(jar.getFileName()), jar);
       }
     }
     return plugins;
   }
 
-  private static String freeAddress() {
-    return "127.0.0.1:" + LocalPorts.next();
+  /** Starts a Kafka cluster of one broker, and returns its address. */
+  private String startBroker(String side) throws IOException, InterruptedException {
+    Host host = network.host(Topology.brokerHost(side));
+    LocalKafkaOptions defaults = LocalKafkaOptions.in(directory.resolve(host.name()));
+    LocalKafka kafka =
+        LocalKafka.start(
+            new LocalKafkaOptions(
+                defaults.libs(),
+                defaults.directory(),
+                List.of(new Place(host.address(), host.commandPrefix())),
+                topology.isShaped() ? SHAPED_JVM : defaults.jvm(),
+                defaults.broker(),
+                defaults.startTimeout()));
+    cleanups.push(kafka::close);
+    return kafka.bootstrap();
   }
 
-  /** Prepares recordings of both workers, which should come before they warm up. */
-  public Profiler profiler(Path directory) throws IOException {
-    return new Profiler(directory, sending.pid(), receiving.pid());
+  private Side startWorkers(String side, String bootstrap, Path plugins) throws IOException {
+    List<String> jvm = new ArrayList<>(topology.isShaped() ? SHAPED_JVM : List.of("-Xmx1g"));
+    jvm.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
+    jvm.addAll(List.of("-cp", LocalKafkaOptions.in(directory).libs() + File.separator + "*"));
+    List<Host> hosts = topology.workerHosts(side).stream().map(network::host).toList();
+    ConnectCluster connect = ConnectCluster.start(side, hosts, bootstrap, jvm, plugins, directory);
+    cleanups.push(connect::close);
+    Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+    cleanups.push(() -> admin.close(Duration.ofSeconds(5)));
+    return new Side(bootstrap, admin, connect);
   }
 
   /**
-   * Carries entries from a new topic to another one.
+   * Prepares to profile the first worker of each side. Call it before the warm-up, because the
+   * first recording discards compiled code.
+   */
+  public Profiler profiler(Path output) throws IOException {
+    return new Profiler(output, firstPid(sending), firstPid(receiving));
+  }
+
+  private static long firstPid(Side side) {
+    return side.connect().workers().get(0).process().pid();
+  }
+
+  /**
+   * Replicates one new topic, and returns when every entry has arrived.
    *
    * @param profiler records the measured time, which slows the round down; null for none
    */
-  public ConnectRound run(Replicator contestant, Load load, Profiler profiler)
+  public ConnectRound run(Replicator system, Load load, Profiler profiler)
       throws IOException, InterruptedException {
-    String topic = "round-" + rounds++;
-    String target = contestant.target(topic);
-    String bootstrap = kafka.bootstrap();
-    create(topic, target);
-    List<Replicator.Connector> connectors = contestant.connectors(topic, bootstrap, freeAddress());
-    try (TopicFeed feed = new TopicFeed(contestant, bootstrap, topic, load.bytes());
-        TopicTimestamps source = new TopicTimestamps(bootstrap, topic);
-        TopicTimestamps arrivals = new TopicTimestamps(bootstrap, target)) {
-      boolean steady = load.perSecond() > 0;
-      feed.send(steady ? 1 : load.entries());
-      for (Replicator.Connector each : connectors) {
-        worker(each).put(each.name(), each.settings());
+    try (Round round = new Round(system, load, profiler)) {
+      return load.perSecond() > 0 ? round.measureLoad() : round.measureBacklog();
+    }
+  }
+
+  /** Any receiver may run on any worker, so all workers use the same range of ports. */
+  private Replicator.Endpoints newEndpoints() {
+    int first = LocalPorts.range(topology.workers());
+    String ports = ":" + first + "-" + (first + topology.workers() - 1);
+    String places =
+        receiving.connect().workers().stream()
+            .map(worker -> worker.host().address() + ports)
+            .distinct()
+            .collect(Collectors.joining(","));
+    // Each host of a shaped network has its own address, and cannot be reached from outside.
+    String listen = topology.isShaped() ? "0.0.0.0" + ports : places;
+    return new Replicator.Endpoints(sending.bootstrap(), receiving.bootstrap(), listen, places);
+  }
+
+  /** The topics, clients and connectors of one round. */
+  private final class Round implements AutoCloseable {
+    private final Replicator system;
+    private final Load load;
+    private final Profiler profiler;
+    private final String topic;
+    private final List<Connector> connectors;
+    private final TopicFeed feed;
+    private final TopicTimestamps written;
+    private final TopicTimestamps arrivals;
+
+    Round(Replicator system, Load load, Profiler profiler)
+        throws IOException, InterruptedException {
+      this.system = system;
+      this.load = load;
+      this.profiler = profiler;
+      this.topic = "round-" + rounds++;
+      int partitions = system.partitions(topology);
+      createTopic(sending, topic, partitions);
+      createTopic(receiving, system.target(topic), partitions);
+      this.connectors = system.connectors(topic, topology, newEndpoints());
+      this.feed = new TopicFeed(system, topology, sending.bootstrap(), topic, load.bytes());
+      this.written = new TopicTimestamps(sending.bootstrap(), topic, partitions);
+      this.arrivals = new TopicTimestamps(receiving.bootstrap(), system.target(topic), partitions);
+    }
+
+    ConnectRound measureBacklog() throws IOException, InterruptedException {
+      feed.send(load.entries());
+      startConnectors();
+      awaitEntry(ConnectRound.skipped(load.entries()));
+      MachineCpu before = beginMeasurement();
+      awaitEntry(load.entries());
+      Double cpu = endMeasurement(before);
+      return topology.pairMbit() > 0
+          ? ConnectRound.ofBacklogInBursts(arrivals.appendTimes(), cpu)
+          : ConnectRound.ofBacklog(arrivals.appendTimes(), cpu);
+    }
+
+    ConnectRound measureLoad() throws IOException, InterruptedException {
+      feed.send(1);
+      startConnectors();
+      awaitEntry(1);
+      MachineCpu before = beginMeasurement();
+      feed.sendAtRate(load.perSecond(), load.entries() - 1);
+      Double cpu = endMeasurement(before);
+      long backlog = load.entries() - arrivals.lastSequence();
+      boolean liftLimits =
+          topology.pairMbit() > 0 && backlog > (long) OVERLOAD_SECONDS * load.perSecond();
+      network.limitPairs(!liftLimits);
+      awaitEntry(load.entries());
+      network.limitPairs(true);
+      return ConnectRound.ofLoad(written.appendTimes(), arrivals.appendTimes(), !liftLimits, cpu);
+    }
+
+    private void startConnectors() throws IOException, InterruptedException {
+      for (Connector connector : connectors) {
+        clusterOf(connector).create(connector);
+        if (topology.workers() > 1) {
+          clusterOf(connector).awaitTasks(connector);
+        }
       }
-      long pause = profiler == null ? PAUSE_MILLIS : PROFILED_PAUSE_MILLIS;
-      awaitEntry(steady ? 1 : ConnectRound.skipped(load.entries()), pause, arrivals, connectors);
+    }
+
+    private MachineCpu beginMeasurement() throws IOException {
       if (profiler != null) {
         profiler.start();
       }
-      if (steady) {
-        feed.trickle(load.perSecond(), load.entries() - 1);
-      }
-      awaitEntry(load.entries(), pause, arrivals, connectors);
+      return MachineCpu.now();
+    }
+
+    /** Returns the CPU utilization since the measurement began. */
+    private Double endMeasurement(MachineCpu before) throws IOException {
+      Double utilization = MachineCpu.now().utilizationSince(before);
       if (profiler != null) {
-        profiler.stop(contestant);
+        profiler.stop(system);
       }
-      TreeMap<Long, Long> times = arrivals.times();
-      return steady ? ConnectRound.ofLatency(source.times(), times) : ConnectRound.ofRate(times);
-    } finally {
-      for (Replicator.Connector each : connectors) {
-        worker(each).delete(each.name());
-      }
-      admin.deleteTopics(List.of(topic, target));
+      return utilization;
     }
-  }
 
-  private ConnectWorker worker(Replicator.Connector connector) {
-    return connector.sending() ? sending : receiving;
-  }
-
-  private void create(String... topics) throws IOException, InterruptedException {
-    Map<String, String> times = Map.of("message.timestamp.type", "LogAppendTime");
-    List<NewTopic> all =
-        Stream.of(topics).map(each -> new NewTopic(each, 1, (short) 1).configs(times)).toList();
-    try {
-      admin.createTopics(all).all().get();
-    } catch (ExecutionException e) {
-      throw new IOException("topics could not be made", e);
-    }
-  }
-
-  private void awaitEntry(
-      long entry, long pauseMillis, TopicTimestamps arrivals, List<Replicator.Connector> connectors)
-      throws IOException, InterruptedException {
-    long last = 0;
-    long moved = System.nanoTime();
-    while (last < entry) {
-      Thread.sleep(pauseMillis);
-      long now = arrivals.last();
-      if (now > last) {
-        last = now;
-        moved = System.nanoTime();
-      }
-      if (System.nanoTime() - moved < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
-        continue; // questions would be work for the workers
-      }
-      for (Replicator.Connector each : connectors) {
-        worker(each).checkAlive();
-        String failure = worker(each).failure(each.name());
-        if (failure != null) {
-          throw new IOException("connector " + each.name() + " failed: " + failure);
+    private void awaitEntry(long sequence) throws IOException, InterruptedException {
+      long arrived = 0;
+      long progressNanos = System.nanoTime();
+      while (arrived < sequence) {
+        Thread.sleep(profiler == null ? POLL_MILLIS : PROFILED_POLL_MILLIS);
+        long last = arrivals.lastSequence();
+        if (last > arrived) {
+          arrived = last;
+          progressNanos = System.nanoTime();
+        }
+        long idleNanos = System.nanoTime() - progressNanos;
+        // Status requests cost the workers CPU time, so they are sent only without progress.
+        if (idleNanos >= TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
+          for (Connector connector : connectors) {
+            clusterOf(connector).checkHealthy(connector.name());
+          }
+        }
+        if (idleNanos > STALL_TIMEOUT.toNanos()) {
+          throw new IOException(
+              "replication stalled after entry %d of %d".formatted(arrived, load.entries()));
         }
       }
-      if (System.nanoTime() - moved > STALLED.toNanos()) {
-        throw new IOException(
-            "nothing arrives after entry %d of %d; see the workers' logs".formatted(last, entry));
+    }
+
+    private ConnectCluster clusterOf(Connector connector) {
+      return connector.sending() ? sending.connect() : receiving.connect();
+    }
+
+    @Override
+    public void close() throws IOException {
+      feed.close();
+      written.close();
+      arrivals.close();
+      try {
+        for (Connector connector : connectors) {
+          clusterOf(connector).delete(connector.name());
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
       }
+      sending.admin().deleteTopics(List.of(topic));
+      receiving.admin().deleteTopics(List.of(system.target(topic)));
+    }
+  }
+
+  private static void createTopic(Side side, String name, int partitions)
+      throws IOException, InterruptedException {
+    NewTopic topic =
+        new NewTopic(name, partitions, (short) 1)
+            .configs(Map.of("message.timestamp.type", "LogAppendTime"));
+    try {
+      side.admin().createTopics(List.of(topic)).all().get();
+    } catch (ExecutionException e) {
+      throw new IOException("topic " + name + " could not be created", e);
     }
   }
 
   @Override
   public void close() {
-    admin.close(Duration.ofSeconds(5));
-    sending.close();
-    receiving.close();
-    kafka.close();
+    while (!cleanups.isEmpty()) {
+      cleanups.pop().run();
+    }
   }
 }

@@ -1,176 +1,70 @@
 package io.picsou.bench.connect;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.bench.net.Host;
+import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.local.BoundProcess;
-import java.io.File;
+import io.picsou.local.LocalPorts;
 import java.io.IOException;
 import java.io.Writer;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 
-/** A Connect cluster of one worker, in a process of its own. Not thread-safe. */
-final class ConnectWorker implements AutoCloseable {
-  /** A busy worker answers late. It gives a request up by itself after 90 s, and says so. */
-  private static final Duration CALL = Duration.ofSeconds(100);
-
-  private static final long START_NANOS = Duration.ofMinutes(3).toNanos();
-  private static final long PAUSE_MILLIS = 500;
-  private static final int CONFLICT = 409;
-
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(CALL).build();
-  private final String address;
-  private final Path output;
-  private final Process process;
-
-  private ConnectWorker(String address, Path output, Process process) {
-    this.address = address;
-    this.output = output;
-    this.process = process;
-  }
+/** The process of one Connect worker in distributed mode. */
+record ConnectWorker(Host host, WorkerAddress address, Path output, Process process)
+    implements AutoCloseable {
+  private static final long KILL_TIMEOUT_SECONDS = 60;
+  private static final int OUTPUT_LINES = 20;
 
   /**
-   * Starts a worker, and waits until it takes connectors.
+   * Starts a worker without waiting for it.
    *
-   * @param libs the directory with Kafka's jars
-   * @param plugins the worker's plugin path
-   * @param address for its REST interface
+   * @param settings the worker's configuration, apart from its REST listener
+   * @param jvm the options of its JVM, including a class path with Kafka's jars
+   * @param directory where its configuration and its log are written
    */
   static ConnectWorker start(
-      String name, Path directory, String bootstrap, Path libs, Path plugins, String address)
-      throws IOException, InterruptedException {
-    Properties settings = new Properties();
-    settings.put("bootstrap.servers", bootstrap);
-    settings.put("group.id", name);
-    for (String topic : List.of("config", "offset", "status")) {
-      settings.put(topic + ".storage.topic", name + "-" + topic);
-      settings.put(topic + ".storage.replication.factor", "1");
-    }
-    settings.put("offset.storage.partitions", "1");
-    settings.put("status.storage.partitions", "1");
-    settings.put("listeners", "http://" + address);
-    settings.put("plugin.path", plugins.toString());
-    settings.put("plugin.discovery", "service_load");
-    settings.put("key.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
-    settings.put("value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
-    Path config = directory.resolve(name + ".properties");
+      Host host, Map<String, String> settings, List<String> jvm, Path directory)
+      throws IOException {
+    String listener = "http://" + host.address() + ":" + LocalPorts.next();
+    Properties properties = new Properties();
+    properties.putAll(settings);
+    properties.put("listeners", listener);
+    Path config = directory.resolve(host.name() + ".properties");
     try (Writer writer = Files.newBufferedWriter(config)) {
-      settings.store(writer, null);
+      properties.store(writer, null);
     }
-    List<String> command =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx1g",
-            "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-            "-cp",
-            libs + File.separator + "*",
-            "org.apache.kafka.connect.cli.ConnectDistributed",
-            config.toString());
-    Path output = directory.resolve(name + ".log");
-    ConnectWorker worker = new ConnectWorker(address, output, BoundProcess.start(command, output));
-    try {
-      worker.awaitReady();
-      return worker;
-    } catch (IOException | InterruptedException e) {
-      worker.close();
-      throw e;
-    }
+    List<String> command = new ArrayList<>(host.commandPrefix());
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(jvm);
+    command.addAll(List.of("org.apache.kafka.connect.cli.ConnectDistributed", config.toString()));
+    Path output = directory.resolve(host.name() + ".log");
+    return new ConnectWorker(
+        host, WorkerAddress.parse(listener), output, BoundProcess.start(command, output));
   }
 
-  private void awaitReady() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + START_NANOS;
-    while (!isReady()) {
-      checkAlive();
-      if (System.nanoTime() > deadline) {
-        throw new IOException("a Connect worker did not start in time: " + lastOutput());
-      }
-      Thread.sleep(PAUSE_MILLIS);
-    }
-  }
-
-  private boolean isReady() throws InterruptedException {
-    try {
-      return send(request("/connectors").GET()).statusCode() == 200;
-    } catch (IOException notYet) {
-      return false;
-    }
-  }
-
-  long pid() {
-    return process.pid();
-  }
-
-  /** Throws an exception if the worker has ended. */
+  /** Throws an exception with the end of the worker's log if its process has exited. */
   void checkAlive() throws IOException {
     if (!process.isAlive()) {
-      throw new IOException("a Connect worker has ended: " + lastOutput());
+      throw new IOException("Connect worker " + host.name() + " has exited: " + lastOutput());
     }
   }
 
-  /** Starts a connector. */
-  void put(String connector, Map<String, String> settings)
-      throws IOException, InterruptedException {
-    String body = new ObjectMapper().writeValueAsString(settings);
-    change(
-        connector,
-        request("/connectors/" + connector + "/config")
-            .header("Content-Type", "application/json")
-            .PUT(HttpRequest.BodyPublishers.ofString(body)));
-  }
-
-  /** Removes a connector. */
-  void delete(String connector) throws IOException, InterruptedException {
-    change(connector, request("/connectors/" + connector).DELETE());
-  }
-
-  /** Why a task of a connector has failed; null if none has. */
-  String failure(String connector) throws IOException, InterruptedException {
-    String status = send(request("/connectors/" + connector + "/status").GET()).body();
-    return status.contains("\"FAILED\"") ? status : null;
-  }
-
-  /** A worker refuses changes while its group rebalances. */
-  private void change(String connector, HttpRequest.Builder request)
-      throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + START_NANOS;
-    HttpResponse<String> answer = send(request);
-    while (answer.statusCode() == CONFLICT && System.nanoTime() < deadline) {
-      Thread.sleep(PAUSE_MILLIS);
-      answer = send(request);
-    }
-    if (answer.statusCode() >= 300) {
-      throw new IOException("the worker refuses connector " + connector + ": " + answer.body());
-    }
-  }
-
-  private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://" + address + path)).timeout(CALL);
-  }
-
-  private HttpResponse<String> send(HttpRequest.Builder request)
-      throws IOException, InterruptedException {
-    return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-  }
-
-  private String lastOutput() throws IOException {
+  String lastOutput() throws IOException {
     List<String> lines = Files.readAllLines(output);
-    return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));
+    return String.join("\n", lines.subList(Math.max(0, lines.size() - OUTPUT_LINES), lines.size()));
   }
 
-  /** Nobody needs its data any more, so it need not shut down in order. */
+  /** Kills the worker. Its data is no longer needed, so a clean shutdown would only cost time. */
   @Override
   public void close() {
     process.destroyForcibly();
     try {
-      process.waitFor(CALL.toSeconds(), TimeUnit.SECONDS);
+      process.waitFor(KILL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -3,22 +3,26 @@ package io.picsou.bench.connect;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** A way to carry one topic into another one through Connect workers. */
+/**
+ * A system that replicates one ordered log from topic to topic, and the connectors that it needs.
+ */
 public enum Replicator {
-  /** A link whose records have many entries each. */
+  /** A Picsou link with many entries in each record. */
   PACKED,
-
-  /** A link with one entry per record. */
+  /** A Picsou link with one entry in each record. */
   PICSOU,
-
-  /** Kafka's own connector, with one entry per record. */
+  /** MirrorMaker 2, with one entry in each record. */
   MIRRORMAKER;
 
-  private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
-  private static final String TEXT = "org.apache.kafka.connect.storage.StringConverter";
+  static final String BYTE_ARRAY_CONVERTER =
+      "org.apache.kafka.connect.converters.ByteArrayConverter";
+  private static final String STRING_CONVERTER = "org.apache.kafka.connect.storage.StringConverter";
+  private static final String FETCH_BYTES = "max.partition.fetch.bytes";
 
-  /** What both systems' producers and consumers get, as in the examples for workers. */
+  /** The producer settings of all systems. They are those of {@code examples/connect}. */
   static final Map<String, String> PRODUCER =
       Map.of(
           "max.request.size", "16777216",
@@ -26,81 +30,122 @@ public enum Replicator {
           "linger.ms", "5",
           "send.buffer.bytes", "-1");
 
+  /**
+   * The consumer settings of all systems. They are those of {@code examples/connect}. A buffer size
+   * of -1 lets the kernel grow the socket's buffer until it fills a delayed link.
+   */
   static final Map<String, String> CONSUMER =
-      Map.of(
-          "max.partition.fetch.bytes", "16777216",
-          "max.poll.records", "5000",
-          "receive.buffer.bytes", "-1");
+      Map.of(FETCH_BYTES, "16777216", "max.poll.records", "5000", "receive.buffer.bytes", "-1");
 
-  /** A connector, and the worker that it belongs to. */
-  record Connector(boolean sending, String name, Map<String, String> settings) {}
+  /**
+   * A connector to create.
+   *
+   * @param sending true if it runs on the sending side's workers
+   */
+  record Connector(boolean sending, String name, Map<String, String> settings) {
+    int tasks() {
+      return Integer.parseInt(settings.getOrDefault("tasks.max", "1"));
+    }
+  }
 
-  /** The topic that entries arrive in; MirrorMaker names it itself. */
+  /**
+   * The addresses that connectors need.
+   *
+   * @param listen the value of {@code picsou.listen}
+   * @param places the value of {@code picsou.receiving.places}
+   */
+  record Endpoints(String sourceBootstrap, String targetBootstrap, String listen, String places) {}
+
+  /** Returns the name of the target topic. MirrorMaker 2 chooses it itself. */
   String target(String source) {
     return this == MIRRORMAKER ? "a." + source : source + ".copy";
   }
 
   /**
-   * What carries a topic to its {@link #target}; the receiving side first.
-   *
-   * @param address where receivers listen
+   * Returns the number of partitions of both topics. Each Picsou replica has a complete copy of the
+   * log in its own partition. MirrorMaker 2 keeps the order only within one partition.
    */
-  List<Connector> connectors(String topic, String bootstrap, String address) {
-    return this == MIRRORMAKER
-        ? List.of(new Connector(false, topic, mirrorMaker(topic, bootstrap)))
-        : List.of(
-            new Connector(false, topic + "-source", receiver(topic, address)),
-            new Connector(true, topic + "-sink", sender(topic, address)));
+  int partitions(Topology topology) {
+    return this == MIRRORMAKER ? 1 : topology.workers();
   }
 
-  private static Map<String, String> mirrorMaker(String topic, String bootstrap) {
+  /** Returns the number of links between the sides that carry entries. */
+  public int links(Topology topology) {
+    return partitions(topology) * partitions(topology);
+  }
+
+  /** Returns the connectors that copy a topic to its {@link #target}, receiving side first. */
+  List<Connector> connectors(String topic, Topology topology, Endpoints endpoints) {
+    if (this == MIRRORMAKER) {
+      return List.of(new Connector(false, topic, mirrorMaker(topic, topology, endpoints)));
+    }
+    return List.of(
+        new Connector(false, topic + "-source", receiver(topic, topology, endpoints)),
+        new Connector(true, topic + "-sink", sender(topic, topology, endpoints)));
+  }
+
+  /** It runs on the receiving side and consumes remotely, as Kafka's documentation recommends. */
+  private static Map<String, String> mirrorMaker(
+      String topic, Topology topology, Endpoints endpoints) {
     Map<String, String> settings = new HashMap<>();
     settings.put("connector.class", "org.apache.kafka.connect.mirror.MirrorSourceConnector");
     settings.put("source.cluster.alias", "a");
     settings.put("target.cluster.alias", "b");
-    settings.put("source.cluster.bootstrap.servers", bootstrap);
-    settings.put("target.cluster.bootstrap.servers", bootstrap);
+    settings.put("source.cluster.bootstrap.servers", endpoints.sourceBootstrap());
+    settings.put("target.cluster.bootstrap.servers", endpoints.targetBootstrap());
     settings.put("topics", topic);
     settings.put("sync.topic.configs.enabled", "false");
     settings.put("sync.topic.acls.enabled", "false");
     settings.put("offset-syncs.topic.replication.factor", "1");
-    settings.put("key.converter", BYTES);
-    settings.put("value.converter", BYTES);
-    settings.put("header.converter", BYTES);
+    settings.put("key.converter", BYTE_ARRAY_CONVERTER);
+    settings.put("value.converter", BYTE_ARRAY_CONVERTER);
+    settings.put("header.converter", BYTE_ARRAY_CONVERTER);
     PRODUCER.forEach((name, value) -> settings.put("producer.override." + name, value));
-    CONSUMER.forEach((name, value) -> settings.put("source.consumer." + name, value));
+    consumer(topology).forEach((name, value) -> settings.put("source.consumer." + name, value));
     return settings;
   }
 
-  private Map<String, String> receiver(String topic, String address) {
-    Map<String, String> settings = link(topic, address);
+  private Map<String, String> receiver(String topic, Topology topology, Endpoints endpoints) {
+    Map<String, String> settings = link(topic, topology, endpoints);
     settings.put("connector.class", "io.picsou.connect.source.PicsouSourceConnector");
     settings.put("topic", target(topic));
-    settings.put("picsou.listen", address);
+    settings.put("picsou.listen", endpoints.listen());
     settings.put("records.packed", Boolean.toString(this == PACKED));
     PRODUCER.forEach((name, value) -> settings.put("producer.override." + name, value));
     return settings;
   }
 
-  private static Map<String, String> sender(String topic, String address) {
-    Map<String, String> settings = link(topic, address);
+  private static Map<String, String> sender(String topic, Topology topology, Endpoints endpoints) {
+    Map<String, String> settings = link(topic, topology, endpoints);
     settings.put("connector.class", "io.picsou.connect.sink.PicsouSinkConnector");
     settings.put("topics", topic);
-    CONSUMER.forEach((name, value) -> settings.put("consumer.override." + name, value));
+    consumer(topology).forEach((name, value) -> settings.put("consumer.override." + name, value));
     return settings;
   }
 
-  private static Map<String, String> link(String topic, String address) {
+  private static Map<String, String> consumer(Topology topology) {
+    Map<String, String> settings = new HashMap<>(CONSUMER);
+    long fetchBytes = topology.fetchBytes(Long.parseLong(CONSUMER.get(FETCH_BYTES)));
+    settings.put(FETCH_BYTES, Long.toString(fetchBytes));
+    return settings;
+  }
+
+  private static Map<String, String> link(String topic, Topology topology, Endpoints endpoints) {
+    String replicas =
+        IntStream.range(0, topology.workers())
+            .mapToObj(Integer::toString)
+            .collect(Collectors.joining(","));
     Map<String, String> settings = new HashMap<>();
+    settings.put("tasks.max", Integer.toString(topology.workers()));
     settings.put("picsou.link.id", topic);
     settings.put("picsou.sending.cluster", TopicFeed.LOG);
-    settings.put("picsou.sending.replicas", "0");
+    settings.put("picsou.sending.replicas", replicas);
     settings.put("picsou.receiving.cluster", "b");
-    settings.put("picsou.receiving.replicas", "0");
-    settings.put("picsou.receiving.places", address);
-    settings.put("key.converter", BYTES);
-    settings.put("value.converter", BYTES);
-    settings.put("header.converter", TEXT);
+    settings.put("picsou.receiving.replicas", replicas);
+    settings.put("picsou.receiving.places", endpoints.places());
+    settings.put("key.converter", BYTE_ARRAY_CONVERTER);
+    settings.put("value.converter", BYTE_ARRAY_CONVERTER);
+    settings.put("header.converter", STRING_CONVERTER);
     return settings;
   }
 }

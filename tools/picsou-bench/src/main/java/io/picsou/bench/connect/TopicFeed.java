@@ -15,47 +15,64 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Fills a topic with entries, in the form that a contestant reads. Not thread-safe. */
+/**
+ * Writes a log to every partition of a topic, in the record format that one system reads. Not
+ * thread-safe.
+ */
 final class TopicFeed implements AutoCloseable {
-  /** The name of the log that the entries are of. */
+  /** The name of the log, for the header {@code picsou.rsm}. */
   static final String LOG = "log";
 
   private static final int PACKED_BYTES = 512_000;
-  private static final long SEED = 1;
-
-  private final Replicator contestant;
-  private final String topic;
-  private final byte[] payload;
-  private final Producer<byte[], byte[]> producer;
-  private long sent;
-  private volatile Exception failure;
+  private static final int BATCH_BYTES = 327_680;
 
   /**
-   * @param bytes the size of each entry's payload
+   * A fetch response ends with a partial batch, which the consumer discards and fetches again.
+   * Small batches keep MirrorMaker 2 from wasting a limited link on that.
    */
-  TopicFeed(Replicator contestant, String bootstrap, String topic, int bytes) {
-    this(contestant, producer(bootstrap), topic, bytes);
+  private static final int LIMITED_BATCH_BYTES = 16_384;
+
+  private static final long SEED = 1;
+
+  private final Replicator system;
+  private final String topic;
+  private final int partitions;
+  private final byte[] payload;
+  private final Producer<byte[], byte[]> producer;
+  private long sequence;
+  private volatile Exception failure;
+
+  TopicFeed(
+      Replicator system, Topology topology, String bootstrap, String topic, int payloadBytes) {
+    this(system, producer(topology, bootstrap), topic, system.partitions(topology), payloadBytes);
   }
 
-  TopicFeed(Replicator contestant, Producer<byte[], byte[]> producer, String topic, int bytes) {
-    this.contestant = contestant;
+  TopicFeed(
+      Replicator system,
+      Producer<byte[], byte[]> producer,
+      String topic,
+      int partitions,
+      int payloadBytes) {
+    this.system = system;
     this.topic = topic;
-    this.payload = new byte[bytes];
+    this.partitions = partitions;
+    this.payload = new byte[payloadBytes];
     new Random(SEED).nextBytes(payload);
     this.producer = producer;
   }
 
   /**
-   * It has one request under way at a time: a new topic's broker may refuse the first batch, as it
-   * does not lead the topic yet, and take the second. Then it never takes the first one again.
+   * The producer has only one request in flight. A broker may reject the first batch because it
+   * does not lead the new topic yet, and accept the second. It would then reject every retry of the
+   * first.
    */
-  private static Producer<byte[], byte[]> producer(String bootstrap) {
+  private static Producer<byte[], byte[]> producer(Topology topology, String bootstrap) {
     Map<String, Object> settings =
         Map.of(
             "bootstrap.servers",
             bootstrap,
             "batch.size",
-            327_680,
+            topology.pairMbit() > 0 ? LIMITED_BATCH_BYTES : BATCH_BYTES,
             "max.request.size",
             16 << 20,
             "max.in.flight.requests.per.connection",
@@ -64,62 +81,71 @@ final class TopicFeed implements AutoCloseable {
   }
 
   /**
-   * Sends as many entries as told, and waits until the broker has them.
+   * Writes entries as fast as possible, and waits until the broker has them.
    *
-   * @throws IOException if it did not take one of them
+   * @throws IOException if the broker has rejected one
    */
   void send(long entries) throws IOException {
-    int each = EntryCodec.OVERHEAD_BYTES + payload.length;
-    int most = contestant == Replicator.PACKED ? Math.max(1, PACKED_BYTES / each) : 1;
-    for (long left = entries; left > 0; ) {
-      int count = (int) Math.min(left, most);
-      // The callback is told.
-      var unused = producer.send(count == 1 ? record() : packed(count, each), this::keepFailure);
-      left -= count;
+    int encodedBytes = EntryCodec.OVERHEAD_BYTES + payload.length;
+    int perRecord = system == Replicator.PACKED ? Math.max(1, PACKED_BYTES / encodedBytes) : 1;
+    for (long left = entries; left > 0; left -= perRecord) {
+      int count = (int) Math.min(left, perRecord);
+      if (count == 1) {
+        sendEntry();
+      } else {
+        sendPacked(count, encodedBytes);
+      }
     }
-    producer.flush();
-    if (failure != null) {
-      throw new IOException("topic " + topic + " could not be filled", failure);
-    }
+    flush();
   }
 
-  private void keepFailure(RecordMetadata metadata, Exception problem) {
-    if (problem != null) {
-      failure = problem;
-    }
-  }
-
-  /** Sends one entry after the other, in steady steps. */
-  void trickle(int perSecond, long entries) throws IOException, InterruptedException {
+  /** Writes entries at a steady rate, one in each record, and waits until the broker has them. */
+  void sendAtRate(int perSecond, long entries) throws IOException, InterruptedException {
     long start = System.nanoTime();
     for (long i = 0; i < entries; i++) {
       long due = start + i * TimeUnit.SECONDS.toNanos(1) / perSecond;
       TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
-      send(1);
+      sendEntry();
     }
+    flush();
   }
 
-  private ProducerRecord<byte[], byte[]> record() {
-    sent++;
-    ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, 0, null, payload);
-    return contestant == Replicator.MIRRORMAKER
-        ? record
-        : withHeaders(record, EntryHeaders.SEQUENCE);
+  private void sendEntry() {
+    sequence++;
+    sendToAllPartitions(payload, EntryHeaders.SEQUENCE);
   }
 
-  private ProducerRecord<byte[], byte[]> packed(int count, int each) {
-    ByteBuffer entries = ByteBuffer.allocate(count * each);
+  private void sendPacked(int count, int encodedBytes) {
+    ByteBuffer entries = ByteBuffer.allocate(count * encodedBytes);
     for (int i = 0; i < count; i++) {
-      EntryCodec.encode(++sent, payload, 0, payload.length, entries);
+      EntryCodec.encode(++sequence, payload, 0, payload.length, entries);
     }
-    return withHeaders(new ProducerRecord<>(topic, 0, null, entries.array()), EntryHeaders.FRAME);
+    sendToAllPartitions(entries.array(), EntryHeaders.FRAME);
   }
 
-  private ProducerRecord<byte[], byte[]> withHeaders(
-      ProducerRecord<byte[], byte[]> record, String number) {
-    record.headers().add(number, Long.toString(sent).getBytes(UTF_8));
-    record.headers().add(EntryHeaders.RSM, LOG.getBytes(UTF_8));
-    return record;
+  private void sendToAllPartitions(byte[] value, String sequenceHeader) {
+    for (int partition = 0; partition < partitions; partition++) {
+      ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, partition, null, value);
+      if (system != Replicator.MIRRORMAKER) {
+        record.headers().add(sequenceHeader, Long.toString(sequence).getBytes(UTF_8));
+        record.headers().add(EntryHeaders.RSM, LOG.getBytes(UTF_8));
+      }
+      // The callback reports failures, so the future is not needed.
+      var unused = producer.send(record, this::recordFailure);
+    }
+  }
+
+  private void recordFailure(RecordMetadata metadata, Exception exception) {
+    if (exception != null) {
+      failure = exception;
+    }
+  }
+
+  private void flush() throws IOException {
+    producer.flush();
+    if (failure != null) {
+      throw new IOException("topic " + topic + " could not be filled", failure);
+    }
   }
 
   @Override

@@ -6,76 +6,109 @@ import io.picsou.core.entry.EntryHeaders;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Reads from a topic when the broker got its entries. Not thread-safe. */
+/**
+ * Reads when the broker appended each entry to a topic. Every partition holds a copy of the same
+ * log, and an entry counts only when all partitions have it. Not thread-safe.
+ */
 final class TopicTimestamps implements AutoCloseable {
-  private static final Duration POLL = Duration.ofMillis(200);
-
-  /** A minute without any record. */
-  private static final int IDLE_POLLS = 300;
+  private static final Duration POLL_TIMEOUT = Duration.ofMinutes(1);
 
   private final KafkaConsumer<byte[], byte[]> consumer;
-  private final TopicPartition partition;
+  private final List<TopicPartition> partitions;
 
-  TopicTimestamps(String bootstrap, String topic) {
+  TopicTimestamps(String bootstrap, String topic, int partitionCount) {
+    // The consumer prefetches at the end of a partition, which delays its next request.
     Map<String, Object> settings =
-        Map.of("bootstrap.servers", bootstrap, "max.partition.fetch.bytes", 16 << 20);
-    this.partition = new TopicPartition(topic, 0);
+        Map.of(
+            "bootstrap.servers",
+            bootstrap,
+            "max.partition.fetch.bytes",
+            16 << 20,
+            "fetch.max.wait.ms",
+            10);
+    this.partitions =
+        IntStream.range(0, partitionCount).mapToObj(i -> new TopicPartition(topic, i)).toList();
     this.consumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-    consumer.assign(List.of(partition));
   }
 
-  /** The number of the last entry that the topic has; 0 if it is empty. */
-  long last() {
-    long end = end();
+  /** Returns the last sequence that all partitions have, or 0 if one of them is empty. */
+  long lastSequence() {
+    return partitions.stream().mapToLong(this::lastSequence).min().orElseThrow();
+  }
+
+  private long lastSequence(TopicPartition partition) {
+    long end = assign(partition);
     if (end == 0) {
       return 0;
     }
     consumer.seek(partition, end - 1);
-    List<ConsumerRecord<byte[], byte[]>> records = consumer.poll(POLL).records(partition);
-    return records.isEmpty() ? 0 : last(records.get(records.size() - 1));
-  }
-
-  private long end() {
-    return consumer.endOffsets(List.of(partition)).get(partition);
+    List<ConsumerRecord<byte[], byte[]>> records = poll(partition);
+    return sequenceOf(records.get(records.size() - 1));
   }
 
   /**
-   * The last entry of each record, and the millisecond in which the broker got it.
-   *
-   * @throws IllegalStateException if the broker gives nothing for a minute
+   * Maps the last sequence of each record to the millisecond since which all partitions have it.
    */
-  TreeMap<Long, Long> times() {
-    TreeMap<Long, Long> times = new TreeMap<>();
-    long end = end();
+  NavigableMap<Long, Long> appendTimes() {
+    return latest(partitions.stream().map(this::appendTimes).toList());
+  }
+
+  private NavigableMap<Long, Long> appendTimes(TopicPartition partition) {
+    NavigableMap<Long, Long> times = new TreeMap<>();
+    long end = assign(partition);
     consumer.seek(partition, 0);
-    int idle = 0;
     while (consumer.position(partition) < end) {
-      int before = times.size();
-      for (ConsumerRecord<byte[], byte[]> each : consumer.poll(POLL)) {
-        times.put(last(each), each.timestamp());
-      }
-      idle = times.size() > before ? 0 : idle + 1;
-      if (idle > IDLE_POLLS) {
-        throw new IllegalStateException("the broker does not give the rest of " + partition);
+      for (ConsumerRecord<byte[], byte[]> record : poll(partition)) {
+        times.putIfAbsent(sequenceOf(record), record.timestamp());
       }
     }
     return times;
   }
 
-  /** A record without our headers is the entry that its place says. */
-  private static long last(ConsumerRecord<byte[], byte[]> record) {
+  /**
+   * Combines the append times of complete copies of a log, whose packed records may end at
+   * different sequences.
+   */
+  static NavigableMap<Long, Long> latest(List<NavigableMap<Long, Long>> copies) {
+    NavigableMap<Long, Long> latest = new TreeMap<>();
+    copies.forEach(latest::putAll);
+    for (NavigableMap<Long, Long> copy : copies) {
+      latest.replaceAll(
+          (sequence, millis) -> Math.max(millis, copy.ceilingEntry(sequence).getValue()));
+    }
+    return latest;
+  }
+
+  /** Switches the consumer to a partition, and returns the partition's end offset. */
+  private long assign(TopicPartition partition) {
+    consumer.assign(List.of(partition));
+    return consumer.endOffsets(List.of(partition)).get(partition);
+  }
+
+  private List<ConsumerRecord<byte[], byte[]>> poll(TopicPartition partition) {
+    List<ConsumerRecord<byte[], byte[]>> records = consumer.poll(POLL_TIMEOUT).records(partition);
+    if (records.isEmpty()) {
+      throw new IllegalStateException("timed out reading " + partition);
+    }
+    return records;
+  }
+
+  /** MirrorMaker 2's records have no Picsou headers, so their offsets number them. */
+  private static long sequenceOf(ConsumerRecord<byte[], byte[]> record) {
     for (String name : List.of(EntryHeaders.SEQUENCE, EntryHeaders.FRAME)) {
-      Header number = record.headers().lastHeader(name);
-      if (number != null) {
-        return Long.parseLong(new String(number.value(), UTF_8));
+      Header sequence = record.headers().lastHeader(name);
+      if (sequence != null) {
+        return Long.parseLong(new String(sequence.value(), UTF_8));
       }
     }
     return record.offset() + 1;

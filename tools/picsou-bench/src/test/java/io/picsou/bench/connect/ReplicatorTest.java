@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.bench.connect.Replicator.Connector;
+import io.picsou.bench.connect.Replicator.Endpoints;
 import java.io.File;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The published figures hold for the settings that users get. */
+/** The published results must hold for the settings that users get, and be fair to both systems. */
 class ReplicatorTest {
   @Test
   void producersAreSetUpAsInTheExamples() throws IOException {
@@ -19,6 +21,24 @@ class ReplicatorTest {
   @Test
   void consumersAreSetUpAsInTheExamples() throws IOException {
     assertSettings("a/picsou-sink.json", "consumer.override.", Replicator.CONSUMER);
+  }
+
+  @Test
+  void mirrorMakerFetchesFromTheOtherSideWithTheSettingsOfPicsousConsumers() {
+    Topology topology = new Topology(3, 16, 60);
+    Endpoints endpoints = new Endpoints("a:9092", "b:9092", "0.0.0.0:7100-7102", "b0:7100-7102");
+    Connector mirror = Replicator.MIRRORMAKER.connectors("t", topology, endpoints).get(0);
+    Connector sink = Replicator.PICSOU.connectors("t", topology, endpoints).get(1);
+
+    assertThat(mirror.sending()).isFalse();
+    assertThat(mirror.settings())
+        .containsEntry("source.cluster.bootstrap.servers", "a:9092")
+        .containsEntry("source.consumer.max.partition.fetch.bytes", "3840000");
+    for (String name : Replicator.CONSUMER.keySet()) {
+      assertThat(mirror.settings().get("source.consumer." + name))
+          .isEqualTo(sink.settings().get("consumer.override." + name));
+    }
+    assertThat(sink.tasks()).isEqualTo(3);
   }
 
   private static void assertSettings(String example, String prefix, Map<String, String> measured)

@@ -1,5 +1,6 @@
 package io.picsou.bench.connect;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,8 +39,8 @@ class TopicFeedTest {
   }
 
   @Test
-  void aRecordThatIsMissingIsAnErrorThoughTheLastOneArrived() {
-    try (TopicFeed feed = new TopicFeed(Replicator.PICSOU, new Refusing(), "topic", 10)) {
+  void aRejectedRecordIsAnErrorEvenIfTheLastOneArrived() {
+    try (TopicFeed feed = new TopicFeed(Replicator.PICSOU, new Refusing(), "topic", 1, 10)) {
       assertThatThrownBy(() -> feed.send(ENTRIES))
           .isInstanceOf(IOException.class)
           .hasMessage("topic topic could not be filled")
@@ -48,12 +49,29 @@ class TopicFeedTest {
   }
 
   @Test
-  void sendsAsManyEntriesAsTold() throws IOException {
+  void sendsTheRequestedNumberOfEntries() throws IOException {
     MockProducer<byte[], byte[]> broker =
         new MockProducer<>(true, new ByteArraySerializer(), new ByteArraySerializer());
-    try (TopicFeed feed = new TopicFeed(Replicator.PICSOU, broker, "topic", 10)) {
+    try (TopicFeed feed = new TopicFeed(Replicator.PICSOU, broker, "topic", 1, 10)) {
       feed.send(ENTRIES);
     }
     assertThat(broker.history()).hasSize(ENTRIES);
+  }
+
+  @Test
+  void everyPartitionGetsTheWholeLog() throws IOException {
+    MockProducer<byte[], byte[]> broker =
+        new MockProducer<>(true, new ByteArraySerializer(), new ByteArraySerializer());
+    try (TopicFeed feed = new TopicFeed(Replicator.PICSOU, broker, "topic", 2, 10)) {
+      feed.send(2);
+    }
+
+    assertThat(broker.history())
+        .map(
+            record ->
+                record.partition()
+                    + ":"
+                    + new String(record.headers().lastHeader("picsou.seq").value(), UTF_8))
+        .containsExactly("0:1", "1:1", "0:2", "1:2");
   }
 }

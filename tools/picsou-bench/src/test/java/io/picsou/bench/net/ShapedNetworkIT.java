@@ -87,6 +87,62 @@ class ShapedNetworkIT {
     assertThat(result.at("/systems/1/rounds/0/cpuSeconds/servers").asDouble()).isPositive();
   }
 
+  /**
+   * The load is eight times what LL's one link carries, so LL falls behind and delivers its backlog
+   * without the limits. The exit code says that both clusters have the same keys in the end.
+   */
+  @Test
+  void etcdIsReplicatedAcrossIt() throws Exception {
+    JsonNode result =
+        result(
+            "compare --source=etcd --strategies=LL --replicas=2 --bytes=20000 --pair-mbit=1"
+                + " --rtt-ms=20 --load=50 --warmup=0 --seconds=8 --rounds=1");
+
+    JsonNode round = result.at("/systems/0/rounds/0");
+    assertThat(round.at("/verdict/entries").asLong()).isGreaterThan(300);
+    assertThat(round.get("entriesPerSecond").asDouble()).as("6 fit").isBetween(0.01, 12.0);
+    assertThat(round.get("lagSeconds").asDouble()).isPositive();
+    assertThat(round.get("cpuUtilization").asDouble()).isBetween(0.0, 1.0);
+  }
+
+  @Test
+  void etcdIsReconciledAcrossIt() throws Exception {
+    JsonNode result =
+        result(
+            "compare --source=etcd --duplex --strategies=PICSOU --replicas=1 --bytes=500"
+                + " --pair-mbit=4 --rtt-ms=20 --load=50 --warmup=0 --seconds=3 --rounds=1");
+
+    JsonNode round = result.at("/systems/0/rounds/0");
+    assertThat(round.get("perLink")).hasSize(2).allMatch(rate -> rate.asDouble() > 0);
+    assertThat(round.at("/verdict/problems")).isEmpty();
+  }
+
+  @Test
+  void connectWorkersReplicateAcrossIt() throws Exception {
+    String output =
+        output(
+            "connect --systems=PICSOU,MIRRORMAKER --workers=2 --pair-mbit=4 --rtt-ms=100"
+                + " --bytes=1000 --load=50 --entries=150 --warm-up=0 --rounds=1");
+
+    List<String> latencyRows = output.lines().skip(5).toList();
+    assertThat(latencyRows).as(output).hasSize(2);
+    for (String row : latencyRows) {
+      long medianMillis = Long.parseLong(row.replace(",", "").split(" +", -1)[4]);
+      assertThat(medianMillis).as("half a round trip in %s", output).isGreaterThanOrEqualTo(50);
+    }
+  }
+
+  @Test
+  void theControlNamespaceIsGoneWhenInterrupted() throws Exception {
+    Process process = start("compare --source=etcd --strategies=LL --replicas=1 --rtt-ms=20");
+    long outer = awaitNetwork(process, 1).pid();
+    long inner = awaitNetwork(process, 3).pid();
+    signal("TERM", outer);
+    assertThat(process.waitFor(LIMIT.toSeconds(), SECONDS)).isTrue();
+    assertThat(namespacesOf(outer)).isEmpty();
+    assertThat(namespacesOf(inner)).isEmpty();
+  }
+
   @Test
   void isGoneWhenInterrupted() throws Exception {
     Process process = start("net --hosts=2 --nic-mbit=100 --rtt-ms=20");
@@ -124,22 +180,26 @@ class ShapedNetworkIT {
   }
 
   private JsonNode result(String command) throws Exception {
+    return new ObjectMapper().readTree(output(command + " --json"));
+  }
+
+  private String output(String command) throws Exception {
     Process process = start(command);
     assertThat(process.waitFor(LIMIT.toSeconds(), SECONDS)).isTrue();
     assertThat(process.exitValue()).as(Files.readString(directory.resolve("err"))).isZero();
     long pid = process.pid();
     assertThat(namespacesOf(pid)).isEmpty();
-    return new ObjectMapper().readTree(directory.resolve("out").toFile());
+    return Files.readString(directory.resolve("out"));
   }
 
   private Process start(String subcommand) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-D%s=%s".formatted(LIBS, System.getProperty(LIBS)));
-    command.addAll(List.of("-Xmx128m", "-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
     command.addAll(List.of(Picsou.class.getName(), "bench"));
     command.addAll(List.of(subcommand.split(" ")));
-    command.add("--json");
+
     return asRoot(command.toArray(String[]::new))
         .redirectOutput(directory.resolve("out").toFile())
         .redirectError(directory.resolve("err").toFile())

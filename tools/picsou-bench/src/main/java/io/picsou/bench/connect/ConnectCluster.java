@@ -1,0 +1,192 @@
+package io.picsou.bench.connect;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.bench.net.Host;
+import io.picsou.cli.rest.ConnectClient;
+import io.picsou.cli.rest.ConnectClient.Request;
+import io.picsou.cli.rest.RestResponse;
+import io.picsou.cli.rest.RestSecurity;
+import io.picsou.cli.rest.UnreachableException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The Connect workers of one side of a benchmark. Not thread-safe. */
+final class ConnectCluster implements AutoCloseable {
+  /** Longer than the 90 s after which a busy worker fails a request with its own explanation. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(100);
+
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+  private static final long POLL_MILLIS = 500;
+  private static final RestSecurity NO_SECURITY = new RestSecurity(null, null, null, null);
+
+  private final List<ConnectWorker> workers;
+  private final ConnectClient client;
+
+  private ConnectCluster(List<ConnectWorker> workers) {
+    this.workers = workers;
+    this.client = clientOf(workers);
+  }
+
+  private static ConnectClient clientOf(List<ConnectWorker> workers) {
+    return new ConnectClient(
+        workers.stream().map(ConnectWorker::address).toList(), NO_SECURITY, REQUEST_TIMEOUT);
+  }
+
+  /**
+   * Starts one worker on each host. Use {@link #awaitReady} to wait for them.
+   *
+   * @param jvm the options of each worker's JVM, including a class path with Kafka's jars
+   * @param plugins the workers' plugin path
+   */
+  static ConnectCluster start(
+      String name,
+      List<Host> hosts,
+      String bootstrap,
+      List<String> jvm,
+      Path plugins,
+      Path directory)
+      throws IOException {
+    List<ConnectWorker> workers = new ArrayList<>();
+    try {
+      for (Host host : hosts) {
+        workers.add(ConnectWorker.start(host, settings(name, bootstrap, plugins), jvm, directory));
+      }
+      return new ConnectCluster(workers);
+    } catch (IOException | RuntimeException e) {
+      workers.forEach(ConnectWorker::close);
+      throw e;
+    }
+  }
+
+  private static Map<String, String> settings(String name, String bootstrap, Path plugins) {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("bootstrap.servers", bootstrap);
+    settings.put("group.id", name);
+    for (String topic : List.of("config", "offset", "status")) {
+      settings.put(topic + ".storage.topic", name + "-" + topic);
+      settings.put(topic + ".storage.replication.factor", "1");
+    }
+    settings.put("offset.storage.partitions", "1");
+    settings.put("status.storage.partitions", "1");
+    // A worker that joins late must get its task at once.
+    settings.put("scheduled.rebalance.max.delay.ms", "0");
+    settings.put("plugin.path", plugins.toString());
+    settings.put("plugin.discovery", "service_load");
+    settings.put("key.converter", Replicator.BYTE_ARRAY_CONVERTER);
+    settings.put("value.converter", Replicator.BYTE_ARRAY_CONVERTER);
+    return settings;
+  }
+
+  /** Waits until every worker serves its REST API. */
+  void awaitReady() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    for (ConnectWorker worker : workers) {
+      ConnectClient direct = clientOf(List.of(worker));
+      while (!isReady(direct)) {
+        worker.checkAlive();
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException("a Connect worker did not start in time: " + worker.lastOutput());
+        }
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
+  }
+
+  private static boolean isReady(ConnectClient worker) throws InterruptedException {
+    try {
+      return worker.send(Request.get("/connectors")).isSuccess();
+    } catch (UnreachableException notYet) {
+      return false;
+    }
+  }
+
+  List<ConnectWorker> workers() {
+    return workers;
+  }
+
+  /** Creates a connector. */
+  void create(Replicator.Connector connector) throws IOException, InterruptedException {
+    JsonNode config = new ObjectMapper().valueToTree(connector.settings());
+    Request request =
+        new Request("PUT", ConnectClient.connectorPath(connector.name()) + "/config", config);
+    requireSuccess(request, sendUntilAccepted(request));
+  }
+
+  /** Deletes a connector if it exists. */
+  void delete(String connector) throws IOException, InterruptedException {
+    Request request = new Request("DELETE", ConnectClient.connectorPath(connector), null);
+    RestResponse response = sendUntilAccepted(request);
+    if (response.status() != RestResponse.NOT_FOUND) {
+      requireSuccess(request, response);
+    }
+  }
+
+  /** Workers reject changes while their group rebalances, or while its leader is starting. */
+  private RestResponse sendUntilAccepted(Request request) throws IOException, InterruptedException {
+    return client.retry(
+        request,
+        START_TIMEOUT,
+        response -> response.status() == RestResponse.CONFLICT || response.isServerError(),
+        reason -> {});
+  }
+
+  private static void requireSuccess(Request request, RestResponse response) throws IOException {
+    if (!response.isSuccess()) {
+      throw new IOException(request + " failed: " + response.error());
+    }
+  }
+
+  /**
+   * Waits until each task of a connector runs on a different worker. Two tasks on one worker would
+   * share that host's links.
+   */
+  void awaitTasks(Replicator.Connector connector) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    while (true) {
+      JsonNode status = checkHealthy(connector.name());
+      Set<String> busyWorkers = new HashSet<>();
+      for (JsonNode task : status.path("tasks")) {
+        if (task.path("state").asText().equals("RUNNING")) {
+          busyWorkers.add(task.path("worker_id").asText());
+        }
+      }
+      if (busyWorkers.size() == connector.tasks()) {
+        return;
+      }
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("the tasks did not start on separate workers in time: " + status);
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  /**
+   * Returns the status of a connector.
+   *
+   * @throws IOException if a worker has exited, or the connector or one of its tasks has failed
+   */
+  JsonNode checkHealthy(String connector) throws IOException, InterruptedException {
+    for (ConnectWorker worker : workers) {
+      worker.checkAlive();
+    }
+    JsonNode status =
+        client.send(Request.get(ConnectClient.connectorPath(connector) + "/status")).json();
+    if (status.findValuesAsText("state").contains("FAILED")) {
+      throw new IOException("connector " + connector + " failed: " + status);
+    }
+    return status;
+  }
+
+  @Override
+  public void close() {
+    workers.forEach(ConnectWorker::close);
+  }
+}

@@ -1,0 +1,32 @@
+package io.picsou.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class ConnectCommandTest {
+  @ParameterizedTest
+  @CsvSource({
+    "--workers=0, --workers must be 1 to 99",
+    "--pair-mbit=-1, pair-mbit: -1 is not between",
+    "--rtt-ms=5000, rtt-ms: 5000 is not between",
+    "--bytes=0, --bytes must be 1 to",
+    "--entries=9, --entries must be at least 10",
+    "--rtt-ms=60 --profile=out, --profile cannot reach workers on a shaped network"
+  })
+  void rejectsInvalidArgumentsBeforeItStartsAnything(String arguments, String message) {
+    StringWriter err = new StringWriter();
+
+    int exitCode =
+        new CommandLine(new ConnectCommand())
+            .setErr(new PrintWriter(err, true))
+            .execute(arguments.split(" "));
+
+    assertThat(exitCode).isEqualTo(CommandLine.ExitCode.USAGE);
+    assertThat(err.toString()).contains(message);
+  }
+}
