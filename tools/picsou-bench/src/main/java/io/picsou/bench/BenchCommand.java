@@ -7,7 +7,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code picsou bench}: measurements. */
+/** {@code picsou bench}: the parent of all benchmark commands. */
 @Command(
     name = "bench",
     description = "Benchmarks Picsou and the baselines with the same source, network and sink.",

@@ -19,11 +19,11 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** What a comparison can be told. */
+/** The command-line options that describe a comparison. */
 final class CompareArguments {
   private static final int REPLICAS = 4;
 
-  /** As many as the published evaluation had. */
+  /** The cluster size of the paper's etcd experiments. */
   private static final int ETCD_REPLICAS = 5;
 
   private enum Processes {
@@ -217,9 +217,9 @@ final class CompareArguments {
   }
 
   /**
-   * Checks them.
+   * Validates the arguments and fills in the defaults.
    *
-   * @throws IllegalArgumentException naming the option that is wrong
+   * @throws IllegalArgumentException with the name of the invalid option
    */
   CompareOptions options() {
     require(bytes >= 0, "--bytes must not be negative");
@@ -269,7 +269,7 @@ final class CompareArguments {
 
   private List<String> systems() {
     if (systems.isEmpty()) {
-      return Contenders.bearing(faults());
+      return Contenders.tolerating(faults());
     }
     List<String> names = systems.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList();
     for (String name : names) {
@@ -283,10 +283,10 @@ final class CompareArguments {
   }
 
   private ClusterOptions clusters() {
-    Preset usual = byzantine == null ? Preset.CRASH : Preset.BYZANTINE;
-    int usually = source() == Source.ETCD ? ETCD_REPLICAS : REPLICAS;
-    int size = replicas == null ? usually : replicas;
-    Preset preset = thresholds == null ? usual : oneOf("--thresholds", thresholds, Preset.class);
+    Preset fallback = byzantine == null ? Preset.CRASH : Preset.BYZANTINE;
+    int defaultSize = source() == Source.ETCD ? ETCD_REPLICAS : REPLICAS;
+    int size = replicas == null ? defaultSize : replicas;
+    Preset preset = thresholds == null ? fallback : oneOf("--thresholds", thresholds, Preset.class);
     return new ClusterOptions(
         senders == null ? size : senders,
         receivers == null ? size : receivers,
@@ -303,9 +303,9 @@ final class CompareArguments {
     if (byzantine == null) {
       return FaultMode.CORRECT;
     }
-    FaultMode conduct = oneOf("--byzantine", byzantine, FaultMode.class);
-    require(conduct.lies(), "--byzantine must be ack-inf, ack-zero or ack-delay");
-    return conduct;
+    FaultMode faultMode = oneOf("--byzantine", byzantine, FaultMode.class);
+    require(faultMode.isByzantine(), "--byzantine must be ack-inf, ack-zero or ack-delay");
+    return faultMode;
   }
 
   private boolean durable() {
@@ -313,9 +313,9 @@ final class CompareArguments {
     return acks.equals("durable");
   }
 
-  private boolean each(boolean usual) {
+  private boolean each(boolean fallback) {
     if (processes == null) {
-      return usual;
+      return fallback;
     }
     return !processes.equals("1")
         && oneOf("--processes", processes, Processes.class) == Processes.EACH;

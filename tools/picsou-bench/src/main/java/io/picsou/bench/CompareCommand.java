@@ -26,7 +26,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code picsou bench compare}: systems side by side, and whether they kept their promises. */
+/**
+ * {@code picsou bench compare}: measures several systems, and verifies their delivery guarantees.
+ */
 @Command(
     name = "compare",
     sortOptions = false,

@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The demo's comparison of all systems: a first look, in short slices. */
+/** The quick comparison of all systems that {@code picsou demo --compare} runs. */
 public final class DemoComparison implements HeadToHead {
   private static final int REPLICAS = 4;
   private static final int BYTES = 1000;

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code picsou bench run}: the published evaluation, point by point. */
+/** {@code picsou bench run}: measures or simulates the data points of the paper's evaluation. */
 @Command(
     name = "run",
     sortOptions = false,
@@ -128,8 +128,15 @@ final class GridCommand implements Callable<Integer> {
     }
   }
 
+  private Timing defaultTiming() {
+    if (simulated) {
+      return VIRTUAL;
+    }
+    return quick ? QUICK : THOROUGH;
+  }
+
   private Timing timing() {
-    Timing usual = simulated ? VIRTUAL : quick ? QUICK : THOROUGH;
+    Timing defaults = defaultTiming();
     require(seconds == null || seconds > 0, "--seconds must be positive");
     require(warmup == null || warmup >= 0, "--warmup must not be negative");
     require(rounds == null || rounds >= 1, "--rounds must be at least 1");
@@ -137,9 +144,9 @@ final class GridCommand implements Callable<Integer> {
         rounds == null || !simulated,
         "--rounds: simulated results are deterministic; leave it out");
     return new Timing(
-        warmup == null ? usual.warmupSeconds() : warmup,
-        seconds == null ? usual.seconds() : seconds,
-        rounds == null ? usual.rounds() : rounds);
+        warmup == null ? defaults.warmupSeconds() : warmup,
+        seconds == null ? defaults.seconds() : seconds,
+        rounds == null ? defaults.rounds() : rounds);
   }
 
   private void require(boolean condition, String message) {

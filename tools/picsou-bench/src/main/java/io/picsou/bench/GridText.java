@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The grid for people. */
+/** Formats the data points of {@code picsou bench run} for the terminal. */
 final class GridText {
   private GridText() {}
 
@@ -51,7 +51,7 @@ final class GridText {
     return String.format(Locale.ROOT, "%-44s %s", point.name(), note);
   }
 
-  /** What a point came out as. */
+  /** Returns one line with the throughput of a point, or the reason why it failed. */
   static String line(PointResult result) {
     if (result.failed()) {
       return String.format(

@@ -7,7 +7,7 @@ import io.picsou.cli.Progress;
 import java.io.PrintWriter;
 import java.time.Duration;
 
-/** Shows how a run of the grid gets on, and ends it when it is interrupted. */
+/** Shows the progress of {@code picsou bench run}, and cancels it when the user interrupts it. */
 final class GridWatch implements GridRun.Watch {
   private final Interruption interruption;
   private final PrintWriter out;
@@ -25,7 +25,7 @@ final class GridWatch implements GridRun.Watch {
     progress = bar;
   }
 
-  /** How many points were measured, or failed. */
+  /** Returns the number of points that have been measured or have failed. */
   int finished() {
     return finished;
   }

@@ -18,7 +18,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code picsou bench net}: what a shaped network is worth on this machine. */
+/**
+ * {@code picsou bench net}: measures how closely a shaped network matches its limits on this
+ * machine.
+ */
 @Command(
     name = "net",
     description = {
@@ -61,7 +64,7 @@ final class NetCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  /** What was asked for and what came of it. */
+  /** The JSON output: the requested limits and the measured values. */
   record Report(NetworkShape shape, NetworkMeasurement measured) {}
 
   @Override

@@ -5,7 +5,7 @@ import io.picsou.bench.net.NetworkMeasurement.Spread;
 import io.picsou.bench.net.NetworkShape;
 import java.io.PrintWriter;
 
-/** Prints what a shaped network is worth, for people. */
+/** Prints the requested and the measured values of a shaped network as a table. */
 final class NetText {
   private static final String ROW = "%-42s %12s   %s%n";
 

@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
-/** {@code picsou bench replica}: what a comparison starts its processes with. */
+/** {@code picsou bench replica}: the child process in which a comparison runs its replicas. */
 @Command(
     name = "replica",
     hidden = true,

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code picsou bench report}: graphs, a page and tables of what was measured. */
+/** {@code picsou bench report}: turns a results directory into graphs, tables and an HTML page. */
 @Command(
     name = "report",
     sortOptions = false,

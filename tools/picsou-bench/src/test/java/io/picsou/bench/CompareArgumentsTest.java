@@ -11,7 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** What the options mean that are left out. */
+/** The defaults of options that are left out. */
 class CompareArgumentsTest {
   @Command
   private static final class Holder {
@@ -25,7 +25,7 @@ class CompareArgumentsTest {
   }
 
   @Test
-  void withoutAnyLogsAreMadeUpAndForgotten() {
+  void byDefaultEntriesAreGeneratedAndDiscarded() {
     CompareOptions options = options();
     assertThat(options.clusters().size(0)).isEqualTo(4);
     assertThat(options.workload().source()).isEqualTo(Source.GENERATOR);
@@ -51,7 +51,7 @@ class CompareArgumentsTest {
   }
 
   @Test
-  void bothWaysEtcdIsReconciled() {
+  void etcdInDuplexIsReconciled() {
     CompareOptions options = options("--source", "etcd", "--duplex");
     assertThat(options.workload().target()).isEqualTo(Target.RECONCILE);
     assertThat(options.workload().durable()).isTrue();
@@ -65,7 +65,7 @@ class CompareArgumentsTest {
   }
 
   @Test
-  void whereTheNetworkIsTheLimitCompilersStopEarly() {
+  void shapedNetworksTurnTheOptimizingCompilerOff() {
     String early = "-XX:TieredStopAtLevel=1";
     assertThat(options().hosting().java()).doesNotContain(early);
     assertThat(options("--nic-mbit", "100").hosting().java()).contains(early);
@@ -74,7 +74,7 @@ class CompareArgumentsTest {
   }
 
   @Test
-  void whatEtcdHasIsNotInMemory() {
+  void anEtcdTargetRejectsMemoryAcks() {
     assertThatThrownBy(() -> options("--source", "etcd", "--acks", "memory"))
         .hasMessageContaining("leave --acks memory out");
     assertThatThrownBy(() -> options("--target", "etcd"))

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** How the demo shows its comparison, without any process. */
+/** The formatting of the demo's comparison. No process is started. */
 class DemoComparisonTest {
   @Test
   void briefTableHasRatiosAndCopies() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A grid of two points, measured for real. */
+/** Measures a grid of two points with real processes. */
 @Tag("slow")
 @Timeout(600)
 class GridIT {

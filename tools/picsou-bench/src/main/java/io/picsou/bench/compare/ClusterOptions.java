@@ -7,15 +7,14 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * The two clusters.
+ * The sizes, stakes and faults of the clusters A and B.
  *
- * @param senders replicas of A
- * @param receivers replicas of B
- * @param stakes of the first replicas of either cluster; the others have 1
- * @param thresholds how many failures they are set up for
- * @param faults what replicas with index mod 3 = 2 do: those on both sides if they crash, receivers
- *     if they lie
- * @param duplex whether B sends to A as well
+ * @param senders the number of replicas in A
+ * @param receivers the number of replicas in B
+ * @param stakes the stakes of the first replicas of each cluster; the others have a stake of 1
+ * @param faults the behavior of replicas with index mod 3 = 2. Crashes affect both clusters, and
+ *     Byzantine modes only receivers
+ * @param duplex whether B also sends to A
  */
 public record ClusterOptions(
     int senders,
@@ -26,54 +25,53 @@ public record ClusterOptions(
     boolean duplex) {
 
   /**
-   * How many failures a cluster is set up for.
+   * The fault thresholds of a cluster.
    *
-   * @param preset crash or byzantine
-   * @param u instead of the preset's, or null
-   * @param r instead of the preset's, or null
+   * @param u overrides the preset's u unless it is null
+   * @param r overrides the preset's r unless it is null
    */
   public record ThresholdOptions(Preset preset, Long u, Long r) {
     Thresholds of(long stake) {
-      Thresholds usual =
+      Thresholds standard =
           preset == Preset.CRASH ? Thresholds.crash(stake) : Thresholds.byzantine(stake);
-      return new Thresholds(u == null ? usual.u() : u, r == null ? usual.r() : r);
+      return new Thresholds(u == null ? standard.u() : u, r == null ? standard.r() : r);
     }
   }
 
-  /** The usual thresholds (docs/protocol.md, section 2). */
+  /** The standard thresholds (docs/protocol.md, section 2). */
   public enum Preset {
     CRASH,
     BYZANTINE
   }
 
-  /** Every so many replicas, one is faulty: as many as Byzantine thresholds bear. */
+  /** Every third replica is faulty, which is the most that Byzantine thresholds tolerate. */
   private static final int FAULTY_EVERY = 3;
 
-  /** The names of the clusters. */
+  /** The names of the clusters, by their index. */
   static final List<String> NAMES = List.of("A", "B");
 
   /**
-   * Checks that the clusters bear the faults that they are to have.
+   * Checks that the clusters tolerate the faults that will be injected.
    *
-   * @throws IllegalArgumentException saying what is wrong and what would be right
+   * @throws IllegalArgumentException with the problem and its remedy
    */
   public void check() {
     for (int cluster = 0; cluster < NAMES.size(); cluster++) {
       require(size(cluster) >= 1, "either cluster needs a replica");
       require(stakes.size() <= size(cluster), "--stake lists more stakes than there are replicas");
-      Thresholds borne = thresholds(cluster);
+      Thresholds tolerated = thresholds(cluster);
       long faulty = faultyStake(cluster);
-      long most = faults.lies() ? borne.r() : borne.u();
+      long maxFaulty = faults.isByzantine() ? tolerated.r() : tolerated.u();
       require(
-          faulty <= most,
+          faulty <= maxFaulty,
           "faulty replicas of %s have a stake of %d, but only %d may be; see --u and --r"
-              .formatted(NAMES.get(cluster), faulty, most));
+              .formatted(NAMES.get(cluster), faulty, maxFaulty));
     }
   }
 
   private long faultyStake(int cluster) {
     return IntStream.range(0, size(cluster))
-        .filter(i -> conduct(i, true) != FaultMode.CORRECT)
+        .filter(i -> faultMode(i, true) != FaultMode.CORRECT)
         .mapToLong(this::stake)
         .sum();
   }
@@ -84,32 +82,32 @@ public record ClusterOptions(
     }
   }
 
-  /** How many links there are: from A to B, and in duplex from B to A. */
+  /** Returns the number of links. Link 0 leads from A to B, and in duplex link 1 from B to A. */
   int links() {
     return duplex ? 2 : 1;
   }
 
-  /** The number of the cluster that a link starts from. */
+  /** Returns the index of the cluster that sends on a link. */
   static int sending(int link) {
     return link;
   }
 
-  /** The number of the cluster that a link leads to. */
+  /** Returns the index of the cluster that receives on a link. */
   static int receiving(int link) {
     return 1 - link;
   }
 
-  /** How many replicas a cluster has; A is 0, B is 1. */
+  /** Returns the number of replicas in a cluster. A has the index 0, and B the index 1. */
   public int size(int cluster) {
     return cluster == 0 ? senders : receivers;
   }
 
-  /** The stake of a replica of either cluster. */
+  /** Returns the stake of a replica, which is the same in both clusters. */
   public long stake(int replica) {
     return replica < stakes.size() ? stakes.get(replica) : 1;
   }
 
-  /** How many failures a cluster is set up for. */
+  /** Returns the fault thresholds of a cluster. */
   public Thresholds thresholds(int cluster) {
     return thresholds.of(stakesOf(cluster).sum());
   }
@@ -118,7 +116,7 @@ public record ClusterOptions(
     return IntStream.range(0, size(cluster)).mapToLong(this::stake);
   }
 
-  FaultMode conduct(int replica, boolean receiving) {
+  FaultMode faultMode(int replica, boolean receiving) {
     boolean faulty = replica % FAULTY_EVERY == FAULTY_EVERY - 1;
     return faulty && (receiving || faults == FaultMode.CRASHED) ? faults : FaultMode.CORRECT;
   }

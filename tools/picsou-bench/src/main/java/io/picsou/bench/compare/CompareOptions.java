@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What to compare, and how. All of it is part of the result.
+ * The parameters of a comparison. They are stored with its result.
  *
- * @param systems names, in the order in which they run in each round
- * @param settings of the link that differ from their defaults, by the names that connectors use
+ * @param systems the names of the systems, in the order in which they run in each round
+ * @param settings link or Kafka shim settings that override the defaults, under their usual names
  */
 public record CompareOptions(
     List<String> systems,
@@ -20,31 +20,32 @@ public record CompareOptions(
     Map<String, String> settings) {
 
   /**
-   * How long each system runs in each round.
+   * How long each system runs, and how often.
    *
-   * @param warmupSeconds before anything is measured, at least ({@link WarmUp})
-   * @param seconds that are measured
+   * @param warmupSeconds the minimum duration of the {@link WarmUp}
+   * @param seconds the duration of each measurement
    */
   public record Timing(double warmupSeconds, double seconds, int rounds) {}
 
   /**
-   * What is sent.
+   * The entries that are replicated.
    *
    * @param bytes the size of every payload
-   * @param source where the senders' log comes from
-   * @param entriesPerSecond how fast it grows (an open loop, for latencies); 0 for as fast as it is
-   *     taken (a closed loop, for throughput)
-   * @param durable whether receivers acknowledge, and count, only what is durable at the target
-   * @param target where entries go
+   * @param entriesPerSecond the rate at which the log grows (an open loop, for latency), or 0 if it
+   *     grows as fast as it is read (a closed loop, for throughput)
+   * @param durable whether receivers acknowledge and count an entry only when it is durable
    */
   public record Workload(
       int bytes, Source source, double entriesPerSecond, boolean durable, Target target) {
-    /** To logs. */
+    /** Creates a workload with {@link Target#LOG}. */
     public Workload(int bytes, Source source, double entriesPerSecond, boolean durable) {
       this(bytes, source, entriesPerSecond, durable, Target.LOG);
     }
 
-    /** Whether latencies can be told: what reconciles adds entries at no known time. */
+    /**
+     * Returns true if each entry has a known due time, so that its latency can be computed. This is
+     * not so in reconciliation, whose repairs add entries at unknown times.
+     */
     public boolean openLoop() {
       return entriesPerSecond > 0 && target != Target.RECONCILE;
     }
@@ -52,7 +53,7 @@ public record CompareOptions(
 
   /** Where the senders' log comes from. */
   public enum Source {
-    /** Made up as it is read. */
+    /** A generator, which creates entries as they are read. */
     GENERATOR,
     /** A log file. */
     FILE,
@@ -62,34 +63,36 @@ public record CompareOptions(
 
   /** Where the entries go. */
   public enum Target {
-    /** A receiver's log file, if it is to be durable; else nowhere. */
+    /** A log file for each receiver if the workload is durable. Otherwise entries are discarded. */
     LOG,
-    /** An etcd cluster, which becomes a copy of the other. */
+    /** An etcd cluster, which becomes a copy of the source. */
     ETCD,
-    /** Either cluster has etcd with the same keys; both hear of, and compare, all updates. */
+    /**
+     * Two etcd clusters with the same keys, each of which compares the other's updates with its own
+     * values.
+     */
     RECONCILE;
 
-    /** Whether there is etcd at the receiving end. */
+    /** Returns true if the receivers use an etcd cluster. */
     public boolean etcd() {
       return this != LOG;
     }
   }
 
   /**
-   * Which process hosts which replica.
+   * The processes and the network that the replicas run in.
    *
-   * @param each a process for each replica, or one for all of them
-   * @param java options of these processes
-   * @param limits of the network between them
-   * @param bootstrap the Kafka brokers to use, as host:port separated by commas; null to start some
-   *     for each run
+   * @param each true for one process for each replica, false for one process for all of them
+   * @param java the JVM options of these processes
+   * @param bootstrap existing Kafka brokers as a comma-separated list of host:port, or null to
+   *     start new brokers for each run
    */
   public record Hosting(boolean each, List<String> java, Limits limits, String bootstrap) {
     /**
-     * Default options of these processes. Entries live for some tens of milliseconds, so half of
-     * the heap is for young objects. Huge pages (on Linux) and no leak detection in Netty save
-     * processor time with large entries. Compiler threads keep their usual priority: with a higher
-     * one they starve the replicas.
+     * The default JVM options. Entries live for tens of milliseconds, so the young generation gets
+     * half of the heap. Huge pages (on Linux) and turning off Netty's leak detection save CPU time
+     * with large entries. Compiler threads keep their normal priority, because with a higher one
+     * they starve the replicas.
      */
     public static final List<String> DEFAULT_JAVA =
         List.of(
@@ -103,52 +106,52 @@ public record CompareOptions(
     static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
 
     /**
-     * Default options on a limited network, where each replica has a process. The optimising
-     * compilers of all processes together would dominate the measurement for minutes.
+     * The default JVM options on a shaped network, where each replica has its own process. The
+     * optimizing compilers of all these processes would dominate the measurement for minutes.
      */
     public static final List<String> SHAPED_JAVA =
         List.of("-XX:+UseParallelGC", "-XX:NewRatio=1", C1_ONLY);
 
-    /** Default options for these limits. */
+    /** Returns the default JVM options for a network with these limits. */
     public static List<String> defaultJava(Limits limits) {
       return limits.shaped() ? SHAPED_JAVA : DEFAULT_JAVA;
     }
 
     /**
-     * The default minimum of the warm-up. On a limited network, the slow start fills queues, and
-     * send windows need time to recover.
+     * Returns the default minimum warm-up. It is longer on a shaped network, where TCP's slow start
+     * fills the queues and the send windows need time to recover.
      */
     public static double defaultWarmupSeconds(Limits limits) {
       return limits.shaped() ? 40 : 30;
     }
 
-    /** Over the loopback interface, with brokers of its own. */
+    /** Uses the loopback interface, and starts new brokers for each run. */
     public Hosting(boolean each, List<String> java) {
       this(each, java, Limits.NONE, null);
     }
   }
 
   /**
-   * What the network is limited to (docs/network-shaping.md).
+   * The limits of a shaped network (docs/network-shaping.md).
    *
-   * @param nicMbit what each replica can send, and receive, in Mbit/s; 0 for no limit
-   * @param pairMbit what goes from a replica of one cluster to one of the other; 0 for no limit
-   * @param rttMillis the round trip between the clusters
+   * @param nicMbit the bandwidth of each host in each direction, or 0 for no limit
+   * @param pairMbit the bandwidth from one host to one host of the other cluster, or 0 for no limit
+   * @param rttMillis the round-trip time between the clusters
    */
   public record Limits(int nicMbit, int pairMbit, int rttMillis) {
-    /** The loopback interface as it is. */
+    /** No limits, so that the loopback interface is used. */
     public static final Limits NONE = new Limits(0, 0, 0);
 
-    /** Whether there is any. */
+    /** Returns true if any limit is set. */
     public boolean shaped() {
       return !equals(NONE);
     }
   }
 
   /**
-   * Checks what does not go together.
+   * Rejects options that contradict each other.
    *
-   * @throws IllegalArgumentException saying what is wrong and what would be right
+   * @throws IllegalArgumentException with the problem and its remedy
    */
   public void check() {
     clusters.check();
@@ -189,9 +192,8 @@ public record CompareOptions(
         "two clusters cannot be copies of each other; with --duplex use --target reconcile");
     require(target != Target.RECONCILE || clusters.duplex(), "--target reconcile needs --duplex");
     require(
-        target != Target.RECONCILE || workload.bytes() >= UpdateGenerator.LEAST_SHARED_BYTES,
-        "--bytes: values to reconcile have %d or more"
-            .formatted(UpdateGenerator.LEAST_SHARED_BYTES));
+        target != Target.RECONCILE || workload.bytes() >= UpdateGenerator.MIN_SHARED_BYTES,
+        "--bytes: values to reconcile have %d or more".formatted(UpdateGenerator.MIN_SHARED_BYTES));
   }
 
   private static void require(boolean condition, String message) {

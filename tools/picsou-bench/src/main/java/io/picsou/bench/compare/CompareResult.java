@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A whole comparison: what was asked for, where it ran, what was measured, and what that comes to.
+ * The result of a comparison. Its components are the fields of the command's JSON output.
  *
- * @param network what the limits of a shaped network were measured to be; null without
- * @param ceiling one raw gRPC stream, in entries that would have fitted into it
+ * @param network the measured values of the shaped network, or null on the loopback interface
+ * @param ceiling the result of one raw gRPC stream, whose bytes are counted as entries
  */
 public record CompareResult(
     CompareOptions parameters,
@@ -17,19 +17,18 @@ public record CompareResult(
     SystemResult ceiling,
     List<SystemResult> systems) {
 
-  /** One system: each round, and the medians over them. */
+  /** The results of one system. Its guarantee is called {@code promise} in the JSON format. */
   public record SystemResult(
       String name, Guarantee promise, List<RoundResult> rounds, Summary summary) {}
 
   /**
-   * Medians over the rounds.
+   * The medians over the rounds. See {@link RoundResult} for the metrics.
    *
-   * @param committedPerSecond what etcd committed meanwhile; null with other sources
-   * @param toAta entries per second as a multiple of ATA's; null if ATA did not run
-   * @param toKafka likewise
-   * @param ofCeiling entries per second as a part of what one raw stream could carry if it did
-   *     nothing but to bring the same copies of each entry to the receivers
-   * @param latencyMillis p50, p99, p99.9; empty unless the log grew at a stated rate
+   * @param toAta the throughput as a multiple of ATA's, or null if ATA did not run
+   * @param toKafka the throughput as a multiple of KAFKA's, or null if KAFKA did not run
+   * @param ofCeiling the rate of all copies that the receivers need, as a share of one raw gRPC
+   *     stream
+   * @param latencyMillis p50, p99 and p99.9, or empty unless every round has a latency
    */
   public record Summary(
       Spread entriesPerSecond,
@@ -46,7 +45,7 @@ public record CompareResult(
       double peakMegabytes,
       List<Double> latencyMillis) {}
 
-  /** What is not as promised in any round; empty if all is well. */
+  /** Returns the violated guarantees of all rounds, which is an empty list after a good run. */
   public List<String> problems() {
     return systems.stream()
         .flatMap(

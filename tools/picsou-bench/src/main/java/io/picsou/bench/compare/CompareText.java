@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A comparison for people. */
+/** Formats the result of a comparison as tables for the terminal. */
 public final class CompareText {
   private static final String NONE = "-";
 
   private CompareText() {}
 
-  /** Prints it. */
+  /** Prints the parameters, all tables and the verdict. */
   public static void print(CompareResult result, PrintWriter out) {
     header(result, out);
     table(throughput(result), out);
@@ -33,7 +33,7 @@ public final class CompareText {
     verdict(result, out);
   }
 
-  /** Prints the few figures that a first look needs, and the verdict. */
+  /** Prints only the throughput and the verdict of a {@link QuickComparison}. */
   public static void printBrief(CompareResult result, PrintWriter out) {
     out.println(summary(result));
     out.println();
@@ -42,7 +42,7 @@ public final class CompareText {
     verdict(result, out);
   }
 
-  /** What the brief table is about, and what it is not. */
+  /** Returns a paragraph on the method and the limits of a {@link QuickComparison}. */
   public static String summary(CompareResult result) {
     CompareOptions options = result.parameters();
     return text(
@@ -62,7 +62,7 @@ public final class CompareText {
         options.workload().bytes());
   }
 
-  /** The rows of the brief table, its head first. */
+  /** Returns the rows of the brief table, starting with its header. */
   public static List<List<String>> brief(CompareResult result) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("system", "entries/s", "min", "max", "x ATA", "x KAFKA", "copies"));
@@ -136,7 +136,7 @@ public final class CompareText {
     }
     String brokers = result.parameters().hosting().bootstrap();
     if (brokers != null) {
-      line(out, "Kafka brokers at %s; what they cost is not in CPU s and peak MB", brokers);
+      line(out, "Kafka brokers at %s; they are not included in CPU s and peak MB", brokers);
     }
   }
 
@@ -167,7 +167,10 @@ public final class CompareText {
     return rows;
   }
 
-  /** What the senders' etcd committed while a system ran is the most that could arrive. */
+  /**
+   * Compares the throughput with the source's commit rate, which is its upper bound, and shows the
+   * lag.
+   */
   private static List<List<String>> committed(CompareResult result) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("etcd commits", "entries/s", "MB/s", "arrived", "lag s", "min", "max"));

@@ -18,24 +18,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs systems side by side: in every round each of them once, in processes of their own, so that
- * whatever else the machine does meanwhile hits all of them.
+ * Runs a comparison. In each round, every system runs once in new processes. Alternating the
+ * systems spreads the effect of other load on the machine over all of them.
  */
 public final class Comparison {
-  /** How large the log of the senders gets if it is a file. */
+  /** The size of the senders' log with {@code --source file}. */
   private static final long FILE_BYTES = 2L << 30;
 
-  /** Told about the progress. */
+  /** Receives progress reports, and can cancel the comparison. */
   public interface Watch {
     /**
-     * @param what is running
-     * @param done of {@link #total}
-     * @throws InterruptedException if the comparison is to be given up
+     * Reports which system is running.
+     *
+     * @param done the elapsed part of {@link #total}
+     * @throws InterruptedException to cancel the comparison
      */
     void running(String what, Duration done) throws InterruptedException;
   }
 
-  /** Opaque bytes come from nowhere. */
+  /** The raw gRPC stream has neither a source nor a target. */
   private static final RsmPair NO_RSMS = new LogPair(null, null, null);
 
   private final CompareOptions options;
@@ -47,8 +48,11 @@ public final class Comparison {
   private int trials;
 
   /**
-   * @param main the {@code picsou} command, which hosts replicas too
-   * @param version of the command
+   * Prepares a comparison.
+   *
+   * @param main the main class of the {@code picsou} command, with which the replicas' processes
+   *     start
+   * @param version the version of the command
    * @param directory for temporary files
    */
   public Comparison(
@@ -60,7 +64,7 @@ public final class Comparison {
     this.watch = watch;
   }
 
-  /** How long it takes, roughly. */
+  /** Estimates the duration of a comparison. */
   public static Duration total(CompareOptions options) {
     return trial(options).multipliedBy((1L + options.systems().size()) * options.timing().rounds());
   }
@@ -71,10 +75,10 @@ public final class Comparison {
   }
 
   /**
-   * Runs it.
+   * Runs all rounds.
    *
    * @throws IOException if a process fails
-   * @throws InterruptedException if it was given up
+   * @throws InterruptedException if the comparison was cancelled
    */
   public CompareResult run() throws IOException, InterruptedException {
     if (!options.hosting().limits().shaped()) {
@@ -91,7 +95,7 @@ public final class Comparison {
 
   private CompareResult run(Sites sites, NetworkMeasurement network)
       throws IOException, InterruptedException {
-    RsmPair.Maker rsms = rsms(sites);
+    RsmPair.Factory rsms = rsms(sites);
     results.put(new RawContender(), new ArrayList<>());
     for (String name : options.systems()) {
       results.put(Contenders.of(name), new ArrayList<>());
@@ -108,26 +112,26 @@ public final class Comparison {
         options, Environment.here(version), network, ceiling, new ArrayList<>(all.values()));
   }
 
-  private RsmPair.Maker rsms(Sites sites) throws IOException, InterruptedException {
+  private RsmPair.Factory rsms(Sites sites) throws IOException, InterruptedException {
     if (options.workload().source() != Source.ETCD) {
-      return LogPair.maker(options.workload(), directory, FILE_BYTES);
+      return LogPair.factory(options.workload(), directory, FILE_BYTES);
     }
     EtcdBinary.find();
-    return own -> EtcdPair.start(options, sites, own);
+    return trialDirectory -> EtcdPair.start(options, sites, trialDirectory);
   }
 
-  private RoundResult run(Contender system, RsmPair.Maker maker, Sites sites, int round)
+  private RoundResult run(Contender system, RsmPair.Factory factory, Sites sites, int round)
       throws IOException, InterruptedException {
     Path files = Files.createDirectory(directory.resolve(system.name() + "-" + round));
     Duration before = trial(options).multipliedBy(trials);
     watch.running(system.name(), before);
-    try (RsmPair rsms = system.promise() == Guarantee.NOTHING ? NO_RSMS : maker.make(files);
+    try (RsmPair rsms = system.guarantee() == Guarantee.NOTHING ? NO_RSMS : factory.create(files);
         Deployment deployment = system.deploy(options, sites, rsms, files);
         Fleet fleet = Fleet.start(deployment.roles(), options.hosting(), sites, main, files)) {
       Trial trial =
           new Trial(
               options,
-              system.promise(),
+              system.guarantee(),
               rsms,
               fleet,
               deployment.servers(),

@@ -4,25 +4,25 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * One of the systems that are compared. It says who has to run; everything else, from the clock to
- * the digests, is the same for all and does not know which system it is about.
+ * A system under test. It only decides which replicas and servers run. Timing, sampling and
+ * verification are the same for all systems.
  */
 interface Contender {
   String name();
 
-  Guarantee promise();
+  Guarantee guarantee();
 
   /**
-   * How many copies of an entry have to move for every receiver to have what it is promised, which
-   * is what the ceiling is divided by.
+   * Returns how many copies of an entry the receivers need in total, by which the ceiling is
+   * divided.
    */
   int copies(ClusterOptions clusters);
 
   /**
-   * Makes ready for one run, under new addresses.
+   * Prepares one run, with new ports and topics.
    *
-   * @param rsms that the replicas belong to
-   * @param directory for whatever files it needs; taken away afterwards
+   * @param rsms the source and the target of the entries
+   * @param directory for the run's files; the caller deletes it afterwards
    */
   Deployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory)
       throws IOException, InterruptedException;

@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 public final class Contenders {
   private Contenders() {}
 
-  /** The names of all systems. */
+  /** Returns the names of all systems. */
   public static List<String> names() {
     return Stream.concat(strategies().map(Enum::name), Stream.of(KafkaContender.NAME)).toList();
   }
 
-  /** The names of those that go on under such faults. */
-  public static List<String> bearing(FaultMode faults) {
+  /** Returns the names of the systems that keep working with these faults. */
+  public static List<String> tolerating(FaultMode faults) {
     return names().stream()
         .filter(name -> faults != FaultMode.CRASHED || !name.equals(KafkaContender.NAME))
         .toList();
@@ -27,7 +27,9 @@ public final class Contenders {
   }
 
   /**
-   * @throws IllegalArgumentException if there is no such system
+   * Returns the system with the given name.
+   *
+   * @throws IllegalArgumentException if there is none
    */
   static Contender of(String name) {
     return Stream.concat(strategies().map(LinkContender::new), Stream.of(new KafkaContender()))

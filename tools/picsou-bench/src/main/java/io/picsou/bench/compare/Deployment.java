@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who has to run for a system.
+ * The replicas and servers of one system in one run.
  *
- * @param roles of the replicas
- * @param servers that run beside them, started already
+ * @param roles the replicas, which {@link Fleet} starts
+ * @param servers additional servers, which are already running
  */
 record Deployment(List<RolePlan> roles, Servers servers) implements AutoCloseable {
-  /** Processes of a system that are no replicas of either cluster, such as brokers. */
+  /** Processes that a system needs besides its replicas, such as Kafka brokers. */
   interface Servers extends AutoCloseable {
-    /** There are none. */
+    /** For a system that needs no servers. */
     Servers NONE = () -> {};
 
     /**
-     * What they have cost so far; empty if there are none, or nobody knows.
+     * Returns their resource usage so far, or nothing if it is unknown.
      *
-     * @throws IOException if one of them has ended
+     * @throws IOException if one of them has exited
      */
     default Optional<Cost> cost() throws IOException {
       return Optional.empty();
@@ -31,11 +31,10 @@ record Deployment(List<RolePlan> roles, Servers servers) implements AutoCloseabl
   }
 
   /**
-   * The cost of some processes.
+   * The total resource usage of some processes since they started.
    *
-   * @param cpuNanos processor time so far
-   * @param compileNanos the part of it that just-in-time compilers have taken
-   * @param peakBytes the most memory that they have had so far, together
+   * @param compileNanos the part of the CPU time that JIT compilers have used
+   * @param peakBytes the sum of their peak resident memory
    */
   record Cost(long cpuNanos, long compileNanos, long peakBytes) {}
 

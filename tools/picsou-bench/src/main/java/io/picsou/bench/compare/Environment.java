@@ -11,9 +11,9 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where a comparison ran.
+ * The machine and the build on which a comparison ran.
  *
- * @param commit of the source that was built, with "+" if it was changed since, or "unknown"
+ * @param commit the Git commit, followed by "+" if there are uncommitted changes, or "unknown"
  */
 public record Environment(
     String time,
@@ -28,9 +28,9 @@ public record Environment(
   private static final int GIT_SECONDS = 5;
 
   /**
-   * This machine, now.
+   * Describes this machine at this moment.
    *
-   * @param version of the command
+   * @param version the version of the command
    */
   public static Environment here(String version) {
     return new Environment(
@@ -56,7 +56,7 @@ public record Environment(
     }
   }
 
-  /** The machine's memory; 0 if that is not known. */
+  /** Returns the size of the machine's memory, or 0 if it is unknown. */
   static long totalMegabytes() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
         ? system.getTotalMemorySize() / 1_000_000
@@ -71,7 +71,7 @@ public record Environment(
     return git("status", "--porcelain", "--untracked-files=no").isEmpty() ? commit : commit + "+";
   }
 
-  /** Asks git about the directory that the command was built in; empty if there is no answer. */
+  /** Runs git in the directory of the build, and returns its output, or "" if it fails. */
   private static String git(String... arguments) {
     try {
       Path built =

@@ -24,13 +24,15 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * etcd clusters with a member for each replica, new in every run, and clients that write to them.
- * Each sender reads its own member. One receiver applies the log to its cluster, as one etcd sink
- * connector does, and the others have an entry when their cluster has committed it; where clusters
- * are reconciled, each compares with its own member.
+ * The etcd clusters of one run, and the clients that write to them. Each replica has a member on
+ * its own host, and each sender reads its own member.
+ *
+ * <p>In disaster recovery, receiver 0 applies the log, as the single task of an etcd sink does. For
+ * the other receivers, an entry is delivered once their cluster has committed it. In
+ * reconciliation, every receiver compares the entries with its own member.
  */
 final class EtcdPair implements RsmPair {
-  /** Entry k is revision k + 1: a new cluster begins at revision 1, without any entry. */
+  /** Entry k is revision k + 1, because a new cluster is empty at revision 1. */
   private static final long BASE_REVISION = 1;
 
   private final CompareOptions options;
@@ -44,15 +46,18 @@ final class EtcdPair implements RsmPair {
   }
 
   /**
-   * @param directory for etcd's data, and for receivers' log files if etcd is the source only
+   * Starts new clusters and waits until they serve requests.
+   *
+   * @param directory for etcd's data, and for the receivers' log files if etcd is only the source
    */
   static EtcdPair start(CompareOptions options, Sites sites, Path directory)
       throws IOException, InterruptedException {
     RsmPair logs = new LogPair(null, options.workload(), directory);
     EtcdPair pair = new EtcdPair(options, logs);
     try {
-      boolean one = options.workload().target() == Target.LOG && !options.clusters().duplex();
-      int count = one ? 1 : ClusterOptions.NAMES.size();
+      boolean sourceOnly =
+          options.workload().target() == Target.LOG && !options.clusters().duplex();
+      int count = sourceOnly ? 1 : ClusterOptions.NAMES.size();
       for (int i = 0; i < count; i++) {
         String name = ClusterOptions.NAMES.get(i);
         List<Host> hosts =
@@ -138,8 +143,9 @@ final class EtcdPair implements RsmPair {
   }
 
   /**
-   * Clusters are alike only when each has heard of everything that the other has written. And an
-   * entry that was due has a latency, even if nobody has read it yet.
+   * Returns the source's last revision if the whole log must arrive. Reconciled clusters are equal
+   * only when each has received all writes of the other. In an open loop, every entry that was due
+   * needs a latency, even if no sender has read it yet.
    */
   @Override
   public long last(int link, long read) {
@@ -173,8 +179,9 @@ final class EtcdPair implements RsmPair {
     long revision = reconciling() ? 0 : last[0] + BASE_REVISION;
     try (EtcdClient a = client(0);
         EtcdClient b = client(1)) {
-      String marks = EtcdConfig.DEFAULT_APPLIED_PREFIX;
-      return KeyScanner.differences(new KeyScanner(a, revision, marks), new KeyScanner(b, 0, marks))
+      String checkpoints = EtcdConfig.DEFAULT_APPLIED_PREFIX;
+      return KeyScanner.differences(
+              new KeyScanner(a, revision, checkpoints), new KeyScanner(b, 0, checkpoints))
           .stream()
           .map(difference -> "etcd of B differs from that of A: " + difference)
           .toList();

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brokers that somebody else runs: only the topics are ours, and taken away afterwards.
+ * A Kafka cluster that the benchmark did not start. Closing it deletes only the benchmark's topics.
  *
- * @param bootstrap some of them, as host:port separated by commas
+ * @param bootstrap a comma-separated list of host:port
  */
 record ExistingBrokers(String bootstrap, List<String> topics) implements Deployment.Servers {
   private static final Logger LOG = LoggerFactory.getLogger(ExistingBrokers.class);
@@ -24,9 +24,9 @@ record ExistingBrokers(String bootstrap, List<String> topics) implements Deploym
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
       admin.deleteTopics(topics).all().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("topics {} are left at {}: {}", topics, bootstrap, e.toString());
+      LOG.warn("could not delete topics {} at {}: {}", topics, bootstrap, e.toString());
     } catch (InterruptedException e) {
-      LOG.warn("topics {} are left at {}", topics, bootstrap);
+      LOG.warn("interrupted before deleting topics {} at {}", topics, bootstrap);
       Thread.currentThread().interrupt();
     }
   }

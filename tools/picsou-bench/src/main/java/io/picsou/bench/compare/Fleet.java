@@ -17,13 +17,15 @@ import java.util.TreeMap;
 
 /** The processes that host the replicas of one run. Not thread-safe. */
 final class Fleet implements AutoCloseable {
-  /** The heap of each replica, if half of the machine's memory has it. */
+  /**
+   * The heap of each replica, provided that all replicas together fit into half of the machine's
+   * memory.
+   */
   private static final long REPLICA_MEGABYTES = 512;
 
-  /** What it is in any case. */
-  private static final long LEAST_REPLICA_MEGABYTES = 256;
+  private static final long MIN_REPLICA_MEGABYTES = 256;
 
-  /** The side of a process that hosts replicas of both. */
+  /** The name under which a process that hosts replicas of both clusters is reported. */
   private static final String BOTH = "all";
 
   private static final TypeReference<ReplicaHost.Done> DONE = new TypeReference<>() {};
@@ -32,30 +34,30 @@ final class Fleet implements AutoCloseable {
 
   private final Map<HostProcess, String> hosts = new LinkedHashMap<>();
   private final List<RolePlan> roles = new ArrayList<>();
-  private final boolean guest;
+  private final boolean sharedProcess;
 
-  private Fleet(boolean guest) {
-    this.guest = guest;
+  private Fleet(boolean sharedProcess) {
+    this.sharedProcess = sharedProcess;
   }
 
   /**
-   * Starts processes, and waits until they are ready.
+   * Starts the processes, and waits until they have opened their replicas.
    *
-   * @param main the {@code picsou} command
+   * @param main the main class of the {@code picsou} command
    */
   static Fleet start(
       List<RolePlan> roles, CompareOptions.Hosting hosting, Sites sites, Class<?> main, Path output)
       throws IOException, InterruptedException {
     Fleet fleet = new Fleet(false);
     try {
-      for (List<RolePlan> together : groups(roles, hosting.each())) {
-        RolePlan first = together.get(0);
+      for (List<RolePlan> group : groups(roles, hosting.each())) {
+        RolePlan first = group.get(0);
         String name = hosting.each() ? first.name() : BOTH;
         List<String> prefix = sites.replica(first.cluster(), first.replica()).commandPrefix();
         HostProcess host =
             HostProcess.start(
-                name, prefix, java(hosting, count(together), count(roles)), main, output);
-        fleet.add(host, hosting.each() ? first.cluster() : BOTH, together);
+                name, prefix, java(hosting, count(group), count(roles)), main, output);
+        fleet.add(host, hosting.each() ? first.cluster() : BOTH, group);
       }
       fleet.awaitDone();
       return fleet;
@@ -65,7 +67,9 @@ final class Fleet implements AutoCloseable {
     }
   }
 
-  /** All roles in a process that runs already, and goes on when this is closed. */
+  /**
+   * Opens all roles in a process that is already running, and keeps running after {@link #close}.
+   */
   static Fleet in(HostProcess host, List<RolePlan> roles) throws IOException, InterruptedException {
     Fleet fleet = new Fleet(true);
     fleet.add(host, BOTH, roles);
@@ -73,10 +77,10 @@ final class Fleet implements AutoCloseable {
     return fleet;
   }
 
-  private void add(HostProcess host, String side, List<RolePlan> together) throws IOException {
+  private void add(HostProcess host, String side, List<RolePlan> group) throws IOException {
     hosts.put(host, side);
-    roles.addAll(together);
-    host.open(new HostPlan(together));
+    roles.addAll(group);
+    host.open(new HostPlan(group));
   }
 
   private static long count(List<RolePlan> roles) {
@@ -84,14 +88,14 @@ final class Fleet implements AutoCloseable {
   }
 
   /**
-   * Options of a process.
+   * Returns the JVM options of one process, including its heap size.
    *
-   * @param replicas how many it hosts
-   * @param all how many the machine has to hold
+   * @param replicas the number of replicas in this process
+   * @param all the number of replicas on the machine
    */
   static List<String> java(CompareOptions.Hosting hosting, long replicas, long all) {
     long fair = Environment.totalMegabytes() / 2 / all;
-    long each = Math.max(LEAST_REPLICA_MEGABYTES, Math.min(REPLICA_MEGABYTES, fair));
+    long each = Math.max(MIN_REPLICA_MEGABYTES, Math.min(REPLICA_MEGABYTES, fair));
     List<String> options = new ArrayList<>(hosting.java());
     options.add("-Xmx" + replicas * each + "m");
     return options;
@@ -106,33 +110,33 @@ final class Fleet implements AutoCloseable {
     return new ArrayList<>(groups.values());
   }
 
-  /** All roles, in the order in which samples and reports list them. */
+  /** Returns all roles, in the order in which samples and reports list them. */
   List<RolePlan> roles() {
     return roles;
   }
 
   void start(long originNanos) throws IOException, InterruptedException {
-    tell("start " + originNanos);
+    send("start " + originNanos);
     awaitDone();
   }
 
   void pause() throws IOException, InterruptedException {
-    tell("pause");
+    send("pause");
     awaitDone();
   }
 
-  /** Lets senders go on up to an entry of each link. */
+  /** Lets the paused senders continue up to the given sequence of each link. */
   void finish(long[] last) throws IOException, InterruptedException {
     StringBuilder command = new StringBuilder("finish");
     for (long entry : last) {
       command.append(' ').append(entry);
     }
-    tell(command.toString());
+    send(command.toString());
     awaitDone();
   }
 
   FleetSample sample() throws IOException, InterruptedException {
-    tell("sample");
+    send("sample");
     FleetSample sample = new FleetSample(roles);
     for (Map.Entry<HostProcess, String> host : hosts.entrySet()) {
       sample.add(host.getValue(), host.getKey().answer(SAMPLE));
@@ -141,7 +145,7 @@ final class Fleet implements AutoCloseable {
   }
 
   List<ReplicaReport> report() throws IOException, InterruptedException {
-    tell("report");
+    send("report");
     List<ReplicaReport> reports = new ArrayList<>();
     for (HostProcess host : hosts.keySet()) {
       reports.addAll(host.answer(REPORTS));
@@ -149,8 +153,8 @@ final class Fleet implements AutoCloseable {
     return reports;
   }
 
-  private void tell(String command) {
-    hosts.keySet().forEach(host -> host.tell(command));
+  private void send(String command) {
+    hosts.keySet().forEach(host -> host.send(command));
   }
 
   private void awaitDone() throws IOException, InterruptedException {
@@ -161,15 +165,15 @@ final class Fleet implements AutoCloseable {
 
   @Override
   public void close() {
-    if (guest) {
-      leave();
+    if (sharedProcess) {
+      closeReplicas();
     } else {
       hosts.keySet().forEach(HostProcess::requestStop);
       hosts.keySet().forEach(HostProcess::close);
     }
   }
 
-  private void leave() {
+  private void closeReplicas() {
     try {
       for (HostProcess host : hosts.keySet()) {
         host.open(new HostPlan(List.of()));

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** How far everybody is at one moment. */
+/** The progress and resource usage of all replicas and servers at one moment. */
 final class FleetSample {
   private final List<RolePlan> roles;
   private final List<ReplicaSample> samples = new ArrayList<>();
@@ -26,7 +26,7 @@ final class FleetSample {
   private MachineCpu machineCpu = MachineCpu.UNKNOWN;
   private long compileNanos;
 
-  /** Samples of these roles will be added in their order. */
+  /** Creates an empty sample. The replicas' samples must be added in the order of these roles. */
   FleetSample(List<RolePlan> roles) {
     this.roles = roles;
   }
@@ -37,19 +37,22 @@ final class FleetSample {
     add(side, new Cost(sample.cpuNanos(), sample.compileNanos(), sample.peakBytes()));
   }
 
-  /** Adds processes that are not sampled themselves. */
+  /** Adds the resource usage of processes to the total of a side. */
   void add(String side, Cost cost) {
     cpuNanos.merge(side, cost.cpuNanos(), Long::sum);
     compileNanos += cost.compileNanos();
     peakBytes.merge(side, cost.peakBytes(), Long::sum);
   }
 
-  /** Adds how much the sender of each link has committed; none if nobody counts. */
+  /**
+   * Sets the last committed sequence of each link's source. The list is empty unless the source is
+   * etcd.
+   */
   void addCommitted(List<Long> perLink) {
     committed = perLink;
   }
 
-  /** How much has been committed on all links; empty if nobody counts. */
+  /** Returns the number of entries committed on all links, or nothing unless the source is etcd. */
   OptionalLong committed() {
     return committed.isEmpty()
         ? OptionalLong.empty()
@@ -69,25 +72,30 @@ final class FleetSample {
     return machineCpu;
   }
 
-  /** When it was taken; processes answer within a moment of each other. */
+  /**
+   * Returns the time of the sample. It is a mean, because the processes respond at almost the same
+   * time.
+   */
   long nanos() {
     return (long) nanos.stream().mapToLong(Long::longValue).average().orElse(0);
   }
 
-  /** How much of a link's log is where it belongs. */
-  long progress(int link, Guarantee promise) {
+  /**
+   * Returns the number of entries on a link that have reached all receivers that should get them.
+   */
+  long progress(int link, Guarantee guarantee) {
     Stream<ReplicaSample> receivers = of(link, RolePlan::correctReceiver);
-    return promise == Guarantee.SHARE
+    return guarantee == Guarantee.SHARE
         ? receivers.mapToLong(ReplicaSample::entries).sum()
         : receivers.mapToLong(ReplicaSample::sequence).min().orElse(0);
   }
 
-  /** The highest QUACK that any sender of a link knows of. */
+  /** Returns the highest QUACK that any sender of a link has seen. */
   long quacked(int link) {
     return senders(link).mapToLong(ReplicaSample::sequence).max().orElse(0);
   }
 
-  /** The last entry that any sender of a link has read. */
+  /** Returns the last sequence that any sender of a link has read. */
   long read(int link) {
     return senders(link).mapToLong(ReplicaSample::read).max().orElse(0);
   }
@@ -106,17 +114,17 @@ final class FleetSample {
     return of(link, role -> true).map(ReplicaSample::traffic).reduce(Traffic.NONE, Traffic::plus);
   }
 
-  /** What just-in-time compilers have taken, in all processes. */
+  /** Returns the CPU time of the JIT compilers in all processes. */
   long compileNanos() {
     return compileNanos;
   }
 
-  /** Processor time by side. */
+  /** Returns the CPU time of each side. */
   Map<String, Long> cpuNanos() {
     return cpuNanos;
   }
 
-  /** Peak memory by side. */
+  /** Returns the peak memory of each side. */
   Map<String, Long> peakBytes() {
     return peakBytes;
   }

@@ -1,11 +1,11 @@
 package io.picsou.bench.compare;
 
-/** What a system promises of the entries it is given (docs/protocol.md, section 11). */
+/** The delivery guarantee of a system (docs/protocol.md, section 11). */
 public enum Guarantee {
   /** Every correct receiver gets every entry, once and in order. */
   EVERYTHING,
-  /** Every entry goes to one receiver, in order, and may get lost. */
+  /** Each entry is sent to one receiver, in order, and may be lost. */
   SHARE,
-  /** The bytes are opaque. */
+  /** There are no entries, only opaque bytes, so nothing is verified. */
   NOTHING
 }

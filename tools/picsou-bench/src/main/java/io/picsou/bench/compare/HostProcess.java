@@ -19,15 +19,16 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that hosts replicas ({@link io.picsou.bench.replica.ReplicaHost}), asked line by line.
- * It ends by itself when this process does, however that ends. Not thread-safe.
+ * The handle of a child process that runs a {@link io.picsou.bench.replica.ReplicaHost}. Commands
+ * and responses are lines on its standard streams. The child exits when this process does, even
+ * after {@code kill -9}. Not thread-safe.
  */
 final class HostProcess implements AutoCloseable {
-  /** How long an answer may take; starting the process included. */
-  private static final long ANSWER_SECONDS = 120;
+  /** The timeout for a response, which includes the time to start the process. */
+  private static final long RESPONSE_TIMEOUT_SECONDS = 120;
 
-  /** How long it may take to end by itself. */
-  private static final long STOP_SECONDS = 10;
+  /** The process is killed if it has not exited after this time. */
+  private static final long STOP_TIMEOUT_SECONDS = 10;
 
   private static final int OUTPUT_LINES = 15;
   private static final String ENDED = "";
@@ -36,23 +37,23 @@ final class HostProcess implements AutoCloseable {
   private final String name;
   private final Path output;
   private final Process process;
-  private final PrintStream questions;
-  private final BlockingQueue<String> answers = new ArrayBlockingQueue<>(4);
+  private final PrintStream commands;
+  private final BlockingQueue<String> responses = new ArrayBlockingQueue<>(4);
 
   private HostProcess(String name, Path output, Process process) {
     this.name = name;
     this.output = output;
     this.process = process;
-    this.questions = new PrintStream(process.getOutputStream(), false, StandardCharsets.UTF_8);
+    this.commands = new PrintStream(process.getOutputStream(), false, StandardCharsets.UTF_8);
   }
 
   /**
-   * Starts a process, which hosts nobody yet.
+   * Starts a process without any replicas.
    *
-   * @param prefix a command that starts it, such as one that enters a network namespace; or empty
-   * @param java options of its virtual machine
-   * @param main the {@code picsou} command
-   * @param directory for what it has to say besides answers
+   * @param prefix is put before the command line, for example to enter a network namespace
+   * @param java the JVM options
+   * @param main the main class of the {@code picsou} command
+   * @param directory for the file with its standard error
    */
   static HostProcess start(
       String name, List<String> prefix, List<String> java, Class<?> main, Path directory)
@@ -65,44 +66,44 @@ final class HostProcess implements AutoCloseable {
     Path output = directory.resolve("output-" + name);
     Process process = new ProcessBuilder(command).redirectError(output.toFile()).start();
     HostProcess host = new HostProcess(name, output, process);
-    Thread reader = new Thread(host::readAnswers, "answers of " + name);
+    Thread reader = new Thread(host::readResponses, "answers of " + name);
     reader.setDaemon(true);
     reader.start();
     return host;
   }
 
-  /** Has it host these, instead of those that it hosts now; its answer is to be awaited. */
+  /** Replaces the process's replicas with those of a plan. The caller must read the response. */
   void open(HostPlan plan) throws IOException {
-    tell(ReplicaHost.OPEN + JSON.writeValueAsString(plan));
+    send(ReplicaHost.OPEN + JSON.writeValueAsString(plan));
   }
 
-  private void readAnswers() {
+  private void readResponses() {
     try (BufferedReader in = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         if (line.startsWith(ReplicaHost.ANSWER)) {
-          answers.put(line.substring(ReplicaHost.ANSWER.length()));
+          responses.put(line.substring(ReplicaHost.ANSWER.length()));
         }
       }
-      answers.put(ENDED);
+      responses.put(ENDED);
     } catch (IOException | InterruptedException e) {
-      answers.offer(ENDED);
+      responses.offer(ENDED);
     }
   }
 
-  /** Sends a command; its answer is to be awaited. */
-  void tell(String command) {
-    questions.println(command);
-    questions.flush();
+  /** Sends a command. The caller must read the response. */
+  void send(String command) {
+    commands.println(command);
+    commands.flush();
   }
 
-  /** The answer to the oldest command that was not answered yet. */
+  /** Waits for the response to the oldest unanswered command. */
   <T> T answer(TypeReference<T> type) throws IOException, InterruptedException {
-    String line = answers.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
+    String line = responses.poll(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (line == null) {
-      throw new IOException(name + " does not answer within " + ANSWER_SECONDS + " s");
+      throw new IOException(name + " did not respond within " + RESPONSE_TIMEOUT_SECONDS + " s");
     }
     if (line.equals(ENDED)) {
-      throw new IOException(name + " has ended" + lastOutput());
+      throw new IOException(name + " has exited" + lastOutput());
     }
     JsonNode json = JSON.readTree(line);
     if (json.hasNonNull("error")) {
@@ -117,16 +118,16 @@ final class HostProcess implements AutoCloseable {
     return lines.isEmpty() ? "" : ": " + String.join("\n", lines.subList(from, lines.size()));
   }
 
-  /** Asks it to end; see {@link #close}. */
+  /** Asks the process to exit, without waiting for it. {@link #close} waits. */
   void requestStop() {
-    questions.close();
+    commands.close();
   }
 
   @Override
   public void close() {
     requestStop();
     try {
-      if (process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+      if (process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         return;
       }
     } catch (InterruptedException e) {

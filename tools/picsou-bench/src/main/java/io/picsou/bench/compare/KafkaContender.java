@@ -14,26 +14,26 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Plain Kafka clients at every replica, and a cluster of brokers in the middle
- * (docs/kafka-baseline.md). Each link has a topic of its own, new in every run.
+ * The Kafka baseline, with a plain Kafka client at every replica and a cluster of brokers between
+ * them (docs/kafka-baseline.md). Each link gets a new topic in every run.
  */
 record KafkaContender() implements Contender {
   static final String NAME = "KAFKA";
 
-  /** Settings that begin like this go to Kafka's clients as they are, without it. */
+  /** Settings with this prefix are passed to the Kafka clients, without the prefix. */
   private static final String CLIENT_PREFIX = "kafka.";
 
   private static final String BOOTSTRAP = "bootstrap.servers";
   private static final String TOPIC = "topic";
   private static final String REPLICAS = "replicas";
 
-  /** How much of a log its topic keeps, so that no disk is full before a run has ended. */
+  /** Retention is limited so that a long run does not fill the disk. */
   private static final String RETENTION = "topic.retention.bytes";
 
   private static final long RETAINED_BYTES = 4L << 30;
 
-  /** What a comparison sets itself. */
-  private static final Set<String> OWN =
+  /** The settings that the comparison controls, and that users cannot override. */
+  private static final Set<String> RESERVED =
       Set.of(BOOTSTRAP, TOPIC, REPLICAS, ProducerSettings.REPLICA);
 
   @Override
@@ -42,7 +42,7 @@ record KafkaContender() implements Contender {
   }
 
   @Override
-  public Guarantee promise() {
+  public Guarantee guarantee() {
     return Guarantee.EVERYTHING;
   }
 
@@ -51,10 +51,10 @@ record KafkaContender() implements Contender {
     return clusters.receivers();
   }
 
-  /** Whether it has such a setting, for users to set. */
+  /** Returns true if users may set this setting for the Kafka baseline. */
   static boolean takes(String setting) {
     return setting.startsWith(CLIENT_PREFIX)
-        || !OWN.contains(setting)
+        || !RESERVED.contains(setting)
             && (ProducerSettings.names().contains(setting)
                 || ConsumerSettings.names().contains(setting));
   }
@@ -97,11 +97,13 @@ record KafkaContender() implements Contender {
     return roles;
   }
 
-  /** Runs are settled as soon as no more have come. */
+  /**
+   * The consumer flushes its sink as soon as no more entries are waiting, as the other systems do.
+   */
   private static Map<String, String> receiving(Map<String, String> common, CompareOptions options) {
     Map<String, String> settings = new LinkedHashMap<>(common);
     settings.put(ConsumerSettings.FLUSH_INTERVAL, "0");
-    settings.putAll(chosen(options, ConsumerSettings.names()));
+    settings.putAll(overrides(options, ConsumerSettings.names()));
     return settings;
   }
 
@@ -109,13 +111,13 @@ record KafkaContender() implements Contender {
       Map<String, String> common, CompareOptions options, int replica) {
     Map<String, String> settings = new LinkedHashMap<>(common);
     settings.put(ProducerSettings.REPLICA, "" + replica);
-    settings.putAll(chosen(options, ProducerSettings.names()));
+    settings.putAll(overrides(options, ProducerSettings.names()));
     return settings;
   }
 
-  private static Map<String, String> chosen(CompareOptions options, Set<String> names) {
-    Map<String, String> chosen = new LinkedHashMap<>(options.settings());
-    chosen.keySet().removeIf(key -> !key.startsWith(CLIENT_PREFIX) && !names.contains(key));
-    return chosen;
+  private static Map<String, String> overrides(CompareOptions options, Set<String> names) {
+    Map<String, String> overrides = new LinkedHashMap<>(options.settings());
+    overrides.keySet().removeIf(key -> !key.startsWith(CLIENT_PREFIX) && !names.contains(key));
+    return overrides;
   }
 }

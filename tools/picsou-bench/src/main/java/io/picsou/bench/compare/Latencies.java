@@ -6,10 +6,9 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * How long entries took from the moment that they were to be committed to the moment that the last
- * of their receivers had them. Since the log grows by the clock and not by what the system takes,
- * the intended time of an entry follows from its sequence, and an entry that had to wait in front
- * of a stalled system counts with all of its waiting (coordinated omission does not arise).
+ * Computes the latency from the time at which an entry was due until its last receiver had it. The
+ * log grows at a fixed rate, so the due time follows from the sequence. An entry that waits for a
+ * stalled system therefore counts with its whole wait, which avoids coordinated omission.
  */
 final class Latencies {
   private static final int DIGITS = 3;
@@ -23,7 +22,7 @@ final class Latencies {
     this.originNanos = originNanos;
   }
 
-  /** When an entry was to be committed. */
+  /** Returns the time at which an entry was due. */
   long intendedNanos(long sequence) {
     return originNanos + (long) (sequence / entriesPerSecond * 1e9);
   }
@@ -32,14 +31,14 @@ final class Latencies {
     return (long) ((nanos - originNanos) / 1e9 * entriesPerSecond);
   }
 
-  /** Of the entries that were to be committed within a time; null if there were none. */
+  /** Returns the latency of the entries that were due in a period, or null if there were none. */
   RoundResult.Latency between(List<ReplicaReport> receivers, long beginNanos, long endNanos) {
-    List<Steps> steps = receivers.stream().map(Steps::new).toList();
+    List<DeliveryCursor> steps = receivers.stream().map(DeliveryCursor::new).toList();
     Histogram histogram = new Histogram(DIGITS);
     long last = committedAt(endNanos);
     for (long sequence = committedAt(beginNanos) + 1; sequence <= last; sequence++) {
       long delivered = Long.MIN_VALUE;
-      for (Steps receiver : steps) {
+      for (DeliveryCursor receiver : steps) {
         delivered = Math.max(delivered, receiver.delivered(sequence));
       }
       if (delivered != Long.MIN_VALUE) {
@@ -58,24 +57,26 @@ final class Latencies {
         histogram.getTotalCount());
   }
 
-  /** The staircase of one receiver, walked upwards. */
-  private static final class Steps {
+  /** A cursor over one receiver's timeline. It must be asked for ascending sequences. */
+  private static final class DeliveryCursor {
     private final long[] steps;
-    private final SequenceRuns.Walk which;
+    private final SequenceRuns.Cursor which;
     private int at;
 
-    Steps(ReplicaReport report) {
+    DeliveryCursor(ReplicaReport report) {
       steps = report.timeline();
-      which = report.which() == null ? null : SequenceRuns.of(report.which()).new Walk();
+      which = report.which() == null ? null : SequenceRuns.of(report.which()).new Cursor();
     }
 
-    /** When an entry was there, or {@link Long#MIN_VALUE} if it never came here. */
+    /**
+     * Returns when an entry was delivered, or {@link Long#MIN_VALUE} if this receiver never got it.
+     */
     long delivered(long sequence) {
       while (at < steps.length && steps[at] < sequence) {
         at += 2;
       }
-      boolean came = at < steps.length && (which == null || which.contains(sequence));
-      return came ? steps[at + 1] : Long.MIN_VALUE;
+      boolean delivered = at < steps.length && (which == null || which.contains(sequence));
+      return delivered ? steps[at + 1] : Long.MIN_VALUE;
     }
   }
 }

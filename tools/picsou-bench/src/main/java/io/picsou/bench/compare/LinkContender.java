@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One of the strategies, over the real transport with the settings that a user gets. */
+/**
+ * Picsou or a baseline strategy, on the real transport and with the connectors' default settings.
+ */
 record LinkContender(Strategy strategy) implements Contender {
   @Override
   public String name() {
@@ -21,13 +23,13 @@ record LinkContender(Strategy strategy) implements Contender {
   }
 
   @Override
-  public Guarantee promise() {
+  public Guarantee guarantee() {
     return strategy == Strategy.OST ? Guarantee.SHARE : Guarantee.EVERYTHING;
   }
 
   @Override
   public int copies(ClusterOptions clusters) {
-    return promise() == Guarantee.SHARE ? 1 : clusters.receivers();
+    return guarantee() == Guarantee.SHARE ? 1 : clusters.receivers();
   }
 
   @Override
@@ -35,14 +37,14 @@ record LinkContender(Strategy strategy) implements Contender {
     List<RolePlan> roles = new ArrayList<>();
     for (int link = 0; link < options.clusters().links(); link++) {
       Map<String, String> settings = settings(link, options, sites);
-      LinkRoles of = new LinkRoles(link, options, rsms, promise() == Guarantee.SHARE);
+      LinkRoles of = new LinkRoles(link, options, rsms, guarantee() == Guarantee.SHARE);
       roles.addAll(of.receivers(ReplicaKind.RECEIVER, i -> withReplica(settings, i)));
       roles.addAll(of.senders(ReplicaKind.SENDER, i -> withReplica(settings, i)));
     }
     return new Deployment(roles, Deployment.Servers.NONE);
   }
 
-  /** Whether a setting is for links; which ones there are, these say themselves. */
+  /** Returns true for link settings. The replicas reject unknown ones when they parse them. */
   static boolean takes(String setting) {
     return setting.startsWith("picsou.");
   }

@@ -10,16 +10,14 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * The roles of one link: a receiver at each replica of one cluster, and a sender at each of the
- * other. The same for every system but for kinds and settings.
+ * Creates the roles of one link: a sender at each replica of one cluster, and a receiver at each
+ * replica of the other. Systems differ only in the kinds and settings of their roles.
  *
- * @param rsms that the link connects
- * @param gaps whether entries may be missing between others
+ * @param rsms the source and the target of the link
+ * @param gaps whether a receiver may get only some of the entries
  */
 record LinkRoles(int link, CompareOptions options, RsmPair rsms, boolean gaps) {
-  /**
-   * @param settings of each receiver
-   */
+  /** Returns the receivers, with the settings that the function returns for each replica ID. */
   List<RolePlan> receivers(ReplicaKind kind, IntFunction<Map<String, String>> settings) {
     int cluster = ClusterOptions.receiving(link);
     return replicas(cluster)
@@ -27,9 +25,7 @@ record LinkRoles(int link, CompareOptions options, RsmPair rsms, boolean gaps) {
         .toList();
   }
 
-  /**
-   * @param settings of each sender
-   */
+  /** Returns the senders, with the settings that the function returns for each replica ID. */
   List<RolePlan> senders(ReplicaKind kind, IntFunction<Map<String, String>> settings) {
     int cluster = ClusterOptions.sending(link);
     return replicas(cluster)
@@ -53,7 +49,7 @@ record LinkRoles(int link, CompareOptions options, RsmPair rsms, boolean gaps) {
         link,
         ClusterOptions.NAMES.get(cluster),
         replica,
-        options.clusters().conduct(replica, kind.receiving()),
+        options.clusters().faultMode(replica, kind.receiving()),
         settings,
         from,
         to);

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Kafka brokers that run for one measurement, each in its place. */
+/** The Kafka brokers that are started for one run of the Kafka baseline. */
 record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements Deployment.Servers {
-  /** As many as the published evaluation had. */
+  /** The number of brokers in the paper's evaluation. */
   static final int COUNT = 3;
 
   /**
-   * Starts them, and waits until they are ready.
+   * Starts the brokers on their hosts, and waits until they are ready.
    *
    * @param directory for their data
    */
@@ -56,7 +56,7 @@ record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements 
   public Optional<Deployment.Cost> cost() throws IOException {
     List<Long> pids = kafka.pids();
     if (pids.size() < COUNT) {
-      throw new IOException("a Kafka broker has ended while it was needed");
+      throw new IOException("a Kafka broker exited during the run");
     }
     long now = System.nanoTime();
     return Optional.of(
@@ -66,7 +66,9 @@ record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements 
             pids.stream().mapToLong(ProcessMeter::peakBytes).sum()));
   }
 
-  /** Nobody needs their data any more, so they need not shut down in order. */
+  /**
+   * Kills the brokers. Their data is no longer needed, so a clean shutdown would only cost time.
+   */
   @Override
   public void close() {
     try {

@@ -12,34 +12,34 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Logs: one that all senders of all systems read, and one for each receiver if they are durable.
+ * A generated log or a log file as the source, and a log file for each durable receiver.
  *
- * @param directory for the receivers' logs
+ * @param directory for the receivers' log files
  */
 record LogPair(SourcePlan source, Workload workload, Path directory) implements RsmPair {
   private static final int RUN_BYTES = 1 << 20;
 
   /**
-   * Writes the senders' log, if it is to be a file.
+   * Returns a factory whose pairs share one source. If that is a log file, it is written now.
    *
-   * @param fileBytes how large the file gets
+   * @param fileBytes the size of that file
    */
-  static RsmPair.Maker maker(Workload workload, Path directory, long fileBytes)
+  static RsmPair.Factory factory(Workload workload, Path directory, long fileBytes)
       throws InterruptedException {
     SourcePlan source =
         workload.source() == Source.FILE
             ? write(workload, directory.resolve("source"), fileBytes)
             : SourcePlan.generated(workload.bytes(), workload.entriesPerSecond());
-    return own -> new LogPair(source, workload, own);
+    return trialDirectory -> new LogPair(source, workload, trialDirectory);
   }
 
   private static SourcePlan write(Workload workload, Path file, long fileBytes)
       throws InterruptedException {
     long entries = Math.max(1, fileBytes / (EntryCodec.OVERHEAD_BYTES + workload.bytes()));
-    try (GeneratorReader made = GeneratorReader.open(workload.bytes(), 0, entries);
+    try (GeneratorReader generator = GeneratorReader.open(workload.bytes(), 0, entries);
         FileLogAppender log = FileLogAppender.open(file)) {
       while (log.last() < entries) {
-        Frame run = made.read(RUN_BYTES, Duration.ZERO);
+        Frame run = generator.read(RUN_BYTES, Duration.ZERO);
         log.append(run);
       }
       log.force();

@@ -8,15 +8,15 @@ import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** Turns samples of a run into rates. The same for every system. */
+/** Collects the samples of one run, and computes its metrics from those after the warm-up. */
 final class Measurement {
-  private final Guarantee promise;
+  private final Guarantee guarantee;
   private final int links;
   private final List<FleetSample> samples = new ArrayList<>();
   private int begin;
 
-  Measurement(Guarantee promise, int links) {
-    this.promise = promise;
+  Measurement(Guarantee guarantee, int links) {
+    this.guarantee = guarantee;
     this.links = links;
   }
 
@@ -24,7 +24,7 @@ final class Measurement {
     samples.add(sample);
   }
 
-  /** The warm-up is over with the sample that was added last. */
+  /** Ends the warm-up. The measurement begins with the sample that was added last. */
   void begin() {
     begin = samples.size() - 1;
   }
@@ -45,7 +45,7 @@ final class Measurement {
     return last().nanos();
   }
 
-  /** From the first sample until the measurement began. */
+  /** Returns the time from the first sample to the beginning of the measurement. */
   double warmupSeconds() {
     return (beginNanos() - samples.get(0).nanos()) / 1e9;
   }
@@ -54,19 +54,22 @@ final class Measurement {
     return (endNanos() - beginNanos()) / 1e9;
   }
 
-  /** Growth of what every correct receiver has, for each link. */
+  /** Returns the entries per second that reached every correct receiver, for each link. */
   List<Double> perLink() {
-    return rates(link -> last().progress(link, promise) - first().progress(link, promise));
+    return rates(link -> last().progress(link, guarantee) - first().progress(link, guarantee));
   }
 
-  /** Growth of the highest QUACK, for each link; 0 where nothing is acknowledged. */
+  /**
+   * Returns the entries per second that were QUACKed, for each link. It is 0 without
+   * acknowledgments.
+   */
   List<Double> quacks() {
-    return promise == Guarantee.SHARE
+    return guarantee == Guarantee.SHARE
         ? rates(link -> 0)
         : rates(link -> last().quacked(link) - first().quacked(link));
   }
 
-  /** Growth of what the senders' clusters have committed, per link; null if nobody counts. */
+  /** Returns the source's mean commit rate per link, or null unless the source is etcd. */
   Double committed() {
     return last().committed().isEmpty()
         ? null
@@ -87,7 +90,7 @@ final class Measurement {
     double highest = 0;
     for (FleetSample sample : samples.subList(begin, samples.size())) {
       for (int link = 0; link < links; link++) {
-        long missing = sample.progress(link, promise) + 1;
+        long missing = sample.progress(link, guarantee) + 1;
         if (missing <= sample.committed(link)) {
           highest = Math.max(highest, (sample.nanos() - commitNanos(link, missing)) / 1e9);
         }
@@ -126,14 +129,14 @@ final class Measurement {
     return IntStream.range(0, links).mapToObj(link -> growth.of(link) / seconds()).toList();
   }
 
-  /** The rate between any two samples of the first link. */
+  /** Returns the throughput of link 0 between consecutive samples, including the warm-up. */
   List<Double> curve() {
     List<Double> rates = new ArrayList<>();
     for (int i = 1; i < samples.size(); i++) {
       FleetSample from = samples.get(i - 1);
       FleetSample to = samples.get(i);
       double seconds = (to.nanos() - from.nanos()) / 1e9;
-      rates.add((to.progress(0, promise) - from.progress(0, promise)) / seconds);
+      rates.add((to.progress(0, guarantee) - from.progress(0, guarantee)) / seconds);
     }
     return rates;
   }
@@ -143,7 +146,7 @@ final class Measurement {
     long entries = 0;
     for (int link = 0; link < links; link++) {
       moved = moved.plus(last().traffic(link).minus(first().traffic(link)));
-      entries += last().progress(link, promise) - first().progress(link, promise);
+      entries += last().progress(link, guarantee) - first().progress(link, guarantee);
     }
     double each = Math.max(1, entries);
     return new RoundResult.Wire(

@@ -14,31 +14,37 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A first look at how systems compare, in seconds instead of minutes: one process hosts all
- * strategies by turns, in short slices, so that they warm up together, and slices count once its
- * compilers are quiet. KAFKA comes after them, in one slice: its brokers disturb nobody else then,
- * but have to warm up themselves. Everything is verified as in a {@link Comparison}, which gives
- * each system processes of its own, and more time. Used once, by one thread.
+ * A rough comparison that takes seconds instead of minutes. One process runs all strategies
+ * alternately in short slices, so that they warm up together. Slices count once the JIT compiler is
+ * quiet. KAFKA runs last, in one slice, so that its brokers do not disturb the others. These
+ * brokers are not warmed up.
+ *
+ * <p>Deliveries are verified as in a {@link Comparison}. An instance is used once, by one thread.
  */
 public final class QuickComparison {
-  /** Told about the progress. */
+  /** Receives progress reports, and can cancel the comparison. */
   public interface Watch {
     /**
-     * @param slice counted from 0, of at most {@link #slices}
-     * @throws InterruptedException if the comparison is to be given up
+     * Reports which slice is running.
+     *
+     * @param slice counted from 0, and less than {@link #slices}
+     * @throws InterruptedException to cancel the comparison
      */
     void running(int slice) throws InterruptedException;
   }
 
-  /** Rounds that only warm up, at most. */
+  /** The maximum number of warm-up rounds. */
   private static final int WARM_ROUNDS = 3;
 
   private static final Timing WARM_SLICE = new Timing(0, 0.4, 1);
 
-  /** So many entries per second in the first: a virtual machine that interprets would choke. */
+  /**
+   * The entries per second in the first round. Full speed would overwhelm code that is still
+   * interpreted.
+   */
   private static final double FIRST_LOAD = 10_000;
 
-  /** For KAFKA, at least. */
+  /** The minimum timing of KAFKA's slice. */
   static final Timing LONG_SLICE = new Timing(3, 3, 1);
 
   private final CompareOptions options;
@@ -52,9 +58,12 @@ public final class QuickComparison {
   private long compileNanos;
 
   /**
-   * @param options with the time of a slice, and how many of each strategy count
-   * @param main the {@code picsou} command, which hosts replicas too
-   * @param version of the command
+   * Prepares a comparison.
+   *
+   * @param options whose timing gives the length of a slice, and the number of measured slices
+   * @param main the main class of the {@code picsou} command, with which the replicas' process
+   *     starts
+   * @param version the version of the command
    * @param directory for temporary files
    */
   public QuickComparison(
@@ -66,17 +75,16 @@ public final class QuickComparison {
     this.watch = watch;
   }
 
-  /** How many slices there are at most. */
+  /** Returns the maximum number of slices. */
   public static int slices(CompareOptions options) {
     return (WARM_ROUNDS + options.timing().rounds()) * options.systems().size();
   }
 
   /**
-   * Runs it.
+   * Runs all slices.
    *
-   * @throws IOException if a process fails, or a receiver has not what its system promises while it
-   *     warms up
-   * @throws InterruptedException if it was given up
+   * @throws IOException if a process fails, or a system violates its guarantee during the warm-up
+   * @throws InterruptedException if the comparison was cancelled
    */
   public CompareResult run() throws IOException, InterruptedException {
     int replicas = options.clusters().size(0) + options.clusters().size(1);
@@ -100,7 +108,7 @@ public final class QuickComparison {
         options, Environment.here(version), null, null, List.copyOf(all.values()));
   }
 
-  /** Returns how many rounds it took. */
+  /** Warms the strategies up, and returns the number of rounds that this took. */
   private int warmUp(List<String> systems) throws IOException, InterruptedException {
     for (int round = 1; round <= WARM_ROUNDS; round++) {
       CompareOptions shorter =
@@ -124,10 +132,10 @@ public final class QuickComparison {
     }
   }
 
-  private void measure(String system, CompareOptions how, int round)
+  private void measure(String system, CompareOptions sliceOptions, int round)
       throws IOException, InterruptedException {
-    RoundResult result = slice(system, how, round);
-    results.computeIfAbsent(Contenders.of(system), its -> new ArrayList<>()).add(result);
+    RoundResult result = slice(system, sliceOptions, round);
+    results.computeIfAbsent(Contenders.of(system), key -> new ArrayList<>()).add(result);
   }
 
   private void kafka() throws IOException, InterruptedException {
@@ -140,8 +148,8 @@ public final class QuickComparison {
   }
 
   private Workload workload(double load) {
-    Workload usual = options.workload();
-    return new Workload(usual.bytes(), usual.source(), load, usual.durable());
+    Workload base = options.workload();
+    return new Workload(base.bytes(), base.source(), load, base.durable());
   }
 
   private CompareOptions with(Timing timing, Workload workload, Hosting hosting) {
@@ -149,25 +157,25 @@ public final class QuickComparison {
         options.systems(), options.clusters(), workload, timing, hosting, options.settings());
   }
 
-  private RoundResult slice(String name, CompareOptions how, int round)
+  private RoundResult slice(String name, CompareOptions sliceOptions, int round)
       throws IOException, InterruptedException {
     int number = slice++;
     watch.running(number);
     Contender system = Contenders.of(name);
     Path files = Files.createDirectory(directory.resolve(name + "-" + round));
-    try (RsmPair rsms = LogPair.maker(how.workload(), files, 0).make(files);
-        Deployment deployment = system.deploy(how, Sites.LOOPBACK, rsms, files);
+    try (RsmPair rsms = LogPair.factory(sliceOptions.workload(), files, 0).create(files);
+        Deployment deployment = system.deploy(sliceOptions, Sites.LOOPBACK, rsms, files);
         Fleet fleet = Fleet.in(host, deployment.roles())) {
-      Trial.Watch whileIt = time -> watch.running(number);
+      Trial.Watch sliceWatch = time -> watch.running(number);
       RoundResult result =
           new Trial(
-                  how,
-                  system.promise(),
+                  sliceOptions,
+                  system.guarantee(),
                   rsms,
                   fleet,
                   deployment.servers(),
                   Network.LOOPBACK,
-                  whileIt)
+                  sliceWatch)
               .run(round);
       compileNanos = fleet.sample().compileNanos();
       return result;

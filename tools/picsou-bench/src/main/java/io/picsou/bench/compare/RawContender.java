@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** One raw gRPC stream from the first replica of A to the first of B: the machine's ceiling. */
+/** One raw gRPC stream from replica 0 of A to replica 0 of B, whose throughput is the ceiling. */
 record RawContender() implements Contender {
   static final String NAME = "RAW";
 
@@ -20,7 +20,7 @@ record RawContender() implements Contender {
   }
 
   @Override
-  public Guarantee promise() {
+  public Guarantee guarantee() {
     return Guarantee.NOTHING;
   }
 

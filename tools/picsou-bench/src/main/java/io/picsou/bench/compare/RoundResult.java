@@ -4,23 +4,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What was measured of one system in one round.
+ * The results of one system in one round. Its components are fields of the stored JSON.
  *
  * @param round counted from 1
- * @param entriesPerSecond growth of what every correct receiver has, per link; the mean of both
- *     links in duplex
- * @param megabytesPerSecond the same in 10^6 bytes of payload
- * @param quacksPerSecond growth of the highest QUACK, likewise
- * @param warmupSeconds before: as long as compilers were busy, within bounds
- * @param seconds that were measured
- * @param perLink entries per second of each link
- * @param curve entries per second in each fraction of the time, warm-up included, of the first link
- * @param committedPerSecond growth of what etcd has committed for the senders to read, per link;
- *     null with other sources, which commit what is taken
- * @param cpuSeconds while it was measured, by cluster; "all" if a process hosts both. "servers" are
- *     Kafka's brokers, "etcd" the members of both etcd clusters
- * @param peakMegabytes of resident memory since the start, likewise
- * @param latency null unless the log grows at a stated rate
+ * @param entriesPerSecond the rate at which entries reached every correct receiver; in duplex, the
+ *     mean of both links
+ * @param megabytesPerSecond the same rate in 10^6 bytes of payload
+ * @param quacksPerSecond the rate at which the highest QUACK advanced
+ * @param warmupSeconds the actual duration of the warm-up
+ * @param seconds the actual duration of the measurement
+ * @param perLink the entries per second of each link
+ * @param curve the entries per second of link 0 between consecutive samples, including the warm-up
+ * @param committedPerSecond the source's commit rate per link, or null unless the source is etcd
+ * @param lagSeconds the highest age of a committed entry that a correct receiver still lacked, or
+ *     null unless the source is etcd
+ * @param cpuSeconds the CPU time during the measurement, by cluster name. The key "all" is a
+ *     process with both clusters, "servers" are the Kafka brokers, and "etcd" are all etcd members
+ * @param cpuUtilization the busy share of the machine's CPUs, or null if it is unknown
+ * @param peakMegabytes the peak resident memory since the start, with the keys of {@code
+ *     cpuSeconds}
+ * @param latency null unless the log grew at a fixed rate, and also if the system fell so far
+ *     behind that the links' limits were lifted
  */
 public record RoundResult(
     int round,
@@ -41,14 +45,14 @@ public record RoundResult(
     Verdict verdict) {
 
   /**
-   * What moved while it was measured, per entry that came to be everywhere, over all replicas.
+   * The traffic of all replicas during the measurement. Bytes and copies are per delivered entry.
    *
    * @param crossBytes from one cluster to the other
    * @param localBytes between receivers
-   * @param ackBytes to senders
-   * @param copies of the entry sent across
-   * @param resent entries that were sent again, in all
-   * @param dropped messages with entries that found no room on their way out, in all
+   * @param ackBytes from receivers to senders
+   * @param copies how often an entry was sent to the other cluster
+   * @param resent the total number of resent entries
+   * @param dropped the total number of messages with entries that a full send queue dropped
    */
   public record Wire(
       double crossBytes,
@@ -59,27 +63,27 @@ public record RoundResult(
       long dropped) {}
 
   /**
-   * From the moment that an entry was to be committed until the last receiver had it; milliseconds.
+   * The milliseconds from the time at which an entry was due until its last receiver had it.
    *
-   * @param count how many entries it is about
+   * @param count the number of entries that were measured
    */
   public record Latency(double p50, double p99, double p999, double max, long count) {}
 
   /**
-   * Whether the system has kept its promise.
+   * The outcome of the verification.
    *
-   * @param entries that were sent, over all links
-   * @param lost those that arrived nowhere, where that is allowed
-   * @param problems what is not as promised; empty if all is well
+   * @param entries the number of entries that were sent on all links
+   * @param lost the number of entries that no receiver got, if the guarantee allows that
+   * @param problems the violations of the guarantee, or an empty list
    */
   public record Verdict(long entries, long lost, List<String> problems) {}
 
-  /** Processor time of all sides. */
+  /** Returns the CPU time of all sides. */
   public double totalCpuSeconds() {
     return cpuSeconds.values().stream().mapToDouble(Double::doubleValue).sum();
   }
 
-  /** Peak memory of all sides. */
+  /** Returns the sum of the peak memory of all sides. */
   public double totalPeakMegabytes() {
     return peakMegabytes.values().stream().mapToDouble(Double::doubleValue).sum();
   }

@@ -9,67 +9,68 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The two replicated state machines that the links of one run lead from and to. The same for every
- * system, and not part of any.
+ * The two replicated state machines that the links of one run connect. They are set up in the same
+ * way for every system.
  */
 interface RsmPair extends AutoCloseable {
-  /** Makes the pair of each run. */
-  interface Maker {
+  /** Creates a new pair for each run. */
+  interface Factory {
     /**
-     * Makes a new one.
+     * Creates a pair.
      *
-     * @param directory for its files; taken away afterwards
+     * @param directory for its files; the caller deletes it afterwards
      */
-    RsmPair make(Path directory) throws IOException, InterruptedException;
+    RsmPair create(Path directory) throws IOException, InterruptedException;
   }
 
-  /** The log that a sender of a link reads. */
+  /** Returns the log that one sender of a link reads. */
   SourcePlan source(int link, int replica);
 
   /**
-   * Where the entries of a receiver of a link go.
+   * Returns the target of one receiver of a link.
    *
-   * @param gaps whether entries may be missing between others
+   * @param gaps whether the receiver may get only some of the entries
    */
   SinkPlan sink(int link, int replica, boolean gaps);
 
   /**
-   * Begins to commit, if that does not happen by itself.
+   * Starts the clients that write to the source, if it needs any.
    *
-   * @param originNanos when the log began to be committed, by the monotonic clock
+   * @param originNanos the start of the run, as {@link System#nanoTime}
    */
   default void start(long originNanos) {}
 
-  /** Commits no more of its own. */
+  /** Stops the clients that write to the source. */
   default void stop() throws IOException, InterruptedException {}
 
   /**
-   * How much the sender of each link has committed; empty if it commits what is taken.
+   * Returns the last committed sequence of each link's source, or an empty list unless the source
+   * is etcd.
    *
-   * @throws IOException if it cannot go on
+   * @throws IOException if a server or a client has failed
    */
   default List<Long> committed() throws IOException {
     return List.of();
   }
 
   /**
-   * The last entry of a link that is to arrive before the run ends.
+   * Returns the last sequence of a link that must arrive before the run ends.
    *
-   * @param read the last that any sender has read
+   * @param read the last sequence that any sender has read
    */
   default long last(int link, long read) {
     return read;
   }
 
-  /** What its servers have cost so far, if there are any. */
+  /** Returns the resource usage of its servers so far, if it has any. */
   default Optional<Cost> cost() {
     return Optional.empty();
   }
 
   /**
-   * In what the state machines are not alike, though they should be.
+   * Compares the state machines, and describes where they differ although they should be equal.
    *
-   * @param last the last entry of each link, all of which have arrived
+   * @param last the last sequence of each link, up to which everything has arrived
    */
   default List<String> differences(long[] last) {
     return List.of();

@@ -4,15 +4,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a figure came out as over the rounds. */
+/** The median and the range of a metric over the rounds. */
 public record Spread(double median, double min, double max) {
-  /** Of a figure that is the same every time. */
+  /** Returns the spread of a single value. */
   public static Spread of(double value) {
     return new Spread(value, value, value);
   }
 
   /**
-   * @throws IllegalArgumentException if there are no values
+   * Returns the spread of the values.
+   *
+   * @throws IllegalArgumentException if there are none
    */
   public static Spread of(Stream<Double> values) {
     List<Double> sorted = values.sorted().toList();
@@ -22,7 +24,7 @@ public record Spread(double median, double min, double max) {
     return new Spread(median(sorted), sorted.get(0), sorted.get(sorted.size() - 1));
   }
 
-  /** The middle one, or the mean of the two in the middle. */
+  /** Returns the middle value, or the mean of the two middle values. */
   static double median(Collection<Double> values) {
     List<Double> sorted = values.stream().sorted().toList();
     int half = sorted.size() / 2;

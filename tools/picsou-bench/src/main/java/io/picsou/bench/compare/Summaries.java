@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** Turns rounds into medians and ratios of medians. */
+/** Summarizes the rounds of each system as medians, and as ratios between the medians. */
 final class Summaries {
   private static final String ATA = "ATA";
 
@@ -22,7 +22,7 @@ final class Summaries {
     this.rounds = rounds;
   }
 
-  /** By name, in the order in which they were given. */
+  /** Returns the results by system name, in the order in which the systems were given. */
   Map<String, SystemResult> all() {
     Map<String, SystemResult> results = new LinkedHashMap<>();
     rounds.forEach(
@@ -30,7 +30,7 @@ final class Summaries {
             results.put(
                 system.name(),
                 new SystemResult(
-                    system.name(), system.promise(), measured, summary(system, measured))));
+                    system.name(), system.guarantee(), measured, summary(system, measured))));
     return results;
   }
 
@@ -52,8 +52,8 @@ final class Summaries {
         latency(measured));
   }
 
-  private static double median(List<RoundResult> measured, ToDoubleFunction<RoundResult> figure) {
-    return Spread.median(measured.stream().map(figure::applyAsDouble).toList());
+  private static double median(List<RoundResult> measured, ToDoubleFunction<RoundResult> metric) {
+    return Spread.median(measured.stream().map(metric::applyAsDouble).toList());
   }
 
   private static Spread spreadOrNull(
@@ -82,10 +82,10 @@ final class Summaries {
     return base == null ? null : rate / base;
   }
 
-  /** In duplex the machine carries the same once more in the other direction. */
+  /** In duplex, the machine carries the measured rate once in each direction. */
   private Double ofCeiling(Contender system, double rate) {
     Double raw = ratio(rate, RawContender.NAME);
-    if (raw == null || system.promise() == Guarantee.NOTHING) {
+    if (raw == null || system.guarantee() == Guarantee.NOTHING) {
       return null;
     }
     return raw * system.copies(clusters) * clusters.links();

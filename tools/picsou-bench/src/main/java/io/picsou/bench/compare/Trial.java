@@ -16,23 +16,22 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * One system in one round: warm up, measure, let everything that was sent arrive, and verify what
- * did. Does not know which system it is about.
+ * Runs one system for one round. It warms the system up, measures it, waits for the entries that
+ * are still in transit, and verifies what the receivers got.
  */
 final class Trial {
-  /** Tells how long it has been running, and whether somebody wants it to end. */
+  /** Receives the elapsed time, and can cancel the trial by throwing an exception. */
   interface Watch {
     void running(Duration time) throws InterruptedException;
   }
 
-  /** The pause between samples. */
-  private static final long TICK_MILLIS = 200;
+  private static final long SAMPLE_INTERVAL_MILLIS = 200;
 
-  /** How long nothing may arrive before what is missing is taken for lost. */
-  private static final long STALL_NANOS = Duration.ofSeconds(60).toNanos();
+  /** Missing entries count as lost when nothing has arrived for this long. */
+  private static final long STALL_TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
 
-  /** The same where entries may get lost. */
-  private static final long LOSS_NANOS = Duration.ofSeconds(2).toNanos();
+  /** The same timeout for a system that is allowed to lose entries. */
+  private static final long LOSS_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
   /**
    * A system that lags by more than this cannot keep up with its source. It would take many times
@@ -41,7 +40,7 @@ final class Trial {
   private static final double OVERLOAD_LAG_SECONDS = 5;
 
   private final CompareOptions options;
-  private final Guarantee promise;
+  private final Guarantee guarantee;
   private final RsmPair rsms;
   private final Fleet fleet;
   private final Deployment.Servers servers;
@@ -50,14 +49,14 @@ final class Trial {
 
   Trial(
       CompareOptions options,
-      Guarantee promise,
+      Guarantee guarantee,
       RsmPair rsms,
       Fleet fleet,
       Deployment.Servers servers,
       Network network,
       Watch watch) {
     this.options = options;
-    this.promise = promise;
+    this.guarantee = guarantee;
     this.rsms = rsms;
     this.fleet = fleet;
     this.servers = servers;
@@ -79,7 +78,7 @@ final class Trial {
     List<ReplicaReport> reports = fleet.report();
     Latency latency = null;
     // Entries that arrive without the limits would make the latency look better than it is.
-    if (options.workload().openLoop() && promise != Guarantee.NOTHING && !liftLimits) {
+    if (options.workload().openLoop() && guarantee != Guarantee.NOTHING && !liftLimits) {
       latency =
           new Latencies(options.workload().entriesPerSecond(), origin)
               .between(receivers(reports, 0), measured.beginNanos(), measured.endNanos());
@@ -114,35 +113,35 @@ final class Trial {
 
   private Measurement measure(long originNanos) throws IOException, InterruptedException {
     Timing timing = options.timing();
-    Measurement measured = new Measurement(promise, links());
-    WarmUp warmUp = new WarmUp(timing, promise);
+    Measurement measured = new Measurement(guarantee, links());
+    WarmUp warmUp = new WarmUp(timing, guarantee);
     FleetSample warm = sampleUntil(measured, originNanos, warmUp::over);
     measured.begin();
     double end = seconds(originNanos) + timing.seconds();
-    // On a busy machine a short time may pass without any arrival, which is no stall yet.
-    double stalled = end + STALL_NANOS / 1e9;
+    // On a busy machine, a short measurement may see no arrival. It is then extended.
+    double stalled = end + STALL_TIMEOUT_NANOS / 1e9;
     sampleUntil(measured, originNanos, (at, now) -> at >= (hasMoved(warm, now) ? end : stalled));
     return measured;
   }
 
   private boolean hasMoved(FleetSample from, FleetSample to) {
     return IntStream.range(0, links())
-        .allMatch(link -> to.progress(link, promise) > from.progress(link, promise));
+        .allMatch(link -> to.progress(link, guarantee) > from.progress(link, guarantee));
   }
 
   private int links() {
-    return promise == Guarantee.NOTHING ? 1 : options.clusters().links();
+    return guarantee == Guarantee.NOTHING ? 1 : options.clusters().links();
   }
 
-  private interface End {
+  private interface EndCondition {
     boolean reached(double seconds, FleetSample sample);
   }
 
-  private FleetSample sampleUntil(Measurement measured, long originNanos, End end)
+  private FleetSample sampleUntil(Measurement measured, long originNanos, EndCondition end)
       throws IOException, InterruptedException {
     FleetSample sample;
     do {
-      Thread.sleep(TICK_MILLIS);
+      Thread.sleep(SAMPLE_INTERVAL_MILLIS);
       sample = sample();
       measured.add(sample);
       watch.running(Duration.ofNanos(System.nanoTime() - originNanos));
@@ -164,33 +163,34 @@ final class Trial {
   }
 
   /**
-   * Lets every sender go on to the last entry that any of them has read, and waits for it.
+   * Lets all senders continue to the same last entry, and waits until it has arrived.
    *
-   * @return the last entry of each link
+   * @return the last sequence of each link
    */
   private long[] drain() throws IOException, InterruptedException {
     fleet.pause();
     rsms.stop();
     FleetSample paused = fleet.sample();
-    requireMore(paused);
+    requireLogNotExhausted(paused);
     long[] last = new long[links()];
     for (int link = 0; link < last.length; link++) {
       last[link] = rsms.last(link, paused.read(link));
     }
-    if (promise != Guarantee.NOTHING) {
+    if (guarantee != Guarantee.NOTHING) {
       fleet.finish(last);
       awaitArrival(last);
     }
     return last;
   }
 
-  /** Waits until receivers have what was sent, or nothing comes any more. */
+  /** Waits until the receivers have all entries, or until progress stalls. */
   private void awaitArrival(long[] last) throws IOException, InterruptedException {
-    long patience = promise == Guarantee.EVERYTHING ? STALL_NANOS : LOSS_NANOS;
+    long timeoutNanos =
+        guarantee == Guarantee.EVERYTHING ? STALL_TIMEOUT_NANOS : LOSS_TIMEOUT_NANOS;
     long sent = LongStream.of(last).sum();
     long before = -1;
     long since = System.nanoTime();
-    while (System.nanoTime() - since < patience) {
+    while (System.nanoTime() - since < timeoutNanos) {
       long progress = arrived(fleet.sample());
       if (progress >= sent) {
         return;
@@ -200,12 +200,12 @@ final class Trial {
         since = System.nanoTime();
       }
       watch.running(total());
-      Thread.sleep(TICK_MILLIS / 4);
+      Thread.sleep(SAMPLE_INTERVAL_MILLIS / 4);
     }
   }
 
   private long arrived(FleetSample sample) {
-    return IntStream.range(0, links()).mapToLong(link -> sample.progress(link, promise)).sum();
+    return IntStream.range(0, links()).mapToLong(link -> sample.progress(link, guarantee)).sum();
   }
 
   private Duration total() {
@@ -213,8 +213,10 @@ final class Trial {
     return Duration.ofMillis((long) ((timing.warmupSeconds() + timing.seconds()) * 1000));
   }
 
-  /** A log that has come to its end during the run would make its end part of the figures. */
-  private void requireMore(FleetSample paused) throws IOException {
+  /**
+   * Fails if the log file ended during the run, because the idle time would distort the results.
+   */
+  private void requireLogNotExhausted(FleetSample paused) throws IOException {
     SourcePlan source = rsms.source(0, 0);
     if (source != null && source.entries() > 0 && paused.read(0) >= source.entries()) {
       throw new IOException(
@@ -228,10 +230,10 @@ final class Trial {
     long entries = 0;
     long lost = 0;
     List<String> problems = new ArrayList<>();
-    for (int link = 0; link < last.length && promise != Guarantee.NOTHING; link++) {
+    for (int link = 0; link < last.length && guarantee != Guarantee.NOTHING; link++) {
       Verification verification = new Verification(rsms.source(link, 0), last[link]);
       List<String> names = names(link);
-      if (promise == Guarantee.SHARE) {
+      if (guarantee == Guarantee.SHARE) {
         lost += verification.shares(names, receivers(reports, link));
       } else {
         verification.everything(names, receivers(reports, link));

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Compares what the receivers of one link have with the log itself, read once more. Not
+ * Verifies the reports of one link's receivers against the source's log, which it reads again. Not
  * thread-safe.
  */
 final class Verification {
@@ -24,19 +24,19 @@ final class Verification {
   private final List<String> problems = new ArrayList<>();
 
   /**
-   * @param last the last entry that was sent
+   * Prepares to verify the entries up to {@code last}, which is the last sequence that was sent.
    */
   Verification(SourcePlan source, long last) {
     this.source = source;
     this.last = last;
   }
 
-  /** What is not as promised, so far. */
+  /** Returns the violations that have been found so far. */
   List<String> problems() {
     return problems;
   }
 
-  /** Every receiver has to have every entry. */
+  /** Checks that every receiver has every entry. */
   void everything(List<String> names, List<ReplicaReport> reports) throws InterruptedException {
     EntryDigest digest = new EntryDigest();
     read(digest::add);
@@ -53,9 +53,9 @@ final class Verification {
   }
 
   /**
-   * No two receivers may have the same entry, and what they have must be what was sent.
+   * Checks that no two receivers have the same entry, and that each has the entries that were sent.
    *
-   * @return how many entries nobody has
+   * @return the number of entries that no receiver has
    */
   long shares(List<String> names, List<ReplicaReport> reports) throws InterruptedException {
     List<Share> shares = new ArrayList<>();
@@ -73,7 +73,7 @@ final class Verification {
   private void requireDistinct(List<Share> shares) {
     List<Run> runs = new ArrayList<>();
     for (Share share : shares) {
-      share.sequences.new Walk()
+      share.sequences.new Cursor()
           .within(1, Long.MAX_VALUE, (first, end) -> runs.add(new Run(first, end, share)));
     }
     runs.sort(Comparator.comparingLong(Run::first));
@@ -96,31 +96,31 @@ final class Verification {
     }
   }
 
-  /** What one receiver says it has, and the digest that this would have. */
+  /** The sequences that one receiver reports, and the digest that these entries have in the log. */
   private static final class Share {
     private final String name;
     private final ReplicaReport report;
     private final SequenceRuns sequences;
-    private final SequenceRuns.Walk walk;
+    private final SequenceRuns.Cursor cursor;
     private final EntryDigest digest = new EntryDigest();
 
     Share(String name, ReplicaReport report) {
       this.name = name;
       this.report = report;
       this.sequences = SequenceRuns.of(report.which());
-      this.walk = sequences.new Walk();
+      this.cursor = sequences.new Cursor();
     }
 
     void digest(Frame run) {
-      walk.within(run.first(), run.last(), (from, to) -> digest.add(run.slice(from, to)));
+      cursor.within(run.first(), run.last(), (from, to) -> digest.add(run.slice(from, to)));
     }
   }
 
-  private interface Reading {
+  private interface FrameConsumer {
     void take(Frame run);
   }
 
-  private void read(Reading reading) throws InterruptedException {
+  private void read(FrameConsumer consumer) throws InterruptedException {
     try (CommittedLogReader log = source.open(0)) {
       for (long next = 1; next <= last; ) {
         Frame run = log.read(RUN_BYTES, TIMEOUT);
@@ -128,7 +128,7 @@ final class Verification {
           problems.add("the log of the senders ends before entry " + last);
           return;
         }
-        reading.take(run.last() > last ? run.slice(next, last) : run);
+        consumer.take(run.last() > last ? run.slice(next, last) : run);
         next = run.last() + 1;
       }
     }

@@ -5,49 +5,50 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tells when the warm-up is over: after the stated time, and as soon as all virtual machines,
- * Kafka's brokers among them, have compiled what they run often and the system does not become
- * faster any more. The rule is the same for every system; a fixed time would measure the compiler
- * of whichever has more code.
+ * Decides when the warm-up is over. The minimum time must have passed, the JIT compilers of all
+ * JVMs including Kafka's brokers must be quiet, and throughput must have stopped rising. A fixed
+ * time would penalize the system that has more code to compile.
  */
 final class WarmUp {
-  /** So many times the stated time at most. */
-  private static final int MOST_TIMES = 8;
+  /** The warm-up ends in any case after this multiple of the minimum time. */
+  private static final int MAX_EXTENSION = 8;
 
   /**
-   * Up to this share of one processor compilers are quiet, in the last half of the stated time.
-   * What runs only some hundred times a second is compiled late and in bursts, seconds apart.
+   * The compilers are quiet if they used at most this share of one CPU during the last half of the
+   * minimum time. The window is that long because code that runs only a few hundred times per
+   * second is compiled late, in bursts that are seconds apart.
    */
-  private static final double QUIET = 0.05;
+  private static final double QUIET_CPU_SHARE = 0.05;
 
-  /** So many times as much in half of the stated time as in the half before is not faster. */
-  private static final double STEADY = 1.03;
+  /** Throughput is steady if it rose by at most this factor from one window to the next. */
+  private static final double STEADY_GROWTH = 1.03;
 
-  private final double leastSeconds;
-  private final Guarantee promise;
+  private final double minSeconds;
+  private final Guarantee guarantee;
   private final Deque<FleetSample> laterHalf = new ArrayDeque<>();
   private final Deque<FleetSample> earlierHalf = new ArrayDeque<>();
 
-  WarmUp(Timing timing, Guarantee promise) {
-    this.leastSeconds = timing.warmupSeconds();
-    this.promise = promise;
+  WarmUp(Timing timing, Guarantee guarantee) {
+    this.minSeconds = timing.warmupSeconds();
+    this.guarantee = guarantee;
   }
 
   /**
-   * @param seconds since the start
-   * @param now taken at this moment
+   * Adds a sample, and returns true if the warm-up is over.
+   *
+   * @param seconds the time since the start of the run
    */
   boolean over(double seconds, FleetSample now) {
-    long half = (long) (leastSeconds / 2 * 1e9);
-    for (FleetSample old : keep(laterHalf, now, half)) {
-      keep(earlierHalf, old, half);
+    long half = (long) (minSeconds / 2 * 1e9);
+    for (FleetSample old : slide(laterHalf, now, half)) {
+      slide(earlierHalf, old, half);
     }
-    return seconds >= MOST_TIMES * leastSeconds
-        || seconds >= leastSeconds && quiet(now) && steady(now);
+    return seconds >= MAX_EXTENSION * minSeconds
+        || seconds >= minSeconds && quiet(now) && steady(now);
   }
 
-  /** Adds a sample; takes out those that a window of so much time does not need any more. */
-  private static Deque<FleetSample> keep(Deque<FleetSample> window, FleetSample now, long nanos) {
+  /** Adds a sample to a window of the given length, and returns the samples that drop out of it. */
+  private static Deque<FleetSample> slide(Deque<FleetSample> window, FleetSample now, long nanos) {
     Deque<FleetSample> old = new ArrayDeque<>();
     window.add(now);
     while (now.nanos() - second(window).nanos() >= nanos && window.size() > 1) {
@@ -56,14 +57,14 @@ final class WarmUp {
     return old;
   }
 
-  /** The second of a window is still old enough if the first is not needed any more. */
+  /** Returns the second oldest sample of a window, or its only one. */
   private static FleetSample second(Deque<FleetSample> window) {
     return window.stream().skip(1).findFirst().orElse(window.element());
   }
 
-  /** Whether compilers that have taken so long in so much time count as quiet. */
-  static boolean quiet(long compileNanos, long passedNanos) {
-    return compileNanos <= QUIET * passedNanos;
+  /** Returns true if this much compilation within the elapsed time counts as quiet. */
+  static boolean quiet(long compileNanos, long elapsedNanos) {
+    return compileNanos <= QUIET_CPU_SHARE * elapsedNanos;
   }
 
   private boolean quiet(FleetSample now) {
@@ -74,11 +75,11 @@ final class WarmUp {
   private boolean steady(FleetSample now) {
     FleetSample middle = laterHalf.element();
     return !earlierHalf.isEmpty()
-        && rate(middle, now) <= STEADY * rate(earlierHalf.element(), middle);
+        && rate(middle, now) <= STEADY_GROWTH * rate(earlierHalf.element(), middle);
   }
 
   private double rate(FleetSample from, FleetSample to) {
     double nanos = Math.max(1, to.nanos() - from.nanos());
-    return (to.progress(0, promise) - from.progress(0, promise)) / nanos;
+    return (to.progress(0, guarantee) - from.progress(0, guarantee)) / nanos;
   }
 }

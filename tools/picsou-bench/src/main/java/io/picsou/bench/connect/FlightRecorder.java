@@ -11,8 +11,8 @@ import javax.management.remote.JMXServiceURL;
 import jdk.management.jfr.FlightRecorderMXBean;
 
 /**
- * Java's flight recorder in another process. It is reached over a standing connection, because a
- * whole round may take no longer than {@code jcmd} needs to start. Not thread-safe.
+ * Controls Java Flight Recorder in another process. It keeps a JMX connection open, because a whole
+ * round may take less time than {@code jcmd} needs to start. Not thread-safe.
  */
 final class FlightRecorder implements AutoCloseable {
   private final JMXConnector connection;
@@ -28,15 +28,18 @@ final class FlightRecorder implements AutoCloseable {
             FlightRecorderMXBean.class);
   }
 
-  /** Connects, and records once: the first recording is slow, and discards compiled code. */
+  /**
+   * Connects and makes a throwaway recording, because the first one is slow and discards compiled
+   * code.
+   */
   @SuppressWarnings("BanJNDI") // The address is that of a worker which this program has started.
   static FlightRecorder of(long pid) throws IOException {
-    FlightRecorder made = new FlightRecorder(JMXConnectorFactory.connect(address(pid)));
-    made.prepare();
-    made.start();
-    made.recorder.closeRecording(made.recording);
-    made.prepare();
-    return made;
+    FlightRecorder connected = new FlightRecorder(JMXConnectorFactory.connect(address(pid)));
+    connected.prepare();
+    connected.start();
+    connected.recorder.closeRecording(connected.recording);
+    connected.prepare();
+    return connected;
   }
 
   private static JMXServiceURL address(long pid) throws IOException {
@@ -65,7 +68,7 @@ final class FlightRecorder implements AutoCloseable {
     recorder.stopRecording(recording);
   }
 
-  /** Writes what it has recorded, and is ready to start again. */
+  /** Writes the recording to a file, and prepares the next one. */
   void write(Path file) throws IOException {
     recorder.copyTo(recording, file.toAbsolutePath().toString());
     recorder.closeRecording(recording);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Records both workers over the same time. Not thread-safe. */
+/** Profiles one sending and one receiving worker over the same period. Not thread-safe. */
 public final class Profiler implements AutoCloseable {
   private static final long SECONDS = 60;
 
@@ -44,7 +44,7 @@ public final class Profiler implements AutoCloseable {
         () -> receiving.write(directory.resolve(name + "-receiving.jfr")));
   }
 
-  /** Makes two calls at once, with a deadline, which JMX does not have. */
+  /** Makes two calls concurrently and with a timeout, which JMX itself does not offer. */
   private static void both(Call one, Call other) throws IOException {
     try {
       CompletableFuture.allOf(begin(one), begin(other)).orTimeout(SECONDS, TimeUnit.SECONDS).join();

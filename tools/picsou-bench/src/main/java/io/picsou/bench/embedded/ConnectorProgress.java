@@ -1,12 +1,12 @@
 package io.picsou.bench.embedded;
 
 /**
- * How far one connector is.
+ * The progress of one connector.
  *
  * @param connector its name
  * @param state whether its task still runs
  * @param records how many records its task has handed over or taken since the start
- * @param confirmed how many of them are safe for good
+ * @param confirmed how many of them are durably confirmed
  * @deprecated use {@link io.picsou.runner.ConnectorProgress}
  */
 @Deprecated

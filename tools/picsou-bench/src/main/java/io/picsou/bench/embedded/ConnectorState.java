@@ -7,8 +7,8 @@ package io.picsou.bench.embedded;
  */
 @Deprecated
 public enum ConnectorState {
-  /** It works, or could. */
+  /** The task is running, and may be idle. */
   RUNNING,
-  /** It ended by an error and does not start again by itself. */
+  /** The task has stopped with an error, and does not restart by itself. */
   FAILED
 }

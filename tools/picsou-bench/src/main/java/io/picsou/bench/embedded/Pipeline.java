@@ -27,7 +27,7 @@ public final class Pipeline implements AutoCloseable {
   /**
    * Checks the connectors, wires them and starts them.
    *
-   * @param onFailure told at once of every connector that fails, by any thread
+   * @param onFailure called at once for every connector that fails, on any thread
    * @throws InvalidConfigurationException with every problem found; nothing runs then
    */
   public static Pipeline start(
@@ -52,12 +52,12 @@ public final class Pipeline implements AutoCloseable {
     return successor.await(timeout);
   }
 
-  /** The connectors that have failed, the first one first. */
+  /** Returns the failed connectors, in the order of their failures. */
   public List<Failure> failures() {
     return successor.failures().stream().map(Failure::of).toList();
   }
 
-  /** How far every connector is, sources first. */
+  /** Returns the progress of every connector, sources first. */
   public List<ConnectorProgress> progress() {
     return successor.progress().stream().map(ConnectorProgress::of).toList();
   }

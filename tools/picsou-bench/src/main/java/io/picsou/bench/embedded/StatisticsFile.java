@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a running pipeline counts, as a file of JSON.
+ * A JSON file with the metrics of a running pipeline.
  *
  * @deprecated use {@link io.picsou.runner.StatisticsFile}
  */
 @Deprecated
 public final class StatisticsFile {
   /**
-   * The file's form.
+   * The content of the file.
    *
    * @param updated when it was written, in milliseconds since 1970
-   * @param connectors how far they are
+   * @param connectors the progress of each connector
    * @param links the numbers of each MBean in the domain {@code io.picsou}, by the bean's name
    */
   public record Content(

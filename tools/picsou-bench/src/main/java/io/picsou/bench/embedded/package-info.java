@@ -1,5 +1,5 @@
 /**
- * Former names of the types of {@code io.picsou.runner}, for programs that were written for them.
- * Each passes on to its successor of the same name.
+ * The former names of the types in {@code io.picsou.runner}, kept for existing programs. Each type
+ * delegates to the one with the same name in that package.
  */
 package io.picsou.bench.embedded;

@@ -16,17 +16,19 @@ public final class EtcdBinary {
   private EtcdBinary() {}
 
   /**
-   * Where it is.
+   * Returns the path of the etcd binary.
    *
-   * @throws IOException saying what to install if there is none
+   * @throws IOException with installation instructions if there is none
    */
   public static Path find() throws IOException {
-    return find(System.getenv("PATH"), built());
+    return find(System.getenv("PATH"), codeLocation());
   }
 
   /**
-   * @param searchPath directories as in PATH; may be null
-   * @param below a directory of the checkout
+   * Searches the given directories, and then the checkout.
+   *
+   * @param searchPath directories as in PATH, or null
+   * @param below any directory inside the checkout
    */
   static Path find(String searchPath, Path below) throws IOException {
     Stream<Path> onPath =
@@ -47,8 +49,8 @@ public final class EtcdBinary {
                         + " PATH"));
   }
 
-  /** The directory that this was built in. */
-  private static Path built() {
+  /** Returns the location of this class's jar or class directory. */
+  private static Path codeLocation() {
     try {
       return Path.of(EtcdBinary.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (URISyntaxException e) {

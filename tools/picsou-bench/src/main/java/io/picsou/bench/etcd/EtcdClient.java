@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** What a benchmark asks of one etcd member, beside readers and appliers. Thread-safe. */
+/** A client of one etcd member, for the benchmark's own reads and writes. Thread-safe. */
 public final class EtcdClient implements AutoCloseable {
-  /** Ten members may share two cores, so that they answer slowly. */
+  /** The deadline is long because ten members may share two CPUs. */
   private static final long DEADLINE_SECONDS = 60;
 
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
@@ -34,9 +34,7 @@ public final class EtcdClient implements AutoCloseable {
 
   private final ManagedChannel channel;
 
-  /**
-   * @param endpoint the member's client URL, http://host:port
-   */
+  /** Creates a client for a member's client URL, which has the form http://host:port. */
   public EtcdClient(String endpoint) {
     channel =
         Grpc.newChannelBuilder(
@@ -46,7 +44,7 @@ public final class EtcdClient implements AutoCloseable {
             .build();
   }
 
-  /** Whether it answers, which takes a majority of the cluster. */
+  /** Returns true if the member serves linearizable reads, which requires a quorum. */
   boolean serves() {
     try {
       KVGrpc.newBlockingStub(channel)
@@ -59,26 +57,28 @@ public final class EtcdClient implements AutoCloseable {
     }
   }
 
-  /** What this member has under some keys; it may lag behind its cluster. Others are left out. */
-  public Map<ByteString, KeyValue> here(Collection<ByteString> keys) {
-    KVGrpc.KVFutureStub later =
+  /**
+   * Reads keys from this member alone, which may lag behind its cluster. Missing keys are left out.
+   */
+  public Map<ByteString, KeyValue> getLocal(Collection<ByteString> keys) {
+    KVGrpc.KVFutureStub stub =
         KVGrpc.newFutureStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
-    List<ListenableFuture<RangeResponse>> answers =
+    List<ListenableFuture<RangeResponse>> responses =
         keys.stream()
             .map(key -> RangeRequest.newBuilder().setKey(key).setSerializable(true).build())
-            .map(later::range)
+            .map(stub::range)
             .toList();
     Map<ByteString, KeyValue> found = new HashMap<>();
-    for (ListenableFuture<RangeResponse> answer : answers) {
-      Futures.getUnchecked(answer).getKvsList().forEach(kv -> found.put(kv.getKey(), kv));
+    for (ListenableFuture<RangeResponse> response : responses) {
+      Futures.getUnchecked(response).getKvsList().forEach(kv -> found.put(kv.getKey(), kv));
     }
     return found;
   }
 
-  /** What the cluster has under a key. */
-  public Optional<KeyValue> now(ByteString key) {
-    RangeResponse answer = range(RangeRequest.newBuilder().setKey(key).build());
-    return answer.getKvsList().stream().findFirst();
+  /** Reads a key with a linearizable read. */
+  public Optional<KeyValue> get(ByteString key) {
+    RangeResponse response = range(RangeRequest.newBuilder().setKey(key).build());
+    return response.getKvsList().stream().findFirst();
   }
 
   RangeResponse range(RangeRequest request) {
@@ -90,14 +90,14 @@ public final class EtcdClient implements AutoCloseable {
     return blocking().txn(request);
   }
 
-  /** Runs a transaction and tells later. */
-  void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
+  /** Runs a transaction asynchronously. */
+  void txn(TxnRequest request, StreamObserver<TxnResponse> response) {
     KVGrpc.newStub(channel)
         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-        .txn(request, answer);
+        .txn(request, response);
   }
 
-  /** The newest revision of the cluster. */
+  /** Returns the current revision of the cluster. */
   public long revision() {
     return range(RangeRequest.newBuilder().setKey(ANY_KEY).build()).getHeader().getRevision();
   }
@@ -106,7 +106,7 @@ public final class EtcdClient implements AutoCloseable {
     return KVGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Writes a value under a key, as a part of a transaction. */
+  /** Returns a put operation for a transaction. */
   public static RequestOp put(ByteString key, ByteString value) {
     return RequestOp.newBuilder()
         .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value))

@@ -9,19 +9,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Clients of one cluster, or of two that get the same updates side by side: as many updates are
- * under way as fit, or as a stated rate asks for. Members take turns. Used by one thread.
+ * Writes updates to one etcd cluster, or the same updates to two. It writes at a fixed rate or as
+ * fast as possible, and sends the requests to the members round-robin. Its methods are called by
+ * one thread.
  */
 public final class EtcdLoad implements AutoCloseable {
-  /** So many updates are under way at each cluster. */
+  /** The maximum number of updates in flight for each cluster. */
   static final int OUTSTANDING = 256;
 
-  private static final long STOP_SECONDS = 70;
+  private static final long STOP_TIMEOUT_SECONDS = 70;
 
   private final List<List<EtcdClient>> clusters;
   private final UpdateGenerator updates;
   private final double perSecond;
-  private final Semaphore room;
+  private final Semaphore permits;
   private final AtomicLongArray revisions;
   private final Thread thread = new Thread(this::run, "etcd-load");
   private long originNanos;
@@ -30,23 +31,26 @@ public final class EtcdLoad implements AutoCloseable {
   private volatile Throwable failure;
 
   /**
+   * Prepares the clients.
+   *
    * @param endpoints the client URLs of each cluster's members
-   * @param perSecond updates per second; 0 for as many as the clusters take
+   * @param perSecond the updates per second, or 0 for as many as the clusters accept
    */
   public EtcdLoad(List<List<String>> endpoints, UpdateGenerator updates, double perSecond) {
     this.clusters =
         endpoints.stream().map(each -> each.stream().map(EtcdClient::new).toList()).toList();
     this.updates = updates;
     this.perSecond = perSecond;
-    this.room = new Semaphore(OUTSTANDING * clusters.size());
+    this.permits = new Semaphore(OUTSTANDING * clusters.size());
     this.revisions = new AtomicLongArray(clusters.size());
     thread.setDaemon(true);
   }
 
   /**
-   * Begins.
+   * Starts writing.
    *
-   * @param origin when update 0 would have been, by the monotonic clock
+   * @param origin the start of the run as {@link System#nanoTime}, from which due times are
+   *     computed
    */
   public void start(long origin) {
     originNanos = origin;
@@ -58,9 +62,11 @@ public final class EtcdLoad implements AutoCloseable {
       for (long n = 1; !stopped || wasDue(n); n++) {
         awaitTime(n);
         for (int cluster = 0; cluster < clusters.size(); cluster++) {
-          room.acquire();
+          permits.acquire();
           List<EtcdClient> members = clusters.get(cluster);
-          members.get((int) (n % members.size())).txn(updates.of(cluster, n), new Answer(cluster));
+          members
+              .get((int) (n % members.size()))
+              .txn(updates.of(cluster, n), new ResponseObserver(cluster));
         }
       }
     } catch (InterruptedException e) {
@@ -81,40 +87,42 @@ public final class EtcdLoad implements AutoCloseable {
     return originNanos + (long) (n / perSecond * 1e9);
   }
 
-  /** What a slow cluster kept from being made in time is still made, or nobody would count it. */
+  /**
+   * Updates that were due before the stop are still written, or their latency would not be counted.
+   */
   private boolean wasDue(long n) {
     return perSecond > 0 && dueNanos(n) - stopNanos <= 0;
   }
 
   /** Records the revision in the response to one update. */
-  private final class Answer implements StreamObserver<TxnResponse> {
+  private final class ResponseObserver implements StreamObserver<TxnResponse> {
     private final int cluster;
 
-    Answer(int cluster) {
+    ResponseObserver(int cluster) {
       this.cluster = cluster;
     }
 
     @Override
-    public void onNext(TxnResponse answer) {
-      revisions.accumulateAndGet(cluster, answer.getHeader().getRevision(), Math::max);
+    public void onNext(TxnResponse response) {
+      revisions.accumulateAndGet(cluster, response.getHeader().getRevision(), Math::max);
     }
 
     @Override
     public void onError(Throwable t) {
       failure = t;
-      room.release();
+      permits.release();
     }
 
     @Override
     public void onCompleted() {
-      room.release();
+      permits.release();
     }
   }
 
   /**
    * Returns the highest revision that a cluster has reported, or 0 before its first response.
    *
-   * @throws IOException if one was refused or not answered
+   * @throws IOException if an update has failed or timed out
    */
   public long revision(int cluster) throws IOException {
     checkFailure();
@@ -128,23 +136,25 @@ public final class EtcdLoad implements AutoCloseable {
   }
 
   /**
-   * Makes no more updates than are due by now, and waits for all.
+   * Writes the updates that are due by now, and waits for all responses.
    *
-   * @throws IOException if they are not made and answered in time
+   * @throws IOException if that takes too long, or an update has failed
    */
   public void stop() throws IOException, InterruptedException {
     stopNanos = System.nanoTime();
     stopped = true;
-    thread.join(TimeUnit.SECONDS.toMillis(STOP_SECONDS));
+    thread.join(TimeUnit.SECONDS.toMillis(STOP_TIMEOUT_SECONDS));
     if (thread.isAlive()) {
       throw new IOException(
-          "etcd has not taken all updates %d s after they were due".formatted(STOP_SECONDS));
+          "etcd has not accepted all updates %d s after they were due"
+              .formatted(STOP_TIMEOUT_SECONDS));
     }
     int all = OUTSTANDING * clusters.size();
-    if (!room.tryAcquire(all, STOP_SECONDS, TimeUnit.SECONDS)) {
-      throw new IOException("etcd has not answered an update for %d s".formatted(STOP_SECONDS));
+    if (!permits.tryAcquire(all, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw new IOException(
+          "etcd has not answered an update for %d s".formatted(STOP_TIMEOUT_SECONDS));
     }
-    room.release(all);
+    permits.release(all);
     checkFailure();
   }
 

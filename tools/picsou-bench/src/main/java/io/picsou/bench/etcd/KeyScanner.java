@@ -10,37 +10,36 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * The keys and values of a cluster in the order of keys, read page by page: what is not to be
- * compared, appliers' marks, is left out. Not thread-safe.
- */
+/** Reads the keys and values of a cluster in key order, one page at a time. Not thread-safe. */
 public final class KeyScanner {
-  /** Keys read at a time. */
-  private static final int PAGE = 500;
 
-  /** So many differences are told one by one. */
-  private static final int MOST_TOLD = 3;
+  private static final int PAGE_KEYS = 500;
+
+  /** Only this many differences are described individually. */
+  private static final int MAX_DESCRIBED = 3;
 
   private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
 
   private final EtcdClient client;
   private final long revision;
-  private final ByteString hidden;
+  private final ByteString skippedPrefix;
   private final Deque<KeyValue> page = new ArrayDeque<>();
   private ByteString next = NO_END;
   private boolean more = true;
 
   /**
-   * @param revision to read at; 0 for the newest
-   * @param hidden keys that begin like this are left out
+   * Prepares a scan.
+   *
+   * @param revision the revision to read, or 0 for the current one
+   * @param skippedPrefix the prefix of the keys to skip, such as the appliers' checkpoints
    */
-  public KeyScanner(EtcdClient client, long revision, String hidden) {
+  public KeyScanner(EtcdClient client, long revision, String skippedPrefix) {
     this.client = client;
     this.revision = revision;
-    this.hidden = ByteString.copyFromUtf8(hidden);
+    this.skippedPrefix = ByteString.copyFromUtf8(skippedPrefix);
   }
 
-  /** The next key, or null after the last. */
+  /** Returns the next key, or null after the last one. */
   KeyValue next() {
     while (page.isEmpty() && more) {
       fetch();
@@ -49,24 +48,26 @@ public final class KeyScanner {
   }
 
   private void fetch() {
-    RangeResponse answer =
+    RangeResponse response =
         client.range(
             RangeRequest.newBuilder()
                 .setKey(next)
                 .setRangeEnd(NO_END)
                 .setRevision(revision)
-                .setLimit(PAGE)
+                .setLimit(PAGE_KEYS)
                 .build());
-    answer.getKvsList().stream().filter(kv -> !kv.getKey().startsWith(hidden)).forEach(page::add);
-    more = answer.getMore();
+    response.getKvsList().stream()
+        .filter(kv -> !kv.getKey().startsWith(skippedPrefix))
+        .forEach(page::add);
+    more = response.getMore();
     if (more) {
-      next = answer.getKvs(answer.getKvsCount() - 1).getKey().concat(NO_END);
+      next = response.getKvs(response.getKvsCount() - 1).getKey().concat(NO_END);
     }
   }
 
-  /** What is there that is not in another one as well, or differs there; empty if all is equal. */
+  /** Scans two clusters and describes their differences. The list is empty if they are equal. */
   public static List<String> differences(KeyScanner expected, KeyScanner found) {
-    List<String> told = new ArrayList<>();
+    List<String> descriptions = new ArrayList<>();
     long count = 0;
     KeyValue left = expected.next();
     KeyValue right = found.next();
@@ -74,17 +75,17 @@ public final class KeyScanner {
       int order = order(left, right);
       if (order != 0 || !Objects.equals(left.getValue(), right.getValue())) {
         count++;
-        if (count <= MOST_TOLD) {
-          told.add(describe(order, order <= 0 ? left : right));
+        if (count <= MAX_DESCRIBED) {
+          descriptions.add(describe(order, order <= 0 ? left : right));
         }
       }
       left = order <= 0 ? expected.next() : left;
       right = order >= 0 ? found.next() : right;
     }
-    if (count > MOST_TOLD) {
-      told.add("%,d keys differ in all".formatted(count));
+    if (count > MAX_DESCRIBED) {
+      descriptions.add("%,d keys differ in all".formatted(count));
     }
-    return told;
+    return descriptions;
   }
 
   private static int order(KeyValue left, KeyValue right) {

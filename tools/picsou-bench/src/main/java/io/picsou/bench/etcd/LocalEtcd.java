@@ -15,18 +15,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A new etcd cluster on the loopback interface, each member a process of its own. They end when
- * this is closed, and also when this process ends in any other way. Not thread-safe.
+ * A new etcd cluster on this machine, with one process for each member. The members exit when the
+ * cluster is closed, and also when this process exits in any way. Not thread-safe.
  */
 public final class LocalEtcd implements AutoCloseable {
-  private static final long START_SECONDS = 120;
-  private static final long KILL_SECONDS = 10;
-  private static final long PAUSE_MILLIS = 50;
+  private static final long START_TIMEOUT_SECONDS = 120;
+  private static final long KILL_TIMEOUT_SECONDS = 10;
+  private static final long POLL_MILLIS = 50;
   private static final int OUTPUT_LINES = 5;
 
   /**
-   * A member that waits for its turn on a busy machine has not failed, and a log that nobody has
-   * read yet may be large.
+   * The timeouts are long so that a member that waits for a CPU does not cause an election. The
+   * quota is large because the history is never compacted.
    */
   private static final Map<String, String> FLAGS =
       Map.of(
@@ -61,7 +61,8 @@ public final class LocalEtcd implements AutoCloseable {
    *
    * @param hosts one for each member, which is named after it
    * @param directory for the members' data and output; made if it is not there
-   * @throws IOException if there is no etcd on this machine; nothing is left running then
+   * @throws IOException if etcd is not installed or cannot be started; no process is left running
+   *     then
    */
   public static LocalEtcd start(Path directory, List<Host> hosts) throws IOException {
     Path program = EtcdBinary.find();
@@ -108,34 +109,32 @@ public final class LocalEtcd implements AutoCloseable {
   /**
    * Waits until every member serves.
    *
-   * @throws IOException if one has ended, or they take too long
+   * @throws IOException if a member has exited, or the timeout has expired
    */
   public void awaitReady() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS);
     for (Member member : members) {
       try (EtcdClient client = new EtcdClient(member.clientUrl())) {
         while (!client.serves()) {
           requireAlive();
           if (System.nanoTime() > deadline) {
             throw new IOException(
-                "etcd member %s does not serve after %d s: %s"
-                    .formatted(member.name(), START_SECONDS, lastOutput(member)));
+                "etcd member %s is not ready after %d s: %s"
+                    .formatted(member.name(), START_TIMEOUT_SECONDS, lastOutput(member)));
           }
-          Thread.sleep(PAUSE_MILLIS);
+          Thread.sleep(POLL_MILLIS);
         }
       }
     }
   }
 
-  /**
-   * @throws IOException if a member has ended, with what it said last
-   */
+  /** Throws an exception with the end of a member's log if that member has exited. */
   public void requireAlive() throws IOException {
     for (int i = 0; i < processes.size(); i++) {
       if (!processes.get(i).isAlive()) {
         Member member = members.get(i);
         throw new IOException(
-            "etcd member %s has ended: %s".formatted(member.name(), lastOutput(member)));
+            "etcd member %s has exited: %s".formatted(member.name(), lastOutput(member)));
       }
     }
   }
@@ -146,23 +145,23 @@ public final class LocalEtcd implements AutoCloseable {
         " | ", lines.subList(Math.max(0, lines.size() - OUTPUT_LINES), lines.size()));
   }
 
-  /** The client URL of each member. */
+  /** Returns the client URL of each member. */
   public List<String> endpoints() {
     return members.stream().map(Member::clientUrl).toList();
   }
 
-  /** The process ids of the members, for their use of memory and time. */
+  /** Returns the process IDs of the members, for measuring their CPU time and memory. */
   public List<Long> pids() {
     return processes.stream().map(Process::pid).toList();
   }
 
-  /** Kills the members: nobody needs their data any more. */
+  /** Kills the members, because their data is no longer needed. */
   @Override
   public void close() {
     processes.forEach(Process::destroyForcibly);
     try {
       for (Process process : processes) {
-        process.waitFor(KILL_SECONDS, TimeUnit.SECONDS);
+        process.waitFor(KILL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -8,17 +8,22 @@ import java.nio.ByteBuffer;
 import java.util.Random;
 
 /**
- * What clients write to the clusters: update n = 1, 2, 3 … is one transaction with one put of a
- * value of the stated size. Values do not compress. Immutable and thread-safe.
+ * Generates the writes to the etcd clusters. Update n = 1, 2, 3 … is a transaction that puts one
+ * incompressible value of a fixed size. Immutable and thread-safe.
  */
 public final class UpdateGenerator {
-  /** Values carry the number of their update, so that later ones are greater, and a bit more. */
-  public static final int LEAST_SHARED_BYTES = 2 * Long.BYTES;
+  /**
+   * A shared value starts with the number of its update, so that later values are greater. It needs
+   * further bytes in which the clusters can differ.
+   */
+  public static final int MIN_SHARED_BYTES = 2 * Long.BYTES;
 
-  /** How many keys the clusters share. */
+  /** The number of keys that the clusters share. */
   static final int SHARED_KEYS = 100_000;
 
-  /** One update in so many gives the clusters different values. */
+  /**
+   * Every update whose number is a multiple of this writes different values to the two clusters.
+   */
   static final int MISMATCH_EVERY = 100;
 
   private static final int SPARE_BYTES = 4096;
@@ -35,22 +40,22 @@ public final class UpdateGenerator {
     new Random(SEED).nextBytes(noise);
   }
 
-  /** Every update has a key of its own. */
+  /** Returns a generator that writes a new key with every update. */
   public static UpdateGenerator ofOwnKeys(int bytes) {
     return new UpdateGenerator(bytes, false);
   }
 
   /**
-   * Clusters update the same keys in the same way, but for one update in {@link #MISMATCH_EVERY}. A
-   * greater value that is there already stays.
+   * Returns a generator that writes the same keys and values to both clusters, except for one
+   * update in {@link #MISMATCH_EVERY}. An update never replaces a greater value.
    *
-   * @param bytes at least {@link #LEAST_SHARED_BYTES}
+   * @param bytes at least {@link #MIN_SHARED_BYTES}
    */
   public static UpdateGenerator ofSharedKeys(int bytes) {
     return new UpdateGenerator(bytes, true);
   }
 
-  /** The transaction of an update. */
+  /** Returns the transaction of update n for one cluster. */
   TxnRequest of(int cluster, long n) {
     ByteString key = ByteString.copyFromUtf8("bench/%010d".formatted(shared ? n % SHARED_KEYS : n));
     ByteString value = value(cluster, n);
@@ -58,7 +63,8 @@ public final class UpdateGenerator {
     if (!shared) {
       return TxnRequest.newBuilder().addSuccess(put).build();
     }
-    // etcd takes no comparison with a missing key's value for true.
+    // A comparison with the value of a missing key always fails, so the put is in the failure
+    // branch.
     return TxnRequest.newBuilder()
         .addCompare(
             Compare.newBuilder()

@@ -1,8 +1,8 @@
 package io.picsou.bench.grid;
 
-/** What the published evaluation sends over the links (docs/benchmarks.md). */
+/** The workloads of the paper's evaluation (docs/benchmarks.md). */
 public enum Application {
-  /** A log that costs nothing to read, and receivers that take entries in and nothing else. */
+  /** A log that costs nothing to read, and receivers that discard the entries. */
   FILE,
   /** All puts of one etcd cluster, written durably to another. */
   DISASTER_RECOVERY,

@@ -17,28 +17,31 @@ import java.util.stream.Stream;
 /**
  * Measures points with {@code bench compare}.
  *
- * @param main the {@code picsou} command, which hosts replicas too
- * @param version of the command
+ * @param main the main class of the {@code picsou} command, with which the replicas' processes
+ *     start
+ * @param version the version of the command
  */
 public record ComparisonRunner(Class<?> main, String version) implements PointRunner {
-  /** To start processes, let everything arrive and verify it; each replica adds to it. */
+  /** The estimated time to start, drain and verify a run. Each replica adds to it. */
   private static final long START_MILLIS = 2_000;
 
   private static final long REPLICA_MILLIS = 250;
 
-  /** To start etcd, and to let what it was ahead arrive. */
+  /** The estimated time to start etcd, and to drain its backlog. */
   private static final long ETCD_MILLIS = 15_000;
 
-  /** Ctrl-C ends the processes that host replicas too, maybe before this one knows of it. */
+  /**
+   * Ctrl-C also stops the replicas' processes, possibly before this process has seen the signal.
+   */
   private static final long SIGNAL_MILLIS = 300;
 
   @Override
   public Duration total(List<Point> points, Timing timing) {
     Point any = points.get(0);
     long etcd = any.application() == Application.FILE ? 0 : ETCD_MILLIS;
-    long around = START_MILLIS + etcd + REPLICA_MILLIS * any.replicas();
+    long overhead = START_MILLIS + etcd + REPLICA_MILLIS * any.replicas();
     return Comparison.total(Point.options(points, timing))
-        .plusMillis(around * timing.rounds() * (points.size() + 1));
+        .plusMillis(overhead * timing.rounds() * (points.size() + 1));
   }
 
   @Override

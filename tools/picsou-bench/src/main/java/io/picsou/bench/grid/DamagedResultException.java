@@ -13,7 +13,7 @@ final class DamagedResultException extends Exception {
     this.reason = reason;
   }
 
-  /** What is wrong with it, without its name. */
+  /** Returns the problem, without the name of the file. */
   String reason() {
     return reason;
   }

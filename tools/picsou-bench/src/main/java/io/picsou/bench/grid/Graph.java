@@ -9,13 +9,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * One figure of the published evaluation.
+ * One graph of the paper's evaluation.
  *
- * @param name as published
- * @param x what its points differ in along the horizontal axis
- * @param y what is drawn, and on which scale
- * @param lines from their labels to the points, by x
- * @param omitted lines that are not to be drawn, and why
+ * @param name its title in the paper
+ * @param lines the points of each line by their x value, under the line's label
+ * @param omitted the labels of lines that are not drawn, each with the reason
  */
 public record Graph(
     String name,
@@ -48,7 +46,7 @@ public record Graph(
       return logarithmic;
     }
 
-    /** What a value on it is called. */
+    /** Formats a value for this axis. */
     public String text(int value) {
       if (this != BYTES) {
         return String.valueOf(value);
@@ -85,12 +83,12 @@ public record Graph(
     }
   }
 
-  /** The name as a part of file names and addresses. */
+  /** Returns the name in a form that suits file names and URLs. */
   public String slug() {
     return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
   }
 
-  /** Its points, those of one x together, so that rivals are measured side by side. */
+  /** Returns its points grouped by x value, so that rival systems are measured together. */
   public List<Point> points() {
     return lines.values().stream()
         .flatMap(line -> line.keySet().stream())
@@ -100,7 +98,7 @@ public record Graph(
         .toList();
   }
 
-  /** The same at some positions only, and without some lines. */
+  /** Returns a copy with only some x values, and without some lines. */
   Graph thinned(List<Integer> keptX, List<String> droppedLines) {
     Map<String, SortedMap<Integer, Point>> kept = new LinkedHashMap<>();
     lines.forEach(

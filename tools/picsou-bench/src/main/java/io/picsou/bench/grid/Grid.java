@@ -70,10 +70,10 @@ public final class Grid {
   }
 
   /**
-   * The graphs that a name stands for.
+   * Finds a graph by its name.
    *
-   * @param name a graph's, or a part of one graph's name only; without regard to case
-   * @throws IllegalArgumentException if there is none, or more than one
+   * @param name the whole name or a unique part of it, in any case
+   * @throws IllegalArgumentException if no graph or more than one matches
    */
   public static Graph named(String name, List<Graph> graphs) {
     String wanted = name.toLowerCase(Locale.ROOT);
@@ -190,7 +190,10 @@ public final class Grid {
         Map.of());
   }
 
-  /** The same limits on one machine: etcd commits 1.4 times what a pair of nodes carries. */
+  /**
+   * The paper's geo experiment, scaled down: the source commits 1.4 times what a pair of hosts
+   * carries.
+   */
   private static Graph regions() {
     return new Graph(
         "Geo Replication on One Machine: Throughput (MB/s) vs Message Size",
@@ -206,7 +209,7 @@ public final class Grid {
         Map.of());
   }
 
-  /** Beyond the publication: how cost grows with the clusters. */
+  /** Not in the paper: how the cost grows with the cluster size. */
   private static Graph scale(String what, Y y) {
     Map<String, SortedMap<Integer, Point>> lines =
         systems(MANY_REPLICAS, (system, n) -> Point.of(system, n, LARGE));
@@ -218,12 +221,15 @@ public final class Grid {
     return new Graph("Scaling to 100 Replicas: " + what, X.MANY_REPLICAS, y, lines, omitted);
   }
 
-  /** How a point of a system follows from x. */
+  /** Creates the point of a system for an x value. */
   private interface PointAt {
     Point of(String system, int x);
   }
 
-  /** Picsou twice: with a connector's settings, and with the φ that was published. */
+  /**
+   * Returns a line for each system, and a second one for Picsou with the paper's φ instead of the
+   * default.
+   */
   private static Map<String, SortedMap<Integer, Point>> systemsAndPublishedPhi(
       List<Integer> xs, PointAt point) {
     Map<String, SortedMap<Integer, Point>> lines = new LinkedHashMap<>();

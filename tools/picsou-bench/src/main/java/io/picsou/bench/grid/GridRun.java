@@ -10,23 +10,24 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Measures what a results directory does not have yet. A point that fails is written down with its
- * reason, and measured again by the next run; the others go on. Not thread-safe.
+ * Measures the points that a results directory lacks. A failed point is stored with its reason and
+ * does not stop the others. The next run measures it again. Not thread-safe.
  */
 public final class GridRun {
-  /** Told about what happens. */
+  /** Receives progress reports, and can cancel the run. */
   public interface Watch {
-    /** A file that cannot be used, and will be replaced. */
+    /** Reports a corrupt result file, which will be replaced. */
     void damaged(String message);
 
     /**
-     * @param what is running
-     * @param done of {@link #total}
-     * @throws InterruptedException if the run is to be given up
+     * Reports which points are running.
+     *
+     * @param done the elapsed part of {@link #total}
+     * @throws InterruptedException to cancel the run
      */
     void running(String what, Duration done) throws InterruptedException;
 
-    /** A point that has been measured and written, or has failed. */
+    /** Reports a result that has been stored, which may be a failure. */
     void finished(PointResult result);
   }
 
@@ -45,10 +46,8 @@ public final class GridRun {
   }
 
   /**
-   * The points of graphs that can have results, each once.
-   *
-   * @param graphs in the order in which they are to be measured
-   * @param kind of results
+   * Returns the distinct points of the graphs that can have results of a kind, in the order of the
+   * graphs.
    */
   public static List<Point> points(List<Graph> graphs, Kind kind) {
     return graphs.stream()
@@ -58,7 +57,7 @@ public final class GridRun {
         .toList();
   }
 
-  /** Those that are not there yet, or failed, or whose file is damaged. */
+  /** Returns the points whose result is missing, failed or corrupt. */
   public List<Point> missing(List<Point> points) throws IOException {
     List<Point> missing = new ArrayList<>();
     for (Point point : points) {
@@ -79,7 +78,7 @@ public final class GridRun {
     }
   }
 
-  /** How long points take, roughly. */
+  /** Estimates the time to run the points. */
   public Duration total(List<Point> points) {
     return runner.sideBySide(points).stream()
         .map(group -> runner.total(group, timing))
@@ -89,9 +88,9 @@ public final class GridRun {
   /**
    * Measures points and writes a file for each.
    *
-   * @return those that failed
+   * @return the failed results
    * @throws IOException if results cannot be written
-   * @throws InterruptedException if it was given up; what has been written stays
+   * @throws InterruptedException if the run was cancelled; stored results are kept
    */
   public List<PointResult> run(List<Point> points) throws IOException, InterruptedException {
     for (List<Point> group : runner.sideBySide(points)) {
@@ -102,7 +101,7 @@ public final class GridRun {
     return failed;
   }
 
-  /** If points fail together, each gets a chance of its own. */
+  /** If a group fails as a whole, its points are retried one by one. */
   private void measure(List<Point> group) throws IOException, InterruptedException {
     List<PointResult> results;
     try {

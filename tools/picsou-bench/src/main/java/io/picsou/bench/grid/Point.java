@@ -21,17 +21,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One system under one set of parameters: what is measured once, and may be part of several graphs.
+ * One system with one set of parameters. It is measured once, even if several graphs show it.
  *
- * @param system as {@link Contenders} names it
- * @param application what is sent
- * @param replicas of either cluster
- * @param bytes of every payload
- * @param phi the length of the φ-list in entries; null for a connector's default
- * @param stake of replica 0 of either cluster; the others have 1
- * @param faults what replicas with index mod 3 = 2 do
- * @param load entries per second that the source commits; 0 for as many as are taken
- * @param limits of the network; {@link Limits#NONE} for what there is
+ * @param system its name in {@link Contenders}
+ * @param replicas the size of each cluster
+ * @param bytes the size of every payload
+ * @param phi the length of the φ-list in entries, or null for the connectors' default
+ * @param stake the stake of replica 0 in each cluster; the others have a stake of 1
+ * @param faults the behavior of replicas with index mod 3 = 2
+ * @param load the entries per second that the source commits, or 0 for as many as possible
+ * @param limits the limits of the network, or {@link Limits#NONE}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Point(
@@ -45,14 +44,14 @@ public record Point(
     double load,
     Limits limits) {
 
-  /** As many replicas a side as the published evaluation had at most. */
-  private static final int MOST_REPLICAS = 19;
+  /** The largest cluster size in the paper's evaluation. */
+  private static final int MAX_MEASURED_REPLICAS = 19;
 
   public Point {
-    limits = limits == null ? Limits.NONE : limits; // results of before there were any
+    limits = limits == null ? Limits.NONE : limits; // Older result files have no limits.
   }
 
-  /** A link without faults between file RSMs, with a connector's settings. */
+  /** Returns a point with the file workload, no faults and the connectors' default settings. */
   public static Point of(String system, int replicas, int bytes) {
     return new Point(
         system, Application.FILE, replicas, bytes, null, 1, FaultMode.CORRECT, 0, Limits.NONE);
@@ -70,8 +69,8 @@ public record Point(
     return new Point(system, application, replicas, bytes, phi, first, faults, load, limits);
   }
 
-  Point withFaults(FaultMode conduct) {
-    return new Point(system, application, replicas, bytes, phi, stake, conduct, load, limits);
+  Point withFaults(FaultMode faultMode) {
+    return new Point(system, application, replicas, bytes, phi, stake, faultMode, load, limits);
   }
 
   Point withLoad(double entriesPerSecond) {
@@ -83,12 +82,12 @@ public record Point(
     return new Point(system, application, replicas, bytes, phi, stake, faults, load, other);
   }
 
-  /** All but the system: points that have it in common are measured side by side. */
+  /** Returns this point without its system. Points with the same setup are measured together. */
   Point setup() {
     return new Point("", application, replicas, bytes, phi, stake, faults, load, limits);
   }
 
-  /** A name that tells all parameters, fit for a file. */
+  /** Returns a name that includes all parameters, and is valid as a file name. */
   public String name() {
     StringBuilder name = new StringBuilder(system.toLowerCase(Locale.ROOT));
     if (application != Application.FILE) {
@@ -123,13 +122,13 @@ public record Point(
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Why this build has no results of that kind; empty if it can. */
+  /** Returns the reason why this point cannot have a result of the given kind, if there is one. */
   public Optional<String> obstacle(Kind kind) {
     return kind == Kind.SIMULATED ? Optional.empty() : obstacle();
   }
 
   private Optional<String> obstacle() {
-    if (replicas > MOST_REPLICAS) {
+    if (replicas > MAX_MEASURED_REPLICAS) {
       return Optional.of("simulated only: one machine cannot run so many replicas");
     }
     if (!Contenders.names().contains(system)) {
@@ -138,11 +137,7 @@ public record Point(
     return Optional.empty();
   }
 
-  /**
-   * How to measure points that have their setup in common.
-   *
-   * @param points not empty
-   */
+  /** Returns the options for a comparison of one or more points with the same setup. */
   static CompareOptions options(List<Point> points, Timing timing) {
     Point any = points.get(0);
     return new CompareOptions(
@@ -162,7 +157,7 @@ public record Point(
     };
   }
 
-  /** The clusters; etcd's do not lie. */
+  /** Returns the clusters. Those of etcd tolerate only crashes. */
   ClusterOptions clusters() {
     Preset preset = application == Application.FILE ? Preset.BYZANTINE : Preset.CRASH;
     return new ClusterOptions(

@@ -10,17 +10,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a point came out as: the content of one result file.
+ * The result of one point, and the content of one result file.
  *
- * @param kind whether it was measured or simulated
- * @param point its parameters
- * @param timing how long it was measured, and how often
- * @param environment where it ran
- * @param failure why there are no figures; null if there are
- * @param ceiling entries per second of one raw gRPC stream, in the same rounds; null if unknown
- * @param rounds as measured; may be empty if simulated
- * @param summary medians over the rounds; null if it failed. Simulated results need the throughput
- *     only
+ * @param failure the reason why there are no results, or null on success
+ * @param ceiling the entries per second of one raw gRPC stream in the same rounds, or null if
+ *     unknown
+ * @param rounds the results of each round; may be empty if simulated
+ * @param summary the medians over the rounds, or null on failure. A simulated result needs only the
+ *     throughput
  */
 public record PointResult(
     Kind kind,
@@ -32,7 +29,7 @@ public record PointResult(
     List<RoundResult> rounds,
     CompareResult.Summary summary) {
 
-  /** Where figures come from. */
+  /** How a result was obtained. */
   public enum Kind {
     @JsonProperty("measured")
     MEASURED,
@@ -44,7 +41,7 @@ public record PointResult(
     return new PointResult(kind, point, timing, null, failure, null, List.of(), null);
   }
 
-  /** The name of its file, which tells all parameters. */
+  /** Returns the name of its file, which includes all parameters. */
   public String fileName() {
     return fileName(kind, point, timing);
   }
@@ -58,14 +55,12 @@ public record PointResult(
             kind == Kind.MEASURED ? "" : "-" + kind.name().toLowerCase(Locale.ROOT));
   }
 
-  /** Whether it has no figures that count. */
+  /** Returns true if the point has no valid result. */
   public boolean failed() {
     return failure != null;
   }
 
-  /**
-   * @throws IllegalArgumentException if something is missing that every result has
-   */
+  /** Throws an {@link IllegalArgumentException} if a required field is missing. */
   void check() {
     require(kind != null && point != null && timing != null, "kind, point or timing is missing");
     require(point.system() != null && point.faults() != null, "the point is incomplete");

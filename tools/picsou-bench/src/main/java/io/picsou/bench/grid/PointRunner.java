@@ -12,21 +12,22 @@ import java.util.stream.Collectors;
 
 /** Measures points, or simulates them. */
 public interface PointRunner {
-  /** Told about the progress. */
+  /** Receives progress reports, and can cancel the run. */
   interface Watch {
     /**
-     * @param done of {@link #total}
-     * @throws InterruptedException if it is to be given up
+     * Reports the elapsed part of {@link #total}.
+     *
+     * @throws InterruptedException to cancel the run
      */
     void running(Duration done) throws InterruptedException;
   }
 
-  /** What its results are. */
+  /** Returns the kind of results that this runner produces. */
   default Kind kind() {
     return Kind.MEASURED;
   }
 
-  /** Which points are run at a time: those that differ in the system only. */
+  /** Groups the points that run together. By default, these differ only in their system. */
   default Collection<List<Point>> sideBySide(List<Point> points) {
     Map<Point, List<Point>> groups =
         points.stream()
@@ -34,16 +35,15 @@ public interface PointRunner {
     return groups.values();
   }
 
-  /** How long these points take, roughly. */
+  /** Estimates the time to run the points. */
   Duration total(List<Point> points, Timing timing);
 
   /**
-   * Runs points side by side, as {@link #sideBySide} wants it.
+   * Runs one group from {@link #sideBySide}.
    *
-   * @param points not empty
-   * @return a result for each, in their order
-   * @throws IOException if any of them fails in a way that tells nothing about the others
-   * @throws InterruptedException if it was given up
+   * @return one result for each point, in the same order
+   * @throws IOException if a failure leaves the whole group without results
+   * @throws InterruptedException if the run was cancelled
    */
   List<PointResult> run(List<Point> points, Timing timing, Watch watch)
       throws IOException, InterruptedException;

@@ -17,19 +17,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** How a point is simulated: with the parameters of the published testbed (docs/simulator.md). */
+/** Turns a point into a simulation of the paper's testbed (docs/simulator.md). */
 final class PublishedTestbed {
   /**
-   * What a card of 15 Gbit/s needs under way, and not more: a receiver that falls behind by more
-   * than the others retain is hard to help at full speed. A connector's windows are for replicas
-   * with 256 MB.
+   * The window that a NIC of 15 Gbit/s needs. It is not larger, because a receiver that falls
+   * further behind than its peers retain can hardly catch up at full speed. The connectors' default
+   * windows are sized for replicas with 256 MB of memory.
    */
   private static final long WINDOW_BYTES = 64L << 20;
 
-  /** What is shared out in tiny turns is slower, and takes more memory here. */
-  private static final long TINY_TURNS_WINDOW_BYTES = 32L << 20;
+  /**
+   * Tiny stripes are slower and take more memory in the simulator, so they get a smaller window.
+   */
+  private static final long TINY_STRIPES_WINDOW_BYTES = 32L << 20;
 
-  /** For a network that takes 0.2 ms; a connector's are for machines that pause. */
+  /**
+   * Timers for a network with a latency of 0.2 ms. The connectors' defaults allow for machines that
+   * pause.
+   */
   private static final Duration ACK_INTERVAL = Duration.ofNanos(500_000);
 
   private static final Duration MIN_REORDER_WINDOW = Duration.ofMillis(30);
@@ -37,30 +42,33 @@ final class PublishedTestbed {
   private static final long MBIT = 1_000_000;
   private static final long MILLIS = 1_000_000;
 
-  /** What etcd commits there. */
+  /** The commit rate of etcd in the paper's testbed. */
   private static final double ETCD_BYTES_PER_SECOND = 70e6;
 
   /** A pair of nodes in different regions carries 50 MB/s. */
   private static final Limits REGIONS = new Limits(0, 400, 60);
 
-  /** Shares of the virtual time that small and large entries need where nothing goes wrong. */
+  /** The shares of the virtual time that small and large entries need without faults. */
   private static final double SMALL_SHARE = 0.1;
 
   private static final double LARGE_SHARE = 0.3;
 
-  /** Whoever forwards most of the entries gets a little behind, and comes back, in longer waves. */
+  /**
+   * The replica that forwards most entries falls behind and catches up in slow cycles, which need
+   * more time.
+   */
   private static final double STAKE_SHARE = 0.15;
 
   private static final int LARGE_BYTES = 10_000;
 
   private PublishedTestbed() {}
 
-  /** How much virtual time a point takes: all of it only where failures have to be learnt. */
+  /** Returns the virtual time to simulate. Only points with faults or a delay need all of it. */
   static Timing virtual(Point point, Timing timing) {
-    boolean apart = limits(point).rttMillis() > 0;
+    boolean delayed = limits(point).rttMillis() > 0;
     double share = point.bytes() < LARGE_BYTES ? SMALL_SHARE : LARGE_SHARE;
     share = point.stake() > 1 ? Math.max(share, STAKE_SHARE) : share;
-    share = apart || point.faults() != FaultMode.CORRECT ? 1 : share;
+    share = delayed || point.faults() != FaultMode.CORRECT ? 1 : share;
     return new Timing(timing.warmupSeconds() * share, timing.seconds() * share, timing.rounds());
   }
 
@@ -104,19 +112,19 @@ final class PublishedTestbed {
   }
 
   private static LinkOptions options(Point point) {
-    LinkOptions usual = LinkOptions.defaults();
-    boolean tinyTurns = point.phi() != null && point.bytes() < LARGE_BYTES;
-    long window = tinyTurns ? TINY_TURNS_WINDOW_BYTES : WINDOW_BYTES;
+    LinkOptions defaults = LinkOptions.defaults();
+    boolean tinyStripes = point.phi() != null && point.bytes() < LARGE_BYTES;
+    long window = tinyStripes ? TINY_STRIPES_WINDOW_BYTES : WINDOW_BYTES;
     return new LinkOptions(
-        usual.stripe(),
-        usual.stripeBytes(),
-        point.phi() == null ? usual.phi() : point.phi(),
-        usual.acks(),
+        defaults.stripe(),
+        defaults.stripeBytes(),
+        point.phi() == null ? defaults.phi() : point.phi(),
+        defaults.acks(),
         window,
         2 * window,
         window,
         ACK_INTERVAL,
         MIN_REORDER_WINDOW,
-        usual.maxReorderWindow());
+        defaults.maxReorderWindow());
   }
 }

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A directory with one file for each result, {@code DIR/points/NAME.json}. A file is there with its
- * whole content or not at all, whenever the process ends.
+ * A directory with one file for each result, {@code DIR/points/NAME.json}. Files are written
+ * atomically, so a crash never leaves a partial one.
  */
 public final class ResultStore {
   private static final String TEMPORARY = ".tmp";
@@ -38,10 +38,10 @@ public final class ResultStore {
   /** A file that cannot be used. */
   public record Damage(String file, String reason) {}
 
-  /** Everything that can be read, and what cannot. */
+  /** The valid results and the corrupt files of a directory. */
   public record Content(List<PointResult> results, List<Damage> damaged) {}
 
-  /** Keeps others from writing. */
+  /** The exclusive right to write to the directory. */
   public interface Lock extends AutoCloseable {
     @Override
     void close() throws IOException;
@@ -50,9 +50,7 @@ public final class ResultStore {
   private final Path directory;
   private final Path points;
 
-  /**
-   * @param directory made when the first result is written
-   */
+  /** Opens a directory, which is created when the first result is written. */
   public ResultStore(Path directory) {
     this.directory = directory;
     this.points = directory.resolve("points");
@@ -85,14 +83,14 @@ public final class ResultStore {
       FileLock lock = channel.tryLock();
       return lock != null;
     } catch (OverlappingFileLockException e) {
-      return false; // held by this process
+      return false; // This process holds the lock already.
     }
   }
 
   /**
-   * What was measured of a point, or simulated.
+   * Returns the stored result of a point, if there is one.
    *
-   * @throws DamagedResultException if there is a file, but it cannot be used
+   * @throws DamagedResultException if its file is corrupt
    */
   Optional<PointResult> find(Kind kind, Point point, Timing timing)
       throws IOException, DamagedResultException {

@@ -25,15 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Simulates points on the published testbed (docs/simulator.md). Every run of a point has the same
- * figures, so one round is enough.
+ * Simulates points on the published testbed (docs/simulator.md). The simulation is deterministic,
+ * so one round is enough.
  *
  * @param version of the command
  */
 public record SimulatedRunner(String version) implements PointRunner {
   private static final String KAFKA = "KAFKA";
 
-  /** Roughly what a point takes, and what each of its replicas adds. */
+  /** The estimated time for a point, and for each of its replicas. */
   private static final long POINT_MILLIS = 100;
 
   private static final long REPLICA_MILLIS = 60;
@@ -41,7 +41,7 @@ public record SimulatedRunner(String version) implements PointRunner {
   /** How many points are run before their files are written. */
   private static final int GROUP = 8;
 
-  private static final long LOOK_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   @Override
   public Kind kind() {
@@ -67,7 +67,7 @@ public record SimulatedRunner(String version) implements PointRunner {
     return groups;
   }
 
-  /** Uses all processors; each point is on one of them. */
+  /** Simulates the points in parallel, with one thread for each CPU. */
   @Override
   public List<PointResult> run(List<Point> points, Timing timing, Watch watch)
       throws IOException, InterruptedException {
@@ -95,9 +95,9 @@ public record SimulatedRunner(String version) implements PointRunner {
     while (true) {
       watch.running(done);
       try {
-        return point.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        return point.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
-        // Look whether somebody wants it to end.
+        // Check again whether the run has been cancelled.
       } catch (ExecutionException e) {
         throw new IOException("the simulation failed: " + e.getCause(), e.getCause());
       }

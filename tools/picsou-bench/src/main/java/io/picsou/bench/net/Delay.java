@@ -1,11 +1,11 @@
 package io.picsou.bench.net;
 
-/** How the delay between the regions of a {@link ShapedNetwork} is made. */
+/** The mechanism that delays traffic between the regions of a {@link ShapedNetwork}. */
 public enum Delay {
-  /** There is none. */
+  /** Traffic is not delayed. */
   NONE,
-  /** By the kernel's own queueing discipline. */
+  /** The kernel's netem queueing discipline. */
   NETEM,
-  /** By a process that holds frames, for kernels that have no netem. */
+  /** A {@link DelayLine} process, for kernels without netem. */
   DELAY_LINE
 }

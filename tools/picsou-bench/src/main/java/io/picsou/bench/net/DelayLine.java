@@ -9,13 +9,13 @@ import java.nio.channels.FileChannel;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A cable that is long: what comes out of one network device goes into another later, in the same
- * order. It is a process of its own with two devices, one line each way, for kernels that cannot
- * delay by themselves; the hosts need not know of it, and their TCP sees the round trip.
+ * A process that delays Ethernet frames between two network devices, in both directions and in
+ * order. It replaces netem on kernels that lack it. It is invisible to the hosts, whose TCP sees
+ * the longer round trip.
  *
- * <p>The devices are {@code macvtap}s, which are files: a read takes a frame and a write sends one,
- * behind a header that says what the sender's kernel has left to do (sums, segments). It is handed
- * on as it is, so a frame may be 64 KiB of segments.
+ * <p>The devices are {@code macvtap} files, on which one read or write transfers one frame. Each
+ * frame starts with a virtio header that lists the offloaded work, such as checksums and
+ * segmentation. The header is forwarded unchanged, so a frame may hold up to 64 KiB of segments.
  */
 final class DelayLine {
   private final FileChannel in;
@@ -33,9 +33,10 @@ final class DelayLine {
   }
 
   /**
-   * Delays until standard input ends, as it does when the process that started this one does.
+   * Forwards frames until standard input is closed, which happens when the parent process exits.
    *
-   * @param arguments two devices' files, the delay in nanoseconds, the bytes held each way
+   * @param arguments the two device files, the one-way delay in nanoseconds, and the buffer size in
+   *     bytes for each direction
    */
   public static void main(String[] arguments) throws IOException {
     long delayNanos = Long.parseLong(arguments[2]);
@@ -46,16 +47,18 @@ final class DelayLine {
       start(far, near, delayNanos, capacityBytes);
       System.out.println("ready");
       while (System.in.read() >= 0) {
-        // nobody has anything to say
+        // Only the end of the input matters.
       }
     }
-    Runtime.getRuntime().halt(0); // the readers wait for frames
+    Runtime.getRuntime()
+        .halt(0); // The reader threads are blocked, and would prevent a normal exit.
   }
 
   /**
-   * Channels of their own: one that is used both ways would let a waiting reader lock out writers.
+   * Starts one direction. It opens its own channels, because a blocked read on a shared channel
+   * would also block writes.
    */
-  @SuppressWarnings("resource") // they end with the files
+  @SuppressWarnings("resource") // The channels are closed with their files.
   private static void start(
       RandomAccessFile from, RandomAccessFile to, long delayNanos, int capacityBytes)
       throws IOException {
@@ -71,7 +74,7 @@ final class DelayLine {
     while (true) {
       ByteBuffer frame = queue.reserve();
       if (frame == null) {
-        in.read(dropped.clear()); // as a router does whose queue is full
+        in.read(dropped.clear()); // Drop the frame, as a router with a full queue does.
         continue;
       }
       int bytes = in.read(frame);

@@ -4,47 +4,47 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A bounded queue of frames with the time at which each is due, in one ring of bytes. One thread
- * adds, another takes, and neither makes garbage.
+ * A bounded queue of Ethernet frames and their due times, stored in one ring buffer. It is safe for
+ * one producer thread and one consumer thread, and allocates no memory after its construction.
  */
 final class FrameQueue {
-  /**
-   * The largest frame the kernel hands over: 64 KiB of segments that belong together, and headers.
-   */
+  /** The largest frame that the kernel passes on: 64 KiB of coalesced segments, plus headers. */
   static final int MAX_FRAME_BYTES = (64 << 10) + 512;
 
-  /** Due time (8 bytes) and length (4), filled up to what keeps headers aligned. */
+  /** A header has the due time (8 bytes) and the length (4 bytes), and is padded for alignment. */
   private static final int HEADER_BYTES = 16;
 
-  /** Instead of a length: the next frame is at the ring's beginning. */
+  /** A length with this value means that the next frame is at the beginning of the ring. */
   private static final int WRAP = -1;
 
   private final ByteBuffer ring;
-  private final ByteBuffer adding;
-  private final ByteBuffer taking;
+  private final ByteBuffer producerView;
+  private final ByteBuffer consumerView;
 
-  /** Bytes ever added and ever taken, with headers and gaps. */
+  /**
+   * The total bytes ever added and removed, including headers and the gaps at the end of the ring.
+   */
   private final AtomicLong added = new AtomicLong();
 
-  private final AtomicLong taken = new AtomicLong();
+  private final AtomicLong removed = new AtomicLong();
 
   FrameQueue(int capacityBytes) {
     int capacity = Math.max(capacityBytes, 4 * MAX_FRAME_BYTES);
     ring = ByteBuffer.allocateDirect(align(capacity));
-    adding = ring.duplicate();
-    taking = ring.duplicate();
+    producerView = ring.duplicate();
+    consumerView = ring.duplicate();
   }
 
   /**
-   * Where the next frame may be written, up to {@link #MAX_FRAME_BYTES}; null if the queue is full.
-   * For the adding thread.
+   * Returns a buffer of {@link #MAX_FRAME_BYTES} for the next frame, or null if the queue is full.
+   * Only the producer may call it.
    */
   ByteBuffer reserve() {
     int at = position(added.get());
     int left = ring.capacity() - at;
     int needed = HEADER_BYTES + MAX_FRAME_BYTES;
     int gap = left < needed ? left : 0;
-    if (added.get() - taken.get() + gap + needed > ring.capacity()) {
+    if (added.get() - removed.get() + gap + needed > ring.capacity()) {
       return null;
     }
     if (gap > 0) {
@@ -53,10 +53,10 @@ final class FrameQueue {
       at = 0;
     }
     int start = at + HEADER_BYTES;
-    return adding.clear().position(start).limit(start + MAX_FRAME_BYTES);
+    return producerView.clear().position(start).limit(start + MAX_FRAME_BYTES);
   }
 
-  /** Adds what was written where {@link #reserve} said last. */
+  /** Publishes the frame that was written to the last buffer from {@link #reserve}. */
   void add(int bytes, long dueNanos) {
     int at = position(added.get());
     ring.putLong(at, dueNanos);
@@ -64,33 +64,35 @@ final class FrameQueue {
     added.addAndGet(align(HEADER_BYTES + bytes));
   }
 
-  /** Whether nothing is there. For the taking thread, as what follows. */
+  /**
+   * Returns true if the queue is empty. Only the consumer may call this and the following methods.
+   */
   boolean isEmpty() {
     skipGap();
-    return taken.get() == added.get();
+    return removed.get() == added.get();
   }
 
-  /** When the first frame is due; the queue is not empty. */
+  /** Returns the due time of the first frame. The queue must not be empty. */
   long dueNanos() {
-    return ring.getLong(position(taken.get()));
+    return ring.getLong(position(removed.get()));
   }
 
-  /** The first frame; the queue is not empty. Valid until {@link #remove}. */
+  /** Returns the first frame, which is valid until {@link #remove}. The queue must not be empty. */
   ByteBuffer first() {
-    int at = position(taken.get());
+    int at = position(removed.get());
     int start = at + HEADER_BYTES;
-    return taking.clear().position(start).limit(start + ring.getInt(at + Long.BYTES));
+    return consumerView.clear().position(start).limit(start + ring.getInt(at + Long.BYTES));
   }
 
   void remove() {
-    int bytes = ring.getInt(position(taken.get()) + Long.BYTES);
-    taken.addAndGet(align(HEADER_BYTES + bytes));
+    int bytes = ring.getInt(position(removed.get()) + Long.BYTES);
+    removed.addAndGet(align(HEADER_BYTES + bytes));
   }
 
   private void skipGap() {
-    int at = position(taken.get());
-    if (taken.get() != added.get() && ring.getInt(at + Long.BYTES) == WRAP) {
-      taken.addAndGet(ring.capacity() - at);
+    int at = position(removed.get());
+    if (removed.get() != added.get() && ring.getInt(at + Long.BYTES) == WRAP) {
+      removed.addAndGet(ring.capacity() - at);
     }
   }
 

@@ -3,13 +3,12 @@ package io.picsou.bench.net;
 import java.util.List;
 
 /**
- * One host of a {@link ShapedNetwork}.
+ * One host of a {@link Network}.
  *
- * @param name as in the network's shape
- * @param region its region's index
- * @param address its only address besides the loopback interface's; processes listen there
- * @param commandPrefix what turns a command into one that runs on this host. The process has the
- *     same id as without it, and the same standard streams, files and environment.
+ * @param region the index of its region
+ * @param address the IP address on which its processes listen
+ * @param commandPrefix is put before a command line to run it on this host. The process keeps its
+ *     ID, standard streams, files and environment
  */
 public record Host(String name, int region, String address, List<String> commandPrefix) {
   public Host {

@@ -5,15 +5,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How the small programs of this package are started. */
+/** Starts the helper programs of this package in small JVMs. */
 final class JavaProcess {
   private static final int HEAP_MEGABYTES = 32;
 
   private JavaProcess() {}
 
-  /**
-   * @param directBytes memory outside the heap
-   */
+  /** Returns the command line for a main class that needs the given amount of direct memory. */
   static List<String> command(Class<?> main, long directBytes) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -28,7 +26,8 @@ final class JavaProcess {
   }
 
   /**
-   * Starts one without Java options of the environment, which Java would name before any answer.
+   * Starts a process without the JVM options in the environment. The JVM would print a notice about
+   * them, which the caller would mistake for a response.
    */
   static Process start(List<String> command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A network namespace of ours, and how things are done in it. */
+/** A network namespace that a benchmark has created, and the commands that can be run in it. */
 final class Namespace {
-  /** How often and how long to wait until what was killed is gone. */
+  /** The number of attempts to kill the namespace's processes before giving up. */
   private static final int KILL_TRIES = 100;
 
   private static final long KILL_PAUSE_MILLIS = 50;
@@ -31,7 +31,7 @@ final class Namespace {
     return new Namespace(tools, name);
   }
 
-  /** All namespaces that dead owners have left behind. */
+  /** Returns the namespaces whose owning process no longer exists. */
   static List<Namespace> orphans(NetworkTools tools) throws IOException {
     List<Namespace> orphans = new ArrayList<>();
     for (String name : names(tools)) {
@@ -56,19 +56,19 @@ final class Namespace {
     return List.of(tools.ip(), "netns", "exec", name);
   }
 
-  /** Runs lines of {@code ip}. */
+  /** Runs a batch of {@code ip} commands in the namespace. */
   void ip(List<String> lines) throws IOException {
     NetworkTools.run(List.of(tools.ip(), "-n", name, "-batch", "-"), String.join("\n", lines));
   }
 
-  /** Runs lines of {@code tc}. */
+  /** Runs a batch of {@code tc} commands in the namespace. */
   void tc(List<String> lines) throws IOException {
     if (!lines.isEmpty()) {
       NetworkTools.run(List.of(tools.tc(), "-n", name, "-batch", "-"), String.join("\n", lines));
     }
   }
 
-  /** Runs a shell's lines on this host and returns what they print. */
+  /** Runs a shell script in the namespace, and returns its output. */
   String shell(String script) throws IOException {
     List<String> command = new ArrayList<>(commandPrefix());
     command.addAll(List.of("sh", "-e", "-c", script));
@@ -76,8 +76,8 @@ final class Namespace {
   }
 
   /**
-   * Kills the processes in it and deletes it, with all its devices. Another process may be doing
-   * the same.
+   * Kills the namespace's processes, and deletes it with all its devices. It is not an error if
+   * another process removes it at the same time.
    */
   void remove() throws IOException {
     try {
@@ -94,7 +94,8 @@ final class Namespace {
     List<Long> pids = pids();
     for (int i = 0; !pids.isEmpty(); i++) {
       if (i == KILL_TRIES) {
-        throw new IOException("processes %s do not end; %s is left".formatted(pids, name));
+        throw new IOException(
+            "processes %s did not exit, so namespace %s was not removed".formatted(pids, name));
       }
       pids.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
       pause();

@@ -9,18 +9,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a namespace's name tells: which process it belongs to. Process ids are used again, so the
- * time at which the process started belongs to the name.
+ * The name of a namespace, which identifies the process that owns it. Process IDs are reused, so
+ * the name also includes the process's start time.
  *
- * @param pid of the owner
- * @param startTicks when it started, in the kernel's ticks since the machine did
- * @param run counts the networks of this owner
+ * @param startTicks the owner's start time, in clock ticks since boot
+ * @param run distinguishes the networks of one owner
  * @param host the host's name within its network
  */
 record NamespaceName(long pid, long startTicks, int run, String host) {
   private static final Pattern PATTERN = Pattern.compile("picsou-(\\d+)-(\\d+)-(\\d+)-(.+)");
 
-  /** In {@code /proc/PID/stat}, counted from behind the command's name. */
+  /**
+   * The index of the start time in {@code /proc/PID/stat}, counted from the field after the command
+   * name.
+   */
   private static final int START_FIELD = 19;
 
   static NamespaceName ofThisProcess(int run, String host) throws IOException {
@@ -28,7 +30,7 @@ record NamespaceName(long pid, long startTicks, int run, String host) {
     return new NamespaceName(pid, startTicks(pid), run, host);
   }
 
-  /** Empty if it is no name of ours. */
+  /** Parses a name, or returns nothing if the namespace does not belong to a benchmark. */
   static Optional<NamespaceName> parse(String text) {
     Matcher matcher = PATTERN.matcher(text);
     if (!matcher.matches()) {
@@ -50,11 +52,11 @@ record NamespaceName(long pid, long startTicks, int run, String host) {
     return startTicks(pid) == startTicks;
   }
 
-  /** -1 if there is no such process. */
+  /** Returns the start time of a process, or -1 if it does not exist. */
   private static long startTicks(long pid) throws IOException {
     try {
       String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-      // The name may hold anything, also spaces and parentheses.
+      // The command name may contain spaces and parentheses.
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
       return Long.parseLong(fields[START_FIELD]);
     } catch (NoSuchFileException e) {
@@ -63,7 +65,7 @@ record NamespaceName(long pid, long startTicks, int run, String host) {
       if (Files.exists(Path.of("/proc", Long.toString(pid)))) {
         throw e;
       }
-      return -1; // it ended while it was read
+      return -1; // The process exited while its file was being read.
     }
   }
 

@@ -3,16 +3,16 @@ package io.picsou.bench.net;
 import java.util.List;
 
 /**
- * What a shaped network was measured to be, in Mbit/s of TCP payload and ms. Figures are null where
- * there was nothing to measure.
+ * The measured properties of a shaped network. Rates are in Mbit/s of TCP payload. A component is
+ * null if the network has nothing of that kind to measure.
  *
- * @param nicMbit hosts that send and receive at full speed, all at the same time, within their
- *     regions; not measured without a limit
- * @param pairMbit pairs of hosts across the regions, all at the same time, each host in one
- * @param sharedNicMbit what one host sends to several of the other region at the same time
- * @param localRttMillis the median round trip within a region
- * @param acrossRttMillis the median round trip between the regions
- * @param delay how it is made
+ * @param nicMbit the rates when all hosts send and receive within their regions at once; null
+ *     without a NIC limit
+ * @param pairMbit the rates when disjoint pairs of hosts send between the regions at once
+ * @param sharedNicMbit the rates when one host sends to several hosts of the other region at once
+ * @param localRttMillis the median round-trip time within a region
+ * @param acrossRttMillis the median round-trip time between the regions
+ * @param delay the mechanism of the delay
  */
 public record NetworkMeasurement(
     Spread nicMbit,
@@ -22,22 +22,24 @@ public record NetworkMeasurement(
     Double acrossRttMillis,
     Delay delay) {
 
-  /** Of figures that should be equal. */
+  /** The range and the median of rates that should all be equal. */
   public record Spread(int count, double min, double median, double max) {
-    /** Null if there are none. */
-    static Spread of(List<Double> figures) {
-      if (figures.isEmpty()) {
+    /** Returns null if there are no rates. */
+    static Spread of(List<Double> rates) {
+      if (rates.isEmpty()) {
         return null;
       }
-      List<Double> sorted = figures.stream().sorted().toList();
+      List<Double> sorted = rates.stream().sorted().toList();
       int count = sorted.size();
       return new Spread(count, sorted.get(0), sorted.get(count / 2), sorted.get(count - 1));
     }
   }
 
   /**
-   * @param total of all
-   * @param each what each of them gets
+   * The rates of streams that share one sender.
+   *
+   * @param total their sum
+   * @param each their range and median
    */
   public record Shared(double total, Spread each) {}
 }

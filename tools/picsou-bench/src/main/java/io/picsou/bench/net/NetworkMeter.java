@@ -6,9 +6,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Measures a network before it is used, with a small process on each of its first hosts. */
+/**
+ * Measures a network before a benchmark uses it, with a {@link Probe} on the first hosts of each
+ * region.
+ */
 public final class NetworkMeter implements AutoCloseable {
-  /** More would measure the machine that all hosts share, and take long to start. */
+  /**
+   * More probes would take long to start, and would be limited by the CPUs that all hosts share.
+   */
   private static final int MAX_MEASURED_PER_REGION = 8;
 
   private static final int WARM_MILLIS = 1_000;
@@ -23,9 +28,9 @@ public final class NetworkMeter implements AutoCloseable {
   }
 
   /**
-   * Takes about 15 s. Nothing else should run on the network meanwhile.
+   * Measures the network, which takes about 15 s. It must be otherwise idle.
    *
-   * @throws IOException if a host does not reach another
+   * @throws IOException if one host cannot reach another
    */
   public static NetworkMeasurement measure(ShapedNetwork network) throws IOException {
     try (NetworkMeter meter = new NetworkMeter(network)) {
@@ -51,7 +56,7 @@ public final class NetworkMeter implements AutoCloseable {
     }
   }
 
-  /** Round trips first: what fills the queues comes later. */
+  /** Measures round trips first, because the bandwidth tests fill the queues. */
   private NetworkMeasurement measure() throws IOException {
     Double localRtt = localRtt();
     if (regions.size() == 1) {
@@ -64,7 +69,10 @@ public final class NetworkMeter implements AutoCloseable {
         nics(), pairs(near, far), shared(near.get(0), far), localRtt, acrossRtt, network.delay());
   }
 
-  /** In a ring within each region, each host sends to the next: all NICs are full, both ways. */
+  /**
+   * Each host sends to the next one in its region, so that all NICs are saturated in both
+   * directions.
+   */
   private Spread nics() throws IOException {
     List<Stream> ring = new ArrayList<>();
     for (List<ProbeProcess> probes : regions) {
@@ -88,10 +96,10 @@ public final class NetworkMeter implements AutoCloseable {
     return new Shared(rates.stream().mapToDouble(Double::doubleValue).sum(), Spread.of(rates));
   }
 
-  /** From one host to some others. */
+  /** The traffic from one host to one or more others. */
   private record Stream(ProbeProcess from, List<ProbeProcess> to) {}
 
-  /** All at the same time. */
+  /** Runs all streams at once, and returns the rate to each destination. */
   private static List<Double> send(List<Stream> streams) throws IOException {
     for (Stream stream : streams) {
       List<String> to = stream.to.stream().map(probe -> probe.host().address()).toList();
@@ -100,7 +108,7 @@ public final class NetworkMeter implements AutoCloseable {
     }
     List<Double> rates = new ArrayList<>();
     for (Stream stream : streams) {
-      rates.addAll(stream.from.figures());
+      rates.addAll(stream.from.readNumbers());
     }
     return rates;
   }
@@ -112,7 +120,7 @@ public final class NetworkMeter implements AutoCloseable {
 
   private static double roundTrip(ProbeProcess from, ProbeProcess to) throws IOException {
     from.request("rtt %d %s".formatted(ROUND_TRIPS, to.host().address()));
-    return from.figures().get(0);
+    return from.readNumbers().get(0);
   }
 
   @Override

@@ -6,15 +6,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What a network is to be like. Rates count Ethernet frames without preamble and checksum, so that
- * TCP's payload gets at most 95.6 % of them (1448 of 1514 bytes).
+ * The hosts and limits of a {@link ShapedNetwork}. Rates count Ethernet frames without preamble and
+ * checksum, so the TCP payload is at most 95.6% of them (1448 of 1514 bytes).
  *
- * @param regions the names of the hosts, region by region; one or two regions
- * @param nicMbit what each host can send, and what it can receive, in Mbit/s; 0 for no limit
- * @param pairMbit what goes from any one host to any one host of the other region, in Mbit/s; 0 for
- *     no limit
- * @param rttMillis how much longer the round trip between the regions takes, at most {@value
- *     #MAX_RTT_MILLIS} ms
+ * @param regions the host names of each region, of which there are one or two
+ * @param nicMbit the bandwidth of each host in each direction, or 0 for no limit
+ * @param pairMbit the bandwidth from one host to one host of the other region, or 0 for no limit
+ * @param rttMillis the added round-trip time between the regions, at most {@value #MAX_RTT_MILLIS}
  */
 public record NetworkShape(List<List<String>> regions, int nicMbit, int pairMbit, int rttMillis) {
   /** More than a round trip to a geostationary satellite. */
@@ -27,7 +25,9 @@ public record NetworkShape(List<List<String>> regions, int nicMbit, int pairMbit
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.]{1,32}");
 
   /**
-   * @throws IllegalArgumentException naming what is out of bounds
+   * Validates the shape.
+   *
+   * @throws IllegalArgumentException with the name of the value that is out of range
    */
   public NetworkShape {
     regions = regions.stream().map(List::copyOf).toList();
@@ -64,7 +64,7 @@ public record NetworkShape(List<List<String>> regions, int nicMbit, int pairMbit
     }
   }
 
-  /** The rate of one pair, which its NICs limit as well; 0 for no limit. */
+  /** Returns the lower of the pair limit and the NIC limit, or 0 if there is neither. */
   int effectivePairMbit() {
     return nicMbit == 0 || (pairMbit > 0 && pairMbit < nicMbit) ? pairMbit : nicMbit;
   }

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The commands {@code ip} and {@code tc}, which Debian's package iproute2 brings. */
+/** Finds and runs the commands {@code ip} and {@code tc} of the package iproute2. */
 final class NetworkTools {
-  private static final long LIMIT_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
-  /** Debian keeps {@code tc} where only root looks. */
-  private static final List<String> ROOTS_DIRECTORIES = List.of("/usr/sbin", "/sbin");
+  /** Debian installs {@code tc} in a directory that is only on root's PATH. */
+  private static final List<String> SBIN_DIRECTORIES = List.of("/usr/sbin", "/sbin");
 
   private final String ip;
   private final String tc;
@@ -29,7 +29,9 @@ final class NetworkTools {
   }
 
   /**
-   * @throws IOException if networks cannot be shaped here; the message says what to do
+   * Finds the commands.
+   *
+   * @throws IOException with instructions if this process cannot shape networks
    */
   static NetworkTools find() throws IOException {
     if (!System.getProperty("os.name").equals("Linux")) {
@@ -45,7 +47,7 @@ final class NetworkTools {
     List<String> directories =
         new ArrayList<>(
             List.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)));
-    directories.addAll(ROOTS_DIRECTORIES);
+    directories.addAll(SBIN_DIRECTORIES);
     for (String directory : directories) {
       Path path = Path.of(directory, command);
       if (path.isAbsolute() && Files.isExecutable(path)) {
@@ -69,7 +71,7 @@ final class NetworkTools {
    * Runs a command and returns its standard output.
    *
    * @param input for its standard input
-   * @throws IOException with what it printed, if it failed or took longer than 30 s
+   * @throws IOException with its standard error, if it failed or took longer than 30 s
    */
   static String run(List<String> command, String input) throws IOException {
     Process process = new ProcessBuilder(command).start();
@@ -79,9 +81,9 @@ final class NetworkTools {
       try (var stdin = process.outputWriter(StandardCharsets.UTF_8)) {
         stdin.write(input);
       }
-      if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException(
-            "'%s' took longer than %d s".formatted(String.join(" ", command), LIMIT_SECONDS));
+            "'%s' took longer than %d s".formatted(String.join(" ", command), TIMEOUT_SECONDS));
       }
       if (process.exitValue() != 0) {
         throw new IOException(

@@ -18,12 +18,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * A process on a host that measures the network: it receives from other hosts' probes, and does
- * what lines on its standard input say, one answer line each.
+ * A process that measures the network from one host. It serves the probes of other hosts, and
+ * executes the commands on its standard input. Each command gets a response of one line.
  *
  * <ul>
  *   <li>{@code send WARM_MILLIS MEASURED_MILLIS ADDRESS...} sends to all of them at once and
- *       answers with Mbit/s of payload for each, as they have received it;
+ *       answers with Mbit/s of payload for each, as measured by the receiver;
  *   <li>{@code rtt COUNT ADDRESS} answers with the median round trip in ms.
  * </ul>
  */
@@ -32,8 +32,8 @@ final class Probe {
   static final String READY = "ready";
 
   private static final int CHUNK_BYTES = 64 << 10;
-  private static final int CONNECT_LIMIT_MILLIS = 10_000;
-  private static final int READ_LIMIT_MILLIS = 60_000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
+  private static final int READ_TIMEOUT_MILLIS = 60_000;
   private static final int MAX_PENDING = 512;
   private static final byte ECHO = 'E';
   private static final byte RECEIVE = 'R';
@@ -42,7 +42,7 @@ final class Probe {
 
   private Probe() {}
 
-  /** Measures until standard input ends, as it does when the process that started it does. */
+  /** Runs until standard input is closed, which happens when the parent process exits. */
   public static void main(String[] arguments) throws Exception {
     ServerSocket server = new ServerSocket(PORT, MAX_PENDING);
     THREADS.submit(() -> accept(server));
@@ -80,7 +80,9 @@ final class Probe {
     return String.join(" ", texts);
   }
 
-  /** Sends until the receiver has answered how much came in how long. */
+  /**
+   * Sends until the receiver reports its byte count and duration, and returns the rate in Mbit/s.
+   */
   private static double send(int warmMillis, int measuredMillis, String address) throws Exception {
     try (Socket socket = connect(address)) {
       DataOutputStream out = new DataOutputStream(socket.getOutputStream());
@@ -117,8 +119,8 @@ final class Probe {
   private static Socket connect(String address) throws IOException {
     Socket socket = new Socket();
     socket.setTcpNoDelay(true);
-    socket.setSoTimeout(READ_LIMIT_MILLIS);
-    socket.connect(new InetSocketAddress(address, PORT), CONNECT_LIMIT_MILLIS);
+    socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+    socket.connect(new InetSocketAddress(address, PORT), CONNECT_TIMEOUT_MILLIS);
     return socket;
   }
 
@@ -132,7 +134,7 @@ final class Probe {
   private static Void serve(Socket accepted) throws IOException {
     try (Socket socket = accepted) {
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout(READ_LIMIT_MILLIS);
+      socket.setSoTimeout(READ_TIMEOUT_MILLIS);
       DataInputStream in = new DataInputStream(socket.getInputStream());
       DataOutputStream out = new DataOutputStream(socket.getOutputStream());
       if (in.readByte() == RECEIVE) {
@@ -146,18 +148,21 @@ final class Probe {
     return null;
   }
 
-  /** Counts from the warm-up's end until the time is over, and answers with bytes and ns. */
+  /**
+   * Counts the bytes that arrive after the warm-up, and responds with the count and the duration in
+   * ns.
+   */
   private static void receive(
       DataInputStream in, DataOutputStream out, long warmNanos, long measuredNanos)
       throws IOException {
     readFor(in, warmNanos);
     long start = System.nanoTime();
-    in.skipNBytes(in.available()); // it came earlier, while this process waited for its turn
+    in.skipNBytes(in.available()); // These bytes arrived before the measurement began.
     long bytes = readFor(in, measuredNanos);
     out.writeLong(bytes);
     out.writeLong(System.nanoTime() - start);
     while (in.read(new byte[CHUNK_BYTES]) >= 0) {
-      // what is still on its way; then the sender hangs up
+      // Discard the data that is still in flight, until the sender closes the connection.
     }
   }
 

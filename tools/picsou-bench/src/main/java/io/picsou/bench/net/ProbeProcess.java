@@ -14,9 +14,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A {@link Probe} on a host, as the process that measures sees it. */
+/** The handle of a {@link Probe} that runs as a child process on one host. */
 final class ProbeProcess implements AutoCloseable {
-  private static final long ANSWER_LIMIT_SECONDS = 90;
+  private static final long RESPONSE_TIMEOUT_SECONDS = 90;
 
   private final Host host;
   private final Process process;
@@ -30,7 +30,7 @@ final class ProbeProcess implements AutoCloseable {
     this.requests = process.outputWriter(StandardCharsets.UTF_8);
   }
 
-  /** Starts it; {@link #awaitReady} waits for it. */
+  /** Starts a probe. Use {@link #awaitReady} to wait for it. */
   static ProbeProcess start(Host host) throws IOException {
     List<String> command = new ArrayList<>(host.commandPrefix());
     command.addAll(JavaProcess.command(Probe.class, 0));
@@ -54,8 +54,8 @@ final class ProbeProcess implements AutoCloseable {
     requests.flush();
   }
 
-  /** The figures that the probe answers with. */
-  List<Double> figures() throws IOException {
+  /** Reads the numbers in the probe's next response. */
+  List<Double> readNumbers() throws IOException {
     String answer = answer();
     try {
       return Arrays.stream(answer.split(" ")).map(Double::valueOf).toList();
@@ -67,7 +67,7 @@ final class ProbeProcess implements AutoCloseable {
   private String answer() throws IOException {
     CompletableFuture<String> line = CompletableFuture.supplyAsync(this::readLine);
     try {
-      String answer = line.get(ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS);
+      String answer = line.get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return answer == null ? "it has ended" : answer;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

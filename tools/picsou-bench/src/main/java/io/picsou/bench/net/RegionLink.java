@@ -6,31 +6,41 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What joins the bridges of the two regions: a cable, and whatever makes it long. */
+/** Connects the bridges of the two regions, with the requested delay. */
 final class RegionLink {
-  /** What a delay line is made for at most, and if nothing limits the rate. */
+  /**
+   * The highest rate for which a delay line's buffer is sized. It also applies without a NIC limit.
+   */
   private static final int MAX_MBIT = 10_000;
 
-  /** What a delay line holds beyond its delay: on a busy machine it gets its turn late. */
-  private static final int LATE_MILLIS = 50;
+  /**
+   * The time that a delay line buffers beyond its delay, because a busy machine schedules it late.
+   */
+  private static final int SLACK_MILLIS = 50;
 
   private static final int MIN_CAPACITY_BYTES = 4 << 20;
   private static final int MAX_CAPACITY_BYTES = 128 << 20;
 
-  /** The cable must not wait for the processes that are measured. */
-  private static final List<String> URGENTLY = List.of("nice", "-n", "-15");
+  /**
+   * The delay line runs at a high priority, so that it does not wait for the measured processes.
+   */
+  private static final List<String> HIGH_PRIORITY = List.of("nice", "-n", "-15");
 
-  /** More than is ever on its way; netem's own default drops at a thousand. */
+  /** More packets than are ever in flight. By default, netem drops packets beyond 1,000. */
   private static final int NETEM_PACKETS = 1_000_000;
 
   private static final int BYTES_PER_MBIT_MILLI = 125;
 
-  /** Far from those that the machine's own devices get, since the kernel makes /dev/tapINDEX. */
+  /**
+   * A device index that no real device has, because the kernel creates the global file
+   * /dev/tapINDEX.
+   */
   private static final int FIRST_TAP_INDEX = 900_001;
 
   /**
-   * The device files, in a file system of the process's own: the names in /dev are for the whole
-   * machine, but the numbers that make them are counted in every namespace.
+   * A script that creates the device files in a private file system, and then runs its arguments.
+   * The files in /dev cannot be used: their names are global, but device indexes are only unique
+   * within one namespace.
    */
   private static final String WITH_DEVICE_FILES =
       """
@@ -49,19 +59,15 @@ final class RegionLink {
     this.shape = shape;
   }
 
-  /**
-   * Joins the bridges br0 and br1.
-   *
-   * @return how the delay is made
-   */
+  /** Connects the bridges br0 and br1, and returns the mechanism of the delay. */
   static Delay join(Namespace bridges, NetworkShape shape) throws IOException {
     RegionLink link = new RegionLink(bridges, shape);
     if (shape.rttMillis() == 0) {
-      link.cable();
+      link.connectDirectly();
       return Delay.NONE;
     }
-    if (link.kernelDelays()) {
-      link.cable();
+    if (link.hasNetem()) {
+      link.connectDirectly();
       link.netem();
       return Delay.NETEM;
     }
@@ -69,7 +75,7 @@ final class RegionLink {
     return Delay.DELAY_LINE;
   }
 
-  private void cable() throws IOException {
+  private void connectDirectly() throws IOException {
     bridges.ip(
         List.of(
             "link add x0 type veth peer name x1",
@@ -77,12 +83,12 @@ final class RegionLink {
             "link set x1 master br1 up"));
   }
 
-  private boolean kernelDelays() {
+  private boolean hasNetem() {
     try {
       bridges.tc(List.of("qdisc add dev lo root netem delay 1us", "qdisc del dev lo root"));
       return true;
     } catch (IOException e) {
-      return false; // the kernel has no netem
+      return false; // The kernel has no netem.
     }
   }
 
@@ -109,12 +115,12 @@ final class RegionLink {
   private void startDelayLine() throws IOException {
     List<String> command = new ArrayList<>(bridges.commandPrefix());
     command.addAll(List.of("sh", "-e", "-c", WITH_DEVICE_FILES, "sh"));
-    command.addAll(URGENTLY);
+    command.addAll(HIGH_PRIORITY);
     command.addAll(JavaProcess.command(DelayLine.class, capacityBytes() * 2));
     command.addAll(List.of("/mnt/tap0", "/mnt/tap1"));
     command.add(Long.toString(oneWayMicros() * 1000));
     command.add(Long.toString(capacityBytes()));
-    // It ends with this process, and is killed with its namespace.
+    // The delay line exits with this process, and is killed when its namespace is removed.
     Process process = JavaProcess.start(command);
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     String first = output.readLine();
@@ -127,11 +133,11 @@ final class RegionLink {
     return shape.rttMillis() * 500L;
   }
 
-  /** Each way. */
+  /** Returns the size of the delay line's buffer for each direction. */
   private long capacityBytes() {
     int hosts = Math.max(shape.regions().get(0).size(), shape.regions().get(1).size());
     long mbit = shape.nicMbit() == 0 ? MAX_MBIT : Math.min(MAX_MBIT, shape.nicMbit() * hosts);
-    long bytes = mbit * BYTES_PER_MBIT_MILLI * (shape.rttMillis() + LATE_MILLIS);
+    long bytes = mbit * BYTES_PER_MBIT_MILLI * (shape.rttMillis() + SLACK_MILLIS);
     return Math.min(MAX_CAPACITY_BYTES, Math.max(MIN_CAPACITY_BYTES, bytes));
   }
 }

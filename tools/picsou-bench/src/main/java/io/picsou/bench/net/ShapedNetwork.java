@@ -7,19 +7,22 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A network of limited speed on this machine: every host is a network namespace, joined to the
- * others by bridges in one more namespace. Nothing of it reaches the machine's own network, nor can
- * processes outside reach it: what must talk to a host runs on one.
+ * A network with limited bandwidth and added delay on this machine. Every host is a network
+ * namespace, and one more namespace has the bridges that connect them. It is not connected to the
+ * machine's own network, so a client must run on one of its hosts or in a {@link ControlNamespace}.
  *
- * <p>It is removed, with the processes that still run on its hosts, by {@link #close}; when this
- * Java virtual machine ends; and if that was killed, when the next network is built. Linux and root
- * only. Thread-safe.
+ * <p>{@link #close} removes the network and kills the processes on its hosts. So does a shutdown
+ * hook. After {@code kill -9}, the next {@link #build} removes it. It requires Linux and root.
+ * Thread-safe.
  */
 public final class ShapedNetwork implements Network, AutoCloseable {
   private static final AtomicInteger RUNS = new AtomicInteger();
   private static final String BRIDGES = "bridges";
 
-  /** Of the private range; namespaces have routes of their own, so it clashes with nothing. */
+  /**
+   * A private address range. Namespaces have their own routes, so it cannot conflict with the
+   * machine's.
+   */
   private static final String ADDRESS = "10.77.%d.%d";
 
   private final NetworkShape shape;
@@ -41,7 +44,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
   /**
    * Builds a network, after removing those that killed processes have left behind.
    *
-   * @throws IOException if that cannot be done here, saying what is missing, or did not work
+   * @throws IOException if a prerequisite is missing or a command fails
    */
   public static ShapedNetwork build(NetworkShape shape) throws IOException {
     NetworkTools tools = NetworkTools.find();
@@ -145,7 +148,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     return delay;
   }
 
-  /** All hosts, region by region, in the order of the shape. */
+  /** Returns all hosts, region by region, in the order of the shape. */
   public synchronized List<Host> hosts() {
     return List.copyOf(hosts);
   }
@@ -165,13 +168,13 @@ public final class ShapedNetwork implements Network, AutoCloseable {
   }
 
   /**
-   * Kills what still runs on the hosts and removes the network. Doing it again does nothing.
+   * Kills the processes on the hosts and removes the network. It is idempotent.
    *
-   * @throws IOException naming what could not be removed
+   * @throws IOException if a namespace could not be removed
    */
   @Override
   public void close() throws IOException {
-    boolean interrupted = Thread.interrupted(); // removing it must not fail for that
+    boolean interrupted = Thread.interrupted(); // An interrupt must not prevent the cleanup.
     try {
       remove();
     } finally {
@@ -182,7 +185,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     removeHook();
   }
 
-  /** Hosts first: their processes would complain of a network that is gone. */
+  /** Removes the hosts before the bridges, so that their processes do not log network errors. */
   private synchronized void remove() throws IOException {
     closed = true;
     IOException failure = null;
@@ -202,7 +205,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // the virtual machine ends just now, and finds the network closed
+      // The JVM is shutting down. Its hook will find the network closed.
     }
   }
 

@@ -3,28 +3,31 @@ package io.picsou.bench.net;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The lines of {@code tc} that limit rates. Pure text. */
+/** Generates the {@code tc} commands that limit bandwidth. It does not run them. */
 final class TrafficLimits {
-  /** A queue holds what its rate carries in this time, or in a round trip if that is longer. */
+  /** A queue holds this much traffic at its rate, or one round trip if that is longer. */
   static final int QUEUE_MILLIS = 50;
 
   private static final int MIN_QUEUE_BYTES = 128 << 10;
 
-  /** A token bucket holds this much of its rate: the kernel's timers are finer than that. */
+  /**
+   * A token bucket holds this much traffic at its rate, which is more than the kernel's timer
+   * resolution.
+   */
   private static final int BURST_MILLIS = 2;
 
   /**
-   * So that 64 KiB of segments, which the kernel treats as one frame, pass in one piece. Cutting
-   * them up costs a busy machine more than the network is meant to.
+   * Lets 64 KiB of coalesced segments pass as one frame. Splitting them would make the CPUs of a
+   * busy machine the bottleneck.
    */
   private static final int MIN_BURST_BYTES = 72 << 10;
 
-  /** What a class of a host that shares its NIC may send at a time. */
-  private static final int QUANTUM_BYTES = 16 << 10;
-
   private static final int BYTES_PER_MBIT_MILLI = 125;
 
-  /** Class 1:2 is for what stays in the region; those from here on are for one host each. */
+  /**
+   * Class 1:2 is for traffic within the region. Each remote host has its own class, starting at
+   * this one.
+   */
   private static final int FIRST_PAIR_CLASS = 0x10;
 
   private final NetworkShape shape;
@@ -33,7 +36,7 @@ final class TrafficLimits {
     this.shape = shape;
   }
 
-  /** For what goes out at a device that stands for one host's NIC. */
+  /** Returns the commands that limit the outgoing traffic of a device to the NIC's bandwidth. */
   List<String> nic(String device) {
     if (shape.nicMbit() == 0) {
       return List.of();
@@ -44,9 +47,9 @@ final class TrafficLimits {
   }
 
   /**
-   * For what a host sends: its NIC's limit, and below it one for each host of the other region.
+   * Returns the commands that limit a host's outgoing traffic, in total and to each remote host.
    *
-   * @param farAddresses the other region's hosts
+   * @param farAddresses the addresses of the other region's hosts
    */
   List<String> sender(String device, List<String> farAddresses) {
     if (shape.pairMbit() == 0 || farAddresses.isEmpty()) {
@@ -54,10 +57,10 @@ final class TrafficLimits {
     }
     List<String> lines = new ArrayList<>();
     boolean limited = shape.nicMbit() > 0;
-    // Without a limit for the NIC what no filter catches passes by all classes.
+    // Without a NIC limit, traffic that matches no filter bypasses all classes.
     lines.add("qdisc add dev %s root handle 1: htb default %d".formatted(device, limited ? 2 : 0));
     String parent = "1:";
-    // Guaranteed rates are equal and sum up to the NIC's; the rest is borrowed.
+    // The classes have equal guaranteed rates that add up to the NIC's, and borrow the rest.
     long sharedKbit = Math.max(8, shape.nicMbit() * 1000L / (farAddresses.size() + 1));
     if (limited) {
       addClass(lines, device, parent, "1:1", shape.nicMbit() * 1000L, shape.nicMbit());

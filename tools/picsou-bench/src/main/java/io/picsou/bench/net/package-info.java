@@ -1,5 +1,12 @@
 /**
- * Networks of limited speed for real processes: one Linux network namespace per host, token buckets
- * for rates, a delay between two regions. See {@code docs/network-shaping.md}.
+ * Networks with limited bandwidth and added delay, for real processes on one Linux machine
+ * (docs/network-shaping.md).
+ *
+ * <p>A {@link io.picsou.bench.net.ShapedNetwork} creates one {@code Namespace} for each host of a
+ * {@link io.picsou.bench.net.NetworkShape}. {@code TrafficLimits} sets the bandwidth, and {@code
+ * RegionLink} adds the delay, with netem or with a {@code DelayLine}. {@link
+ * io.picsou.bench.net.NetworkMeter} checks the result with a {@code Probe} on each host. A command
+ * that must itself reach servers on the network runs in a {@link
+ * io.picsou.bench.net.ControlNamespace}.
  */
 package io.picsou.bench.net;

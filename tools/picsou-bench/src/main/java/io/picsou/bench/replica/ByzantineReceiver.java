@@ -8,87 +8,89 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
 
-/** A receiver that does its work but lies about it, to senders and peers alike. */
+/**
+ * Wraps a correct receiver, and falsifies the acknowledgments that it sends to senders and peers.
+ */
 final class ByzantineReceiver implements ReceiverProtocol {
   private static final long EVERYTHING = Long.MAX_VALUE / 4;
   private static final long[] NOTHING_MORE = {};
 
-  private final ReceiverProtocol honest;
-  private final FaultMode conduct;
+  private final ReceiverProtocol correct;
+  private final FaultMode faultMode;
   private final int phi;
 
-  ByzantineReceiver(ReceiverProtocol honest, FaultMode conduct, int phi) {
-    this.honest = honest;
-    this.conduct = conduct;
+  ByzantineReceiver(ReceiverProtocol correct, FaultMode faultMode, int phi) {
+    this.correct = correct;
+    this.faultMode = faultMode;
     this.phi = phi;
   }
 
   @Override
   public Envelope poll() {
-    Envelope next = honest.poll();
-    return next == null ? null : new Envelope(next.peer(), next.epochs(), lie(next.message()));
+    Envelope next = correct.poll();
+    return next == null ? null : new Envelope(next.peer(), next.epochs(), falsify(next.message()));
   }
 
-  private Message lie(Message message) {
+  private Message falsify(Message message) {
     if (message instanceof Message.Acknowledge acknowledge) {
       return new Message.Acknowledge(
-          lie(acknowledge.ack()), acknowledge.needless(), acknowledge.heard());
+          falsify(acknowledge.ack()), acknowledge.needless(), acknowledge.heard());
     } else if (message instanceof Message.Forward forward) {
-      return new Message.Forward(forward.frame(), lie(forward.ack()));
+      return new Message.Forward(forward.frame(), falsify(forward.ack()));
     } else if (message instanceof Message.Fetch fetch) {
-      return new Message.Fetch(fetch.first(), fetch.last(), lie(fetch.ack()));
+      return new Message.Fetch(fetch.first(), fetch.last(), falsify(fetch.ack()));
     }
     return message;
   }
 
-  private Ack lie(Ack truth) {
-    return switch (conduct) {
+  private Ack falsify(Ack actual) {
+    return switch (faultMode) {
       case ACK_INF -> new Ack(EVERYTHING, EVERYTHING, NOTHING_MORE);
       case ACK_ZERO -> new Ack(0, 0, NOTHING_MORE);
       case ACK_DELAY ->
           new Ack(
-              Math.max(0, truth.durable() - phi), Math.max(0, truth.held() - phi), NOTHING_MORE);
-      case CORRECT, CRASHED -> truth;
+              Math.max(0, actual.durable() - phi), Math.max(0, actual.held() - phi), NOTHING_MORE);
+      case CORRECT, CRASHED -> actual;
     };
   }
 
   @Override
   public void handle(Envelope envelope, long nowNanos) {
-    honest.handle(envelope, nowNanos);
+    correct.handle(envelope, nowNanos);
   }
 
   @Override
   public void tick(long nowNanos) {
-    honest.tick(nowNanos);
+    correct.tick(nowNanos);
   }
 
   @Override
   public long nextDeadlineNanos() {
-    return honest.nextDeadlineNanos();
+    return correct.nextDeadlineNanos();
   }
 
   @Override
   public Evidence pollEvidence() {
-    return honest.pollEvidence();
+    return correct.pollEvidence();
   }
 
   @Override
   public Frame deliver() {
-    return honest.deliver();
+    return correct.deliver();
   }
 
   @Override
   public long delivered() {
-    return honest.delivered();
+    return correct.delivered();
   }
 
   @Override
   public void durable(long sequence, long nowNanos) {
-    honest.durable(sequence, nowNanos);
+    correct.durable(sequence, nowNanos);
   }
 
   @Override
   public ReceiverCounters counters() {
-    return honest.counters();
+    return correct.counters();
   }
 }

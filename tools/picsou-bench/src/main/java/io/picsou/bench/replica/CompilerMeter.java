@@ -12,56 +12,55 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What just-in-time compilers of a process have taken. The virtual machine tells only of
- * compilations that have ended, which may look quiet in the midst of a long one; so on Linux it is
- * the processor time of the threads that compile. Not thread-safe.
+ * Measures the CPU time of a JVM's JIT compilers. On Linux, it reads the CPU time of the compiler
+ * threads. The JVM itself reports only finished compilations, so it would look idle during a long
+ * one. Not thread-safe.
  */
 public final class CompilerMeter {
-  /** How often it is looked which threads compile: the virtual machine starts and ends them. */
-  private static final long LOOK_NANOS = 2_000_000_000L;
+  /** The interval between scans for compiler threads, which the JVM starts and stops on demand. */
+  private static final long SCAN_INTERVAL_NANOS = 2_000_000_000L;
 
-  /** Part of such a thread's name, of which Linux keeps 15 letters. */
+  /** A part of a compiler thread's name, which Linux truncates to 15 characters. */
   private static final String NAME = "CompilerTh";
 
-  /** A thread's processor time in nanoseconds, and more. */
+  /** The file whose first field is a thread's CPU time in nanoseconds. */
   private static final String STATISTICS = "schedstat";
 
   private final long pid;
   private final Path threads;
-  private final Map<Path, Long> takenByThread = new HashMap<>();
-  private long takenNanos;
-  private boolean looked;
-  private long lookedAtNanos;
+  private final Map<Path, Long> nanosByThread = new HashMap<>();
+  private long totalNanos;
+  private boolean scanned;
+  private long scannedAtNanos;
 
-  /** Counts for the process of this id. */
   public CompilerMeter(long pid) {
     this.pid = pid;
     this.threads = Path.of("/proc", "" + pid, "task");
   }
 
-  /** Processor time so far, or 0 where nobody counts it: elsewhere than on Linux for others. */
+  /** Returns the compilers' CPU time so far. For another process, it is 0 except on Linux. */
   public long nanos(long nowNanos) {
     if (!Files.exists(threads.resolveSibling(STATISTICS))) {
-      return ofEndedCompilations();
+      return finishedCompilationNanos();
     }
-    if (!looked || nowNanos - lookedAtNanos >= LOOK_NANOS) {
-      looked = true;
-      lookedAtNanos = nowNanos;
-      List<Path> compiling = compiling();
-      takenByThread.keySet().retainAll(compiling);
-      compiling.forEach(thread -> takenByThread.putIfAbsent(thread, 0L));
+    if (!scanned || nowNanos - scannedAtNanos >= SCAN_INTERVAL_NANOS) {
+      scanned = true;
+      scannedAtNanos = nowNanos;
+      List<Path> compilerThreads = compilerThreads();
+      nanosByThread.keySet().retainAll(compilerThreads);
+      compilerThreads.forEach(thread -> nanosByThread.putIfAbsent(thread, 0L));
     }
-    takenByThread.replaceAll(this::countMore);
-    return takenNanos;
+    nanosByThread.replaceAll(this::addGrowth);
+    return totalNanos;
   }
 
-  private long countMore(Path thread, long before) {
-    long now = Math.max(before, takenBy(thread));
-    takenNanos += now - before;
+  private long addGrowth(Path thread, long before) {
+    long now = Math.max(before, cpuNanos(thread));
+    totalNanos += now - before;
     return now;
   }
 
-  private List<Path> compiling() {
+  private List<Path> compilerThreads() {
     try (Stream<Path> all = Files.list(threads)) {
       return all.filter(thread -> read(thread, "comm").contains(NAME)).toList();
     } catch (IOException e) {
@@ -69,12 +68,12 @@ public final class CompilerMeter {
     }
   }
 
-  private static long takenBy(Path thread) {
+  private static long cpuNanos(Path thread) {
     String statistics = read(thread, STATISTICS);
     return statistics.isEmpty() ? 0 : Long.parseLong(statistics.split(" ")[0]);
   }
 
-  /** Nothing if the thread has ended. */
+  /** Returns the content of a thread's file, or "" if the thread has exited. */
   private static String read(Path thread, String file) {
     try {
       return Files.readString(thread.resolve(file)).strip();
@@ -83,7 +82,7 @@ public final class CompilerMeter {
     }
   }
 
-  private long ofEndedCompilations() {
+  private long finishedCompilationNanos() {
     CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
     return pid == ProcessHandle.current().pid()
             && compilers != null

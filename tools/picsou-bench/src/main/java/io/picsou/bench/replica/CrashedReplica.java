@@ -1,6 +1,6 @@
 package io.picsou.bench.replica;
 
-/** A crashed replica: its endpoint is there, and nobody home. */
+/** A crashed replica. Its endpoint keeps its connections open, but its protocol does nothing. */
 record CrashedReplica(AutoCloseable endpoint) implements Replica {
   @Override
   public void start(long originNanos) {}

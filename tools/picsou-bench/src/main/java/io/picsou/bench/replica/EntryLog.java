@@ -9,15 +9,15 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** What a sink appends to. */
+/** The storage to which an {@link EntrySink} appends a receiver's entries. */
 interface EntryLog extends AutoCloseable {
   void append(Frame run);
 
   /**
-   * Makes what was appended durable, as far as it is up to this log.
+   * Makes the appended entries durable, or checks how far another receiver has done so.
    *
-   * @param last the last entry that was appended
-   * @return up to where it is
+   * @param last the last sequence that was appended
+   * @return the sequence up to which entries are durable
    */
   long force(long last);
 
@@ -35,7 +35,7 @@ interface EntryLog extends AutoCloseable {
     return plan.gaps() ? Gapped.open(path) : new Log(FileLogAppender.open(path));
   }
 
-  /** Keeps nothing. */
+  /** Discards the entries. */
   final class Memory implements EntryLog {
     @Override
     public void append(Frame run) {}
@@ -49,7 +49,7 @@ interface EntryLog extends AutoCloseable {
     public void close() {}
   }
 
-  /** The file RSM's log. */
+  /** Appends to a log file. */
   record Log(FileLogAppender appender) implements EntryLog {
     @Override
     public void append(Frame run) {
@@ -68,7 +68,7 @@ interface EntryLog extends AutoCloseable {
     }
   }
 
-  /** The same records where some may be missing, which a log file refuses. */
+  /** Writes the records of a log file, but allows the gaps that a log file rejects. */
   record Gapped(FileChannel channel) implements EntryLog {
     static Gapped open(Path path) {
       try {

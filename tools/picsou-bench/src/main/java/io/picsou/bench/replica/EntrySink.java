@@ -5,94 +5,92 @@ import io.picsou.core.entry.Frame;
 import java.util.function.LongSupplier;
 
 /**
- * Where a receiver's entries go, the same for every system: they are counted and digested, and
- * appended to a log file if the run asks for durable acknowledgments, or brought to etcd. One
- * thread adds; samples and reports may be taken by another, samples without waiting for it.
+ * The sink of a receiver, which is the same for every system. It counts and hashes the entries, and
+ * appends them to an {@link EntryLog}. One thread adds entries. Another may take samples and
+ * reports, and samples never wait for the first thread.
  */
 public final class EntrySink implements AutoCloseable {
-  /** So much is added before it is settled at the latest. */
-  private static final long SETTLE_BYTES = 4 << 20;
+  /** A flush is due after this many bytes. */
+  private static final long FLUSH_BYTES = 4 << 20;
 
-  /** And so long it stays unsettled: a slow target would otherwise seem to stand still. */
-  private static final long SETTLE_NANOS = 100_000_000;
+  /**
+   * A flush is also due after this time. Otherwise a slow target would seem to make no progress.
+   */
+  private static final long FLUSH_NANOS = 100_000_000;
 
   private final LongSupplier clock;
   private final EntryLog log;
-  private final SequenceRuns which;
+  private final SequenceRuns sequences;
   private final Timeline timeline;
   private final EntryDigest digest = new EntryDigest();
   private long last;
   private long entries;
-  private long unsettledBytes;
-  private long unsettledNanos;
-  private volatile Settled settled = new Settled(0, 0);
+  private long unflushedBytes;
+  private long unflushedSinceNanos;
+  private volatile Flushed flushed = new Flushed(0, 0);
 
-  /** What is durable: up to which sequence, and how many entries. */
-  private record Settled(long sequence, long entries) {}
+  /** The last durable sequence, and the number of durable entries. */
+  private record Flushed(long sequence, long entries) {}
 
   private EntrySink(SinkPlan plan, LongSupplier clock) {
     this.clock = clock;
     this.log = EntryLog.open(plan);
-    this.which = plan.gaps() ? new SequenceRuns() : null;
+    this.sequences = plan.gaps() ? new SequenceRuns() : null;
     this.timeline = plan.timeline() ? new Timeline() : null;
   }
 
-  /** Opens a sink; its log file must not be there yet. */
+  /** Opens a sink. Its log file must not exist yet. */
   public static EntrySink open(SinkPlan plan) {
     return open(plan, System::nanoTime);
   }
 
-  /**
-   * The same.
-   *
-   * @param clock in nanoseconds
-   */
+  /** Opens a sink with a clock that returns nanoseconds. */
   static EntrySink open(SinkPlan plan, LongSupplier clock) {
     return new EntrySink(plan, clock);
   }
 
   /**
-   * Adds a run.
+   * Adds a run of entries.
    *
-   * @return whether it is time to {@link #settle}
-   * @throws IllegalStateException if the run repeats or skips what the strategy promises
+   * @return true if it is time to {@link #flush}
+   * @throws IllegalStateException if the run repeats entries, or leaves a gap that is not allowed
    */
   public synchronized boolean add(Frame run) {
-    boolean next = which == null ? run.first() == last + 1 : run.first() > last;
-    if (!next) {
+    boolean inOrder = sequences == null ? run.first() == last + 1 : run.first() > last;
+    if (!inOrder) {
       throw new IllegalStateException(run + " delivered after entry " + last);
     }
-    if (which != null) {
-      which.add(run.first(), run.last());
+    if (sequences != null) {
+      sequences.add(run.first(), run.last());
     }
-    if (unsettledBytes == 0) {
-      unsettledNanos = clock.getAsLong();
+    if (unflushedBytes == 0) {
+      unflushedSinceNanos = clock.getAsLong();
     }
     digest.add(run);
     log.append(run);
     last = run.last();
     entries += run.count();
-    unsettledBytes += run.sizeBytes();
-    return unsettledBytes >= SETTLE_BYTES || clock.getAsLong() - unsettledNanos >= SETTLE_NANOS;
+    unflushedBytes += run.sizeBytes();
+    return unflushedBytes >= FLUSH_BYTES || clock.getAsLong() - unflushedSinceNanos >= FLUSH_NANOS;
   }
 
-  /** Makes what was added durable; returns the sequence up to which it now is. */
-  public synchronized long settle() {
-    if (settled.sequence() < last) {
+  /** Makes the added entries durable, and returns the sequence up to which they are. */
+  public synchronized long flush() {
+    if (flushed.sequence() < last) {
       long durable = log.force(last);
-      unsettledBytes = 0;
-      if (durable > settled.sequence()) {
-        settled = new Settled(durable, which == null ? durable : entries);
+      unflushedBytes = 0;
+      if (durable > flushed.sequence()) {
+        flushed = new Flushed(durable, sequences == null ? durable : entries);
         if (timeline != null) {
           timeline.add(durable, clock.getAsLong());
         }
       }
     }
-    return settled.sequence();
+    return flushed.sequence();
   }
 
   ReplicaSample sample(Traffic traffic) {
-    Settled now = settled;
+    Flushed now = flushed;
     return new ReplicaSample(now.sequence(), now.entries(), 0, traffic);
   }
 
@@ -101,7 +99,7 @@ public final class EntrySink implements AutoCloseable {
         last,
         entries,
         digest.value(),
-        which == null ? null : which.bounds(),
+        sequences == null ? null : sequences.bounds(),
         timeline == null ? null : timeline.steps());
   }
 

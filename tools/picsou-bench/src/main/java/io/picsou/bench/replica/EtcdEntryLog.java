@@ -11,20 +11,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a receiver's entries come to in etcd, by its duty. */
+/** The {@link EntryLog} implementations that write to etcd, one for each {@link EtcdPlan.Duty}. */
 final class EtcdEntryLog {
   private EtcdEntryLog() {}
 
   static EntryLog open(EtcdPlan plan) {
     return switch (plan.duty()) {
-      case APPLY -> new Applied(applier(plan));
+      case APPLY -> new Applying(applier(plan));
       case APPLY_SHARE -> new Share(applier(plan));
-      case FOLLOW -> new Followed(plan);
+      case FOLLOW -> new Following(plan);
       case RECONCILE -> new ReconcilingLog(plan.endpoints().get(0));
     };
   }
 
-  /** With the settings that a connector has by default. */
+  /** Opens an applier with the connector's default settings. */
   private static EntryApplier applier(EtcdPlan plan) {
     EtcdConfig config =
         EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, String.join(",", plan.endpoints())));
@@ -40,8 +40,8 @@ final class EtcdEntryLog {
     return new IllegalStateException("interrupted while waiting for etcd", e);
   }
 
-  /** Applied as an etcd sink connector does. */
-  private record Applied(EntryApplier applier) implements EntryLog {
+  /** Applies the entries as an etcd sink connector does. */
+  private record Applying(EntryApplier applier) implements EntryLog {
     @Override
     public void append(Frame run) {
       try {
@@ -67,13 +67,13 @@ final class EtcdEntryLog {
     }
   }
 
-  /** A log with gaps, which an applier refuses, as one without. */
+  /** Renumbers a log with gaps, which an applier would reject, and applies it. */
   private static final class Share implements EntryLog {
-    private final Applied target;
+    private final Applying target;
     private long count;
 
     Share(EntryApplier applier) {
-      this.target = new Applied(applier);
+      this.target = new Applying(applier);
     }
 
     @Override
@@ -97,20 +97,20 @@ final class EtcdEntryLog {
     }
   }
 
-  /** Another receiver applies; this one asks its own member how far the cluster is. */
-  private static final class Followed implements EntryLog {
-    /** The pause between questions: each one goes to the cluster's leader. */
-    private static final long PAUSE_NANOS = 10_000_000;
+  /** Polls the checkpoint that another receiver's applier writes to the cluster. */
+  private static final class Following implements EntryLog {
+    /** Reads are rate-limited, because each linearizable read involves the cluster's leader. */
+    private static final long POLL_INTERVAL_NANOS = 10_000_000;
 
-    private final EtcdClient own;
-    private final ByteString mark;
+    private final EtcdClient member;
+    private final ByteString checkpointKey;
     private long applied;
-    private long askedNanos;
+    private long polledNanos;
 
-    Followed(EtcdPlan plan) {
-      own = new EtcdClient(plan.endpoints().get(0));
-      mark = ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX + plan.log());
-      askedNanos = System.nanoTime() - PAUSE_NANOS;
+    Following(EtcdPlan plan) {
+      member = new EtcdClient(plan.endpoints().get(0));
+      checkpointKey = ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX + plan.log());
+      polledNanos = System.nanoTime() - POLL_INTERVAL_NANOS;
     }
 
     @Override
@@ -119,16 +119,20 @@ final class EtcdEntryLog {
     @Override
     public long force(long last) {
       long now = System.nanoTime();
-      if (applied < last && now - askedNanos >= PAUSE_NANOS) {
-        askedNanos = now;
-        applied = own.now(mark).map(kv -> Long.parseLong(kv.getValue().toStringUtf8())).orElse(0L);
+      if (applied < last && now - polledNanos >= POLL_INTERVAL_NANOS) {
+        polledNanos = now;
+        applied =
+            member
+                .get(checkpointKey)
+                .map(kv -> Long.parseLong(kv.getValue().toStringUtf8()))
+                .orElse(0L);
       }
       return Math.min(last, applied);
     }
 
     @Override
     public void close() {
-      own.close();
+      member.close();
     }
   }
 }

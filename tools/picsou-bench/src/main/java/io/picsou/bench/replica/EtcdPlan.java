@@ -3,22 +3,26 @@ package io.picsou.bench.replica;
 import java.util.List;
 
 /**
- * How a receiver's entries come to etcd.
+ * Describes how a receiver uses etcd.
  *
- * @param endpoints client URLs of the receiving cluster, its own member's first
- * @param duty what the receiver does
- * @param log the name under which appliers keep how far they are
+ * @param endpoints the client URLs of the receiving cluster, starting with the receiver's own
+ *     member
+ * @param log the name of the log, under which an applier stores its checkpoint
  */
 public record EtcdPlan(List<String> endpoints, Duty duty, String log) {
   /** What a receiver does with entries. */
   public enum Duty {
     /** Applies all of them, as an etcd sink connector does. */
     APPLY,
-    /** Leaves that to the applier, and has them as soon as its cluster has committed them. */
+    /**
+     * Leaves applying to another receiver, and counts entries once the cluster has committed them.
+     */
     FOLLOW,
-    /** Applies its share of them, where nobody gets all. */
+    /**
+     * Applies only the entries that it gets, for a system in which no receiver gets all of them.
+     */
     APPLY_SHARE,
-    /** Compares them with what its own member of etcd has, and acts where that differs. */
+    /** Compares them with the values in its own etcd member, and repairs differences. */
     RECONCILE
   }
 }

@@ -3,17 +3,19 @@ package io.picsou.bench.replica;
 /** How a replica behaves (docs/protocol.md, section 2). */
 public enum FaultMode {
   CORRECT,
-  /** Drains the network, and does nothing else, as crashed replicas of the published prototype. */
+  /**
+   * Reads from the network and does nothing else, like a crashed replica in the paper's prototype.
+   */
   CRASHED,
-  /** A receiver that acknowledges everything, whatever came. */
+  /** A receiver that acknowledges all entries, including those that it never got. */
   ACK_INF,
   /** A receiver that acknowledges nothing. */
   ACK_ZERO,
   /** A receiver whose acknowledgments trail by the length of the φ-list. */
   ACK_DELAY;
 
-  /** Whether it says what is not so. */
-  public boolean lies() {
+  /** Returns true if the replica sends false acknowledgments. */
+  public boolean isByzantine() {
     return this == ACK_INF || this == ACK_ZERO || this == ACK_DELAY;
   }
 }

@@ -3,7 +3,7 @@ package io.picsou.bench.replica;
 import java.util.List;
 
 /**
- * What one process hosts at a time.
+ * The replicas that one process runs.
  *
  * @param roles in the order in which samples and reports list them
  */

@@ -3,13 +3,14 @@ package io.picsou.bench.replica;
 import java.util.List;
 
 /**
- * What a process answers to {@code sample}.
+ * A process's response to the command {@code sample}.
  *
- * @param nanos when, by the monotonic clock that all processes of a machine share
- * @param cpuNanos processor time of the process so far
- * @param compileNanos what its compilers have taken so far
- * @param peakBytes the most memory it has had so far, as the system counts it
- * @param roles in the order of the plan
+ * @param nanos the time of the sample as {@link System#nanoTime}, which all processes of a machine
+ *     share
+ * @param cpuNanos the CPU time of the process so far
+ * @param compileNanos the CPU time of its JIT compilers so far
+ * @param peakBytes its peak resident memory so far
+ * @param roles the samples of its replicas, in the order of the plan
  */
 public record HostSample(
     long nanos, long cpuNanos, long compileNanos, long peakBytes, List<ReplicaSample> roles) {}

@@ -5,7 +5,7 @@ import io.picsou.baseline.kafka.ConsumerShim;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 
-/** Takes what the Kafka baseline's consumer delivers into the sink. */
+/** A receiver of the Kafka baseline, which passes the entries of a consumer shim to its sink. */
 final class KafkaReceiver implements Replica {
   private final ConsumerShim shim;
   private final EntrySink sink;
@@ -35,8 +35,8 @@ final class KafkaReceiver implements Replica {
   }
 
   /**
-   * The sink as a shim's target. The shim flushes it after every poll, so that several runs are
-   * made durable together, as with other systems.
+   * Adapts the sink to the shim. The shim flushes after every poll, so that several runs become
+   * durable together, as in the other systems.
    */
   private static final class SinkTarget implements EntryApplier {
     private final EntrySink sink;
@@ -60,18 +60,18 @@ final class KafkaReceiver implements Replica {
 
     @Override
     public void flush() {
-      applied = sink.settle();
+      applied = sink.flush();
     }
 
     @Override
     public void close() {
-      // The sink outlives the shim: it has yet to report.
+      // The sink stays open after the shim has closed, because it must still report.
     }
   }
 
   @Override
   public void start(long originNanos) {
-    // It reads already; there is nothing yet.
+    // The shim has been polling since it was opened.
   }
 
   static void requireHealthy(Throwable failure) {

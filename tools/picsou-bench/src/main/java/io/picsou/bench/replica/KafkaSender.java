@@ -4,7 +4,7 @@ import io.picsou.baseline.kafka.ProducerCounters;
 import io.picsou.baseline.kafka.ProducerSettings;
 import io.picsou.baseline.kafka.ProducerShim;
 
-/** Publishes its share of its log with the Kafka baseline's producer. */
+/** A sender of the Kafka baseline, which publishes its share of the log with a producer shim. */
 final class KafkaSender implements Replica {
   private final ProducerShim shim;
   private final PacedSource source;
@@ -14,7 +14,7 @@ final class KafkaSender implements Replica {
     this.source = source;
   }
 
-  /** The shim's thread runs from now on, but the log has nothing for it yet. */
+  /** Starts the shim at once. Its source returns no entries before {@link #start}. */
   static Replica open(RolePlan plan) {
     PacedSource source = new PacedSource(plan);
     try {

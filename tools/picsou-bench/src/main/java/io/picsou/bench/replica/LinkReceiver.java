@@ -10,9 +10,9 @@ import io.picsou.transport.ReceiverEndpoint;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 
-/** Takes what a receiving end delivers, whatever the strategy, into the sink. */
+/** A receiver of any strategy, which passes the entries that its endpoint delivers to its sink. */
 final class LinkReceiver implements Replica {
-  private static final Duration STEP = Duration.ofMillis(50);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
 
   private final ReceiverEndpoint endpoint;
   private final EntrySink sink;
@@ -25,7 +25,7 @@ final class LinkReceiver implements Replica {
   }
 
   static Replica open(RolePlan plan) {
-    if (plan.conduct() == FaultMode.CRASHED) {
+    if (plan.faultMode() == FaultMode.CRASHED) {
       LinkConfig config = LinkSettings.read(plan.settings(), Side.RECEIVING);
       return new CrashedReplica(
           ReceiverEndpoint.open(
@@ -34,17 +34,20 @@ final class LinkReceiver implements Replica {
     return open(plan, honest -> honest);
   }
 
-  /** Opens one whose protocol core is replaced by another that is made of it. */
-  static Replica open(RolePlan plan, UnaryOperator<ReceiverProtocol> change) {
+  /**
+   * Opens a receiver whose protocol is wrapped by the given function, so that tests can inject
+   * faults.
+   */
+  static Replica open(RolePlan plan, UnaryOperator<ReceiverProtocol> wrapper) {
     LinkConfig config = LinkSettings.read(plan.settings(), Side.RECEIVING);
     EndpointOptions options = config.options();
     int replica = config.replica();
     ReceiverProtocol core = options.strategy().receiver(config.link(), replica, options.link(), 0);
-    if (plan.conduct().lies()) {
-      core = new ByzantineReceiver(core, plan.conduct(), options.link().phi());
+    if (plan.faultMode().isByzantine()) {
+      core = new ByzantineReceiver(core, plan.faultMode(), options.link().phi());
     }
     return new LinkReceiver(
-        plan, ReceiverEndpoint.open(config.link(), replica, options, change.apply(core)));
+        plan, ReceiverEndpoint.open(config.link(), replica, options, wrapper.apply(core)));
   }
 
   @Override
@@ -52,15 +55,15 @@ final class LinkReceiver implements Replica {
     drain.start();
   }
 
-  /** Several runs are made durable together, as long as the next is there already. */
+  /** Takes all runs that are waiting before it flushes, so that they become durable together. */
   private void drain() throws InterruptedException {
-    Frame run = endpoint.poll(STEP);
+    Frame run = endpoint.poll(POLL_TIMEOUT);
     while (run != null && !sink.add(run)) {
       run = endpoint.poll(Duration.ZERO);
     }
-    long settled = sink.settle();
-    if (settled > 0) {
-      endpoint.durable(settled);
+    long durable = sink.flush();
+    if (durable > 0) {
+      endpoint.durable(durable);
     }
   }
 

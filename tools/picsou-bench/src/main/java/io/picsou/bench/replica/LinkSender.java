@@ -7,14 +7,14 @@ import io.picsou.transport.LinkConfig;
 import io.picsou.transport.SenderEndpoint;
 import java.time.Duration;
 
-/** Offers its log to a sending end, whatever the strategy. */
+/** A sender of any strategy, which offers the entries of its source to its endpoint. */
 final class LinkSender implements Replica {
-  private static final Duration STEP = Duration.ofMillis(50);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
 
-  /** What is read again was committed, but to connect to etcd may take long. */
-  private static final Duration HISTORY_WAIT = Duration.ofSeconds(5);
+  /** Old entries are committed already, but connecting to etcd to read them may take a while. */
+  private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(5);
 
-  /** How much of the log is read at a time. */
+  /** The maximum size of one read from the log. */
   private static final int RUN_BYTES = 256 << 10;
 
   private final SenderEndpoint endpoint;
@@ -29,7 +29,7 @@ final class LinkSender implements Replica {
 
   static Replica open(RolePlan plan) {
     LinkConfig config = LinkSettings.read(plan.settings(), Side.SENDING);
-    if (plan.conduct() == FaultMode.CRASHED) {
+    if (plan.faultMode() == FaultMode.CRASHED) {
       return new CrashedReplica(
           SenderEndpoint.open(
               config.link(), config.replica(), config.options(), new SilentSender()));
@@ -45,8 +45,8 @@ final class LinkSender implements Replica {
   }
 
   private void feed() throws InterruptedException {
-    Frame run = source.read(RUN_BYTES, STEP);
-    while (run != null && !endpoint.offer(run, STEP)) {
+    Frame run = source.read(RUN_BYTES, POLL_TIMEOUT);
+    while (run != null && !endpoint.offer(run, POLL_TIMEOUT)) {
       supplyHistory();
     }
     supplyHistory();
@@ -54,7 +54,7 @@ final class LinkSender implements Replica {
 
   private void supplyHistory() throws InterruptedException {
     for (long wanted = endpoint.historyWanted(); wanted > 0; wanted = endpoint.historyWanted()) {
-      Frame run = source.history(wanted, HISTORY_WAIT);
+      Frame run = source.history(wanted, HISTORY_TIMEOUT);
       if (run == null) {
         return;
       }

@@ -6,12 +6,16 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Reads a link's settings exactly as a connector does: so defaults are what a user gets. */
+/**
+ * Parses a link's settings as a connector does, so that benchmarks use the same defaults as users.
+ */
 public final class LinkSettings {
   private LinkSettings() {}
 
   /**
-   * @throws org.apache.kafka.common.config.ConfigException naming the setting that is wrong
+   * Parses the settings for one side of the link.
+   *
+   * @throws org.apache.kafka.common.config.ConfigException with the name of an invalid setting
    */
   public static LinkConfig read(Map<String, String> settings, Side side) {
     ConfigDef definition = LinkConfig.define(new ConfigDef());

@@ -7,21 +7,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A sender's view of its log: entries appear at the stated rate, whether or not they are taken in
- * time (an open loop), and reading can be held and ended. Thread-safe.
+ * A sender's view of its log. Entries become readable at a fixed rate, whether or not the sender
+ * keeps up (an open loop). Reading can be paused, and limited to a last entry. Thread-safe.
  */
 final class PacedSource implements CommittedLogReader {
-  /** The shortest pause for entries to be committed, so that a high rate means longer runs. */
+  /** The pause when no entry is due. At a high rate, it makes entries collect into longer runs. */
   private static final long TICK_NANOS = 200_000;
 
-  /** How much is read again at a time for a receiver that was away. */
+  /** The maximum size of one read of old entries, for a receiver that was offline. */
   private static final int HISTORY_BYTES = 1 << 20;
 
   private final SourcePlan plan;
   private final LongSupplier clock;
   private final CommittedLogReader reader;
   private boolean paced;
-  private Frame rest;
+  private Frame remainder;
   private volatile long read;
   private long limit;
   private long originNanos;
@@ -31,14 +31,15 @@ final class PacedSource implements CommittedLogReader {
   }
 
   /**
-   * @param cluster whose log it is
-   * @param clock in nanoseconds; the one that {@link #start} is told the beginning by
+   * Opens the log of a cluster.
+   *
+   * @param clock returns nanoseconds on the same scale as the argument of {@link #start}
    */
   PacedSource(String cluster, SourcePlan plan, LongSupplier clock) {
     this.plan = plan;
     this.clock = clock;
     this.reader =
-        plan.isMadeUp() ? SharedLog.open(cluster, plan.payloadBytes(), clock) : plan.open(0);
+        plan.isGenerated() ? SharedLog.open(cluster, plan.payloadBytes(), clock) : plan.open(0);
     this.paced = plan.entriesPerSecond() > 0;
   }
 
@@ -51,18 +52,18 @@ final class PacedSource implements CommittedLogReader {
     limit = read;
   }
 
-  /** What is left to do is not paced any more. */
+  /** Allows reading up to the given sequence, without pacing. */
   synchronized void finish(long last) {
     limit = last;
     paced = false;
   }
 
-  /** The last entry that was read; does not wait for a reader that waits. */
+  /** Returns the last sequence that was read. It does not block while another thread is reading. */
   long read() {
     return read;
   }
 
-  /** Returns null after a short pause if there is nothing to read, whatever the timeout. */
+  /** Returns null after a short pause if no entry is due, regardless of the timeout. */
   @Override
   public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
     Frame run = take(maxBytes, timeout);
@@ -72,25 +73,26 @@ final class PacedSource implements CommittedLogReader {
     return run;
   }
 
-  /** What there is now. */
+  /** Returns the next entries that are due, or null if there are none. */
   synchronized Frame take(int maxBytes, Duration timeout) throws InterruptedException {
     long allowed = Math.min(limit, committed(clock.getAsLong()));
     if (read >= allowed) {
       return null;
     }
-    if (rest == null) {
-      rest = reader.read(maxBytes, timeout);
-      if (rest == null) {
+    if (remainder == null) {
+      remainder = reader.read(maxBytes, timeout);
+      if (remainder == null) {
         return null;
       }
     }
-    Frame run = rest.slice(rest.first(), Math.min(rest.last(), allowed));
-    rest = run.last() == rest.last() ? null : rest.slice(run.last() + 1, rest.last());
+    Frame run = remainder.slice(remainder.first(), Math.min(remainder.last(), allowed));
+    remainder =
+        run.last() == remainder.last() ? null : remainder.slice(run.last() + 1, remainder.last());
     read = run.last();
     return run;
   }
 
-  /** How much of the log is there at a time. */
+  /** Returns the last sequence that is due at the given time. */
   private long committed(long nowNanos) {
     if (!paced) {
       return Long.MAX_VALUE;
@@ -98,7 +100,7 @@ final class PacedSource implements CommittedLogReader {
     return (long) ((nowNanos - originNanos) / 1e9 * plan.entriesPerSecond());
   }
 
-  /** Reads old entries once more. */
+  /** Reads old entries again, starting at the given sequence. */
   Frame history(long first, Duration timeout) throws InterruptedException {
     try (CommittedLogReader again = plan.open(first - 1)) {
       return again.read(HISTORY_BYTES, timeout);

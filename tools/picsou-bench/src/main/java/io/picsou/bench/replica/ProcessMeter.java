@@ -7,14 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** What processes have cost so far. */
+/** Reads the CPU time and the peak memory of processes. */
 public final class ProcessMeter {
   private static final Path PROCESSES = Path.of("/proc");
   private static final String PEAK = "VmHWM:";
 
   private ProcessMeter() {}
 
-  /** Processor time of all threads of this process, or 0 where the platform does not say. */
+  /** Returns the CPU time of this process, or 0 if the platform does not report it. */
   static long cpuNanos() {
     return ManagementFactory.getOperatingSystemMXBean()
             instanceof com.sun.management.OperatingSystemMXBean system
@@ -22,7 +22,7 @@ public final class ProcessMeter {
         : 0;
   }
 
-  /** The processor time of another process; in the system's ticks, which are 10 ms on Linux. */
+  /** Returns the CPU time of another process. Its resolution is 10 ms on Linux. */
   public static long cpuNanos(long pid) {
     return ProcessHandle.of(pid)
         .flatMap(process -> process.info().totalCpuDuration())
@@ -31,8 +31,8 @@ public final class ProcessMeter {
   }
 
   /**
-   * The largest resident size of this process so far; where the system does not say, what Java has
-   * reserved now.
+   * Returns the peak resident memory of this process, or the JVM's committed memory if the platform
+   * does not report it.
    */
   static long peakBytes() {
     long peak = peakBytes(ProcessHandle.current().pid());
@@ -44,7 +44,7 @@ public final class ProcessMeter {
         + memory.getNonHeapMemoryUsage().getCommitted();
   }
 
-  /** The largest resident size of another process so far; 0 where the system does not say. */
+  /** Returns the peak resident memory of a process, or 0 if the platform does not report it. */
   public static long peakBytes(long pid) {
     Path status = PROCESSES.resolve(pid + "/status");
     try {
@@ -57,7 +57,7 @@ public final class ProcessMeter {
           .findFirst()
           .orElse(0);
     } catch (IOException e) {
-      return 0; // as on other systems
+      return 0; // The process has just exited.
     }
   }
 }

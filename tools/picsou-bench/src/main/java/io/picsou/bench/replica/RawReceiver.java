@@ -8,9 +8,9 @@ import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.Grpc;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Discards the raw stream, and counts how many entries would have fitted into it. */
+/** Discards the raw stream, and counts how many entries its bytes could have carried. */
 final class RawReceiver implements Replica {
-  /** How many messages may be on the way. */
+  /** The number of messages that may be in flight. */
   private static final int WINDOW_MESSAGES = 32;
 
   private final AtomicLong bytes = new AtomicLong();

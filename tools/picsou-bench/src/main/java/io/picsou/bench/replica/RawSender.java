@@ -10,7 +10,7 @@ import io.picsou.transport.Grpc;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps the raw stream full. */
+/** Writes to the raw stream as fast as flow control allows. */
 final class RawSender implements Replica {
   private static final long STEP_MILLIS = 50;
 
@@ -32,7 +32,8 @@ final class RawSender implements Replica {
 
   @Override
   public void start(long originNanos) {
-    // Not before: a new call connects already, and the receiver might not be there yet.
+    // Creating the call connects at once, so it must wait until now, when the receiver is
+    // listening.
     call =
         channel.newCall(
             RawStream.WRITE, CallOptions.DEFAULT.withOnReadyThreshold(Grpc.READY_BYTES));

@@ -10,14 +10,14 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /**
- * One gRPC stream of opaque messages as large as a full batch, over a connection like that of a
- * link: what this machine can carry at best, to compare with.
+ * The definition of one gRPC stream of opaque messages, each as large as a full batch. Its
+ * connection is configured like a link's, so its throughput is the ceiling for a link's connection.
  */
 public final class RawStream {
-  /** The receiver's host:port. */
+  /** The setting for the receiver's host:port. */
   public static final String ADDRESS = "address";
 
-  /** How many bytes of the stream count as one entry. */
+  /** The setting for the number of bytes that count as one entry. */
   public static final String ENTRY_BYTES = "entry.bytes";
 
   static final String SERVICE = "picsou.bench.RawStream";
@@ -33,17 +33,17 @@ public final class RawStream {
 
   private RawStream() {}
 
-  /** One copy on either side, as for batches. */
+  /** Copies a message once at each end, as the transport does with a batch. */
   private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] value) {
-      return new Whole(value);
+      return new DrainableBytes(value);
     }
 
     @Override
     public byte[] parse(InputStream stream) {
       try {
-        // Asked for a new array, a stream would read small ones first, and join them.
+        // readAllBytes() would read into small arrays first, and then join them.
         byte[] value = new byte[stream.available()];
         stream.readNBytes(value, 0, value.length);
         return value;
@@ -53,9 +53,9 @@ public final class RawStream {
     }
   }
 
-  /** Goes out in one piece. From other streams gRPC copies through a small buffer. */
-  private static final class Whole extends ByteArrayInputStream implements Drainable {
-    Whole(byte[] value) {
+  /** Lets gRPC write the message in one piece. It copies other streams through a small buffer. */
+  private static final class DrainableBytes extends ByteArrayInputStream implements Drainable {
+    DrainableBytes(byte[] value) {
       super(value);
     }
 

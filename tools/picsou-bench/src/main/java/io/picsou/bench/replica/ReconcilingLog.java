@@ -16,27 +16,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares what the other cluster has written with what the own member of etcd has under the same
- * keys. Of two different values the greater one is right: where the other's is, it is put here too,
- * unless somebody else has changed the key meanwhile; then they are compared again. So both
- * clusters end up alike, whoever hears of what first. Such a put is marked as an applier's, and
- * does not go back.
+ * Compares the other cluster's writes with the values in the local etcd member, and repairs
+ * differences. The greater of two values wins. If that is the remote value, it is written with a
+ * compare-and-swap, and compared again if the key has changed meanwhile. Both clusters therefore
+ * converge, in whatever order they see the updates.
+ *
+ * <p>A repair also writes a key under the checkpoint prefix, so that it is not replicated back.
  */
 final class ReconcilingLog implements EntryLog {
-  /** Keys that are read at once; etcd takes 128 operations. */
-  private static final int GROUP = 100;
+  /** The number of keys that are read concurrently and compared together. */
+  private static final int BATCH_KEYS = 100;
 
-  private static final ByteString MARK =
+  private static final ByteString CHECKPOINT_KEY =
       ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX + "reconciled");
 
-  private final EtcdClient own;
-  private final Map<ByteString, ByteString> waiting = new HashMap<>();
+  private final EtcdClient member;
+  private final Map<ByteString, ByteString> pending = new HashMap<>();
 
-  /**
-   * @param endpoint of the own member
-   */
+  /** Connects to the client URL of the local member. */
   ReconcilingLog(String endpoint) {
-    own = new EtcdClient(endpoint);
+    member = new EtcdClient(endpoint);
   }
 
   @Override
@@ -46,8 +45,8 @@ final class ReconcilingLog implements EntryLog {
         if (update.deletes()) {
           throw new IllegalStateException("shared keys are never deleted: " + update.key());
         }
-        waiting.merge(update.key(), update.value(), ReconcilingLog::greater);
-        if (waiting.size() == GROUP) {
+        pending.merge(update.key(), update.value(), ReconcilingLog::greater);
+        if (pending.size() == BATCH_KEYS) {
           compareAll();
         }
       }
@@ -69,12 +68,12 @@ final class ReconcilingLog implements EntryLog {
   }
 
   private void compareAll() {
-    if (waiting.isEmpty()) {
+    if (pending.isEmpty()) {
       return;
     }
-    Map<ByteString, KeyValue> here = own.here(waiting.keySet());
+    Map<ByteString, KeyValue> here = member.getLocal(pending.keySet());
     List<ByteString> differing = new ArrayList<>();
-    waiting.forEach(
+    pending.forEach(
         (key, value) -> {
           KeyValue found = here.get(key);
           if (found == null || wins(value, found.getValue())) {
@@ -82,19 +81,19 @@ final class ReconcilingLog implements EntryLog {
           }
         });
     for (ByteString key : differing) {
-      act(key, waiting.get(key), Optional.ofNullable(here.get(key)));
+      repair(key, pending.get(key), Optional.ofNullable(here.get(key)));
     }
-    waiting.clear();
+    pending.clear();
   }
 
-  /** Each turn that fails is another's success, so this ends. */
-  private void act(ByteString key, ByteString value, Optional<KeyValue> found) {
+  /** An attempt fails only if another write has raised the value, so the loop terminates. */
+  private void repair(ByteString key, ByteString value, Optional<KeyValue> found) {
     Optional<KeyValue> before = found;
     while (before.isEmpty() || wins(value, before.get().getValue())) {
-      if (own.txn(replace(key, value, before)).getSucceeded()) {
+      if (member.txn(replace(key, value, before)).getSucceeded()) {
         return;
       }
-      before = own.now(key);
+      before = member.get(key);
     }
   }
 
@@ -108,12 +107,12 @@ final class ReconcilingLog implements EntryLog {
                 .setResult(Compare.CompareResult.EQUAL)
                 .setModRevision(revision))
         .addSuccess(EtcdClient.put(key, value))
-        .addSuccess(EtcdClient.put(MARK, key))
+        .addSuccess(EtcdClient.put(CHECKPOINT_KEY, key))
         .build();
   }
 
   @Override
   public void close() {
-    own.close();
+    member.close();
   }
 }

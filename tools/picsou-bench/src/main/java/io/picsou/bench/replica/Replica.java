@@ -1,33 +1,33 @@
 package io.picsou.bench.replica;
 
 /**
- * One role while it runs. Called by one thread.
+ * A running sender or receiver. Its methods are called by one thread.
  *
- * <p>A run ends in two steps, so that all senders end at the same entry: {@link #pause} holds them,
- * and {@link #finish} lets them go on to the last entry that any of them has read.
+ * <p>A run ends in two steps, so that all senders stop at the same entry. First {@link #pause}
+ * stops them, and then {@link #finish} lets them continue to an agreed last entry.
  */
 public interface Replica extends AutoCloseable {
   /**
-   * Begins.
+   * Starts sending or receiving.
    *
-   * @param originNanos when the log began to be committed, by the monotonic clock
+   * @param originNanos the start of the run, as {@link System#nanoTime}
    */
   void start(long originNanos);
 
   /**
-   * How far it is.
+   * Returns the current progress.
    *
-   * @throws IllegalStateException if it has failed
+   * @throws IllegalStateException if the replica has failed
    */
   ReplicaSample sample();
 
-  /** A sender reads no more of its log until {@link #finish}. */
+  /** Makes a sender stop reading its log until {@link #finish} is called. */
   default void pause() {}
 
-  /** A sender goes on up to this entry. */
+  /** Makes a sender continue up to the given sequence. */
   default void finish(long last) {}
 
-  /** What it has at the end, when nothing comes any more. */
+  /** Returns what a receiver has delivered. It is called after the last entry has arrived. */
   default ReplicaReport report() {
     return ReplicaReport.NONE;
   }

@@ -12,30 +12,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A process that hosts replicas of a benchmark. It is told what to do by lines on its standard
- * input, and answers each with {@link #ANSWER} and JSON in one line:
+ * The main loop of a process that hosts benchmark replicas. It reads one command per line from
+ * standard input. Each response is one line with {@link #ANSWER} followed by JSON.
  *
  * <pre>
- *   open PLAN       closes the replicas that there are, and opens those of a HostPlan in JSON
- *   start NANOS     begin; the log began to be committed at NANOS
- *   sample          how far everybody is: a HostSample
- *   pause           senders read no more
- *   finish LAST…    senders of link 0, 1 go on up to these entries
- *   report          what everybody has: a list of ReplicaReports
+ *   open PLAN       replaces the current replicas with those of a HostPlan in JSON
+ *   start NANOS     starts the replicas; the run began at NANOS
+ *   sample          responds with the progress of all replicas, as a HostSample
+ *   pause           makes the senders stop reading
+ *   finish LAST…    lets the senders of links 0 and 1 continue up to these sequences
+ *   report          responds with a ReplicaReport for each replica
  * </pre>
  *
- * It ends with its standard input, so with whoever started it.
+ * <p>The process exits when its standard input is closed, and therefore with its parent.
  */
 public final class ReplicaHost {
-  /** The answer to what has nothing to tell. */
+  /** The response to a command without a result. The error is null on success. */
   public record Done(String error) {
     static final Done OK = new Done(null);
   }
 
-  /** What answers begin with: Java itself may print something, too. */
+  /** The prefix of a response, which sets it apart from anything that the JVM prints. */
   public static final String ANSWER = "answer ";
 
-  /** The command that opens replicas, before their plan in JSON. */
+  /** The command that opens replicas. Their plan follows as JSON. */
   public static final String OPEN = "open ";
 
   private static final ObjectMapper JSON = JsonMapper.builder().build();
@@ -45,7 +45,7 @@ public final class ReplicaHost {
   private final List<Replica> replicas = new ArrayList<>();
   private final CompilerMeter compilers = new CompilerMeter(ProcessHandle.current().pid());
 
-  /** Makes a replica of a role. */
+  /** Creates the replica for a role. */
   interface Opener {
     Replica open(RolePlan role);
   }
@@ -54,7 +54,7 @@ public final class ReplicaHost {
     this.opener = opener;
   }
 
-  /** Serves until the input ends. */
+  /** Executes commands until the input is closed. */
   public static void serve(InputStream input, PrintStream output) throws IOException {
     serve(input, output, role -> role.kind().open(role));
   }
@@ -99,7 +99,9 @@ public final class ReplicaHost {
     roles.clear();
   }
 
-  /** What the last replicas have left behind is not for the next ones to clear away. */
+  /**
+   * Collects the garbage of the previous replicas first, so that the next ones do not pay for it.
+   */
   private Object open(String plan) throws IOException {
     if (!replicas.isEmpty()) {
       close();

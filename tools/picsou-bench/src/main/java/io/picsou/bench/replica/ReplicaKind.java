@@ -1,10 +1,13 @@
 package io.picsou.bench.replica;
 
-/** What a role can be; new systems to compare add theirs here. */
+/**
+ * The implementations of {@link Replica}. A new system under test adds its sender and receiver
+ * here.
+ */
 public enum ReplicaKind {
-  /** Sends a link by one of the strategies. */
+  /** The sender of a link, with any strategy. */
   SENDER(false, LinkSender::open),
-  /** Receives a link by one of the strategies. */
+  /** The receiver of a link, with any strategy. */
   RECEIVER(true, LinkReceiver::open),
   /** Publishes its share of a link to Kafka. */
   KAFKA_SENDER(false, KafkaSender::open),
@@ -23,7 +26,7 @@ public enum ReplicaKind {
     this.opener = opener;
   }
 
-  /** Whether it is a receiver, whose figures count. */
+  /** Returns true for receivers, at which throughput is measured. */
   public boolean receiving() {
     return receiving;
   }

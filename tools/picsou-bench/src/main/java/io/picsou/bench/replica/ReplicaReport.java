@@ -1,18 +1,18 @@
 package io.picsou.bench.replica;
 
 /**
- * What a receiver has at the end.
+ * What a receiver has delivered by the end of a run.
  *
- * @param last the last sequence delivered
- * @param entries how many were
- * @param digest over the checksum of each, in the order of delivery; see {@link
- *     io.picsou.core.entry.EntryDigest}
- * @param which the sequences, if there may be gaps, else null; see {@link SequenceRuns#bounds}
- * @param timeline when which entry was there, or null; see {@link Timeline}
+ * @param last the last sequence
+ * @param entries the number of entries
+ * @param digest the {@link io.picsou.core.entry.EntryDigest} of the entries, in the order of
+ *     delivery
+ * @param which the sequences as {@link SequenceRuns#bounds}, or null if gaps are not allowed
+ * @param timeline the steps of its {@link Timeline}, or null if latency is not measured
  */
-// Arrays as JSON carries them; nobody compares reports with equals.
+// The arrays keep the JSON compact, and reports are never compared with equals().
 @SuppressWarnings("ArrayRecordComponent")
 public record ReplicaReport(long last, long entries, long digest, long[] which, long[] timeline) {
-  /** That of a role that has nothing to report. */
+  /** The report of a role that receives no entries. */
   static final ReplicaReport NONE = new ReplicaReport(0, 0, 0, null, null);
 }

@@ -1,11 +1,12 @@
 package io.picsou.bench.replica;
 
 /**
- * How far one role is; all are totals since it began.
+ * The progress of one role since the start of the run.
  *
- * @param sequence of a receiver, everything up to here is delivered, durably if the run asks for
- *     it; of a sender, QUACKed
- * @param entries how many entries a receiver has delivered, which is the same unless there are gaps
- * @param read of a sender, the last entry that it has taken from its log
+ * @param sequence for a receiver, the last delivered sequence, which is durable if the workload
+ *     requires it; for a sender, the last QUACKed sequence
+ * @param entries the number of entries that a receiver has delivered, which equals the sequence
+ *     unless there are gaps
+ * @param read the last sequence that a sender has read from its log
  */
 public record ReplicaSample(long sequence, long entries, long read, Traffic traffic) {}

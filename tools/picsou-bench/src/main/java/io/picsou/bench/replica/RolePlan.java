@@ -3,34 +3,32 @@ package io.picsou.bench.replica;
 import java.util.Map;
 
 /**
- * One end of one link, played by one replica.
+ * Describes one replica's end of one link.
  *
- * @param kind what it is
- * @param link the number of the link: 0, or in duplex 0 and 1
- * @param cluster the cluster that the replica belongs to
- * @param replica its id there
- * @param conduct whether it does what it should
- * @param settings as a connector would be given them
- * @param source what a sender sends; null for receivers
- * @param sink where a receiver's entries go; null for senders
+ * @param link the index of the link: 0, or 1 for the reverse link in duplex
+ * @param cluster the name of the replica's cluster
+ * @param replica its ID in that cluster
+ * @param settings the settings of the link, as a connector would get them
+ * @param source the log that a sender reads, or null for a receiver
+ * @param sink the target of a receiver, or null for a sender
  */
 public record RolePlan(
     ReplicaKind kind,
     int link,
     String cluster,
     int replica,
-    FaultMode conduct,
+    FaultMode faultMode,
     Map<String, String> settings,
     SourcePlan source,
     SinkPlan sink) {
 
-  /** The name of the replica, for people. */
+  /** Returns the replica's name for messages, such as B2. */
   public String name() {
     return cluster + replica;
   }
 
-  /** Whether it is a receiver whose figures count. */
+  /** Returns true for a receiver without faults. Only these are measured and verified. */
   public boolean correctReceiver() {
-    return kind.receiving() && conduct == FaultMode.CORRECT;
+    return kind.receiving() && faultMode == FaultMode.CORRECT;
   }
 }

@@ -3,20 +3,21 @@ package io.picsou.bench.replica;
 import java.util.Arrays;
 
 /**
- * Which entries a receiver has where there may be gaps: runs of consecutive sequences, in ascending
- * order. A billion entries in turns of two thousand take a few megabytes. Not thread-safe.
+ * A set of sequences, stored as ascending runs of consecutive ones. It records which entries a
+ * receiver got if there may be gaps. A billion entries in stripes of 2,000 take a few megabytes.
+ * Not thread-safe.
  */
 public final class SequenceRuns {
-  private static final int START = 64;
+  private static final int INITIAL_CAPACITY = 64;
 
-  /** First and last of each run, one after the other. */
+  /** The first and the last sequence of each run, alternating. */
   private long[] bounds;
 
   private int used;
 
-  /** None yet. */
+  /** Creates an empty set. */
   public SequenceRuns() {
-    this(new long[START], 0);
+    this(new long[INITIAL_CAPACITY], 0);
   }
 
   private SequenceRuns(long[] bounds, int used) {
@@ -24,15 +25,15 @@ public final class SequenceRuns {
     this.used = used;
   }
 
-  /** Those that {@link #bounds} told of. */
+  /** Restores a set from the result of {@link #bounds}. */
   public static SequenceRuns of(long[] bounds) {
     return new SequenceRuns(bounds.clone(), bounds.length);
   }
 
   /**
-   * Adds a run, both ends included.
+   * Adds a run, including both ends.
    *
-   * @throws IllegalArgumentException if it does not lie behind all others
+   * @throws IllegalArgumentException if it does not come after all other runs
    */
   public void add(long first, long last) {
     if (first <= last() || last < first) {
@@ -49,12 +50,12 @@ public final class SequenceRuns {
     bounds[used++] = last;
   }
 
-  /** The last sequence, or 0. */
+  /** Returns the last sequence, or 0 if the set is empty. */
   public long last() {
     return used == 0 ? 0 : bounds[used - 1];
   }
 
-  /** How many sequences there are. */
+  /** Returns the number of sequences. */
   public long count() {
     long count = 0;
     for (int at = 0; at < used; at += 2) {
@@ -63,32 +64,35 @@ public final class SequenceRuns {
     return count;
   }
 
-  /** First and last of each run, one after the other. */
+  /** Returns the first and the last sequence of each run, alternating. */
   public long[] bounds() {
     return Arrays.copyOf(bounds, used);
   }
 
-  /** Takes runs, both ends included. */
+  /** Receives runs, including both ends. */
   @FunctionalInterface
-  public interface Taker {
-    void take(long first, long last);
+  public interface RunConsumer {
+    void accept(long first, long last);
   }
 
-  /** Looks at one place after the other, upwards, without starting anew for each. */
-  public final class Walk {
+  /**
+   * A cursor for lookups in ascending order, each of which continues where the previous one
+   * stopped.
+   */
+  public final class Cursor {
     private int at;
 
-    /** Whether there is a sequence. */
+    /** Returns true if the set contains the sequence. */
     public boolean contains(long sequence) {
       skip(sequence);
       return at < used && bounds[at] <= sequence;
     }
 
-    /** Tells what there is of a range, both ends included. */
-    public void within(long from, long to, Taker taker) {
+    /** Passes the parts of all runs that lie within an inclusive range to the consumer. */
+    public void within(long from, long to, RunConsumer consumer) {
       skip(from);
       for (int next = at; next < used && bounds[next] <= to; next += 2) {
-        taker.take(Math.max(from, bounds[next]), Math.min(to, bounds[next + 1]));
+        consumer.accept(Math.max(from, bounds[next]), Math.min(to, bounds[next + 1]));
       }
     }
 

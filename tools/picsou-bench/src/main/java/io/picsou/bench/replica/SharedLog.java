@@ -13,21 +13,22 @@ import java.util.function.LongSupplier;
 
 /**
  * The generated log that all senders of a cluster in this process read. Each run of entries is
- * generated once, by the first sender that needs it. Otherwise replicas that share processors would
- * spend them on generating the same log n times.
+ * generated once, by the first sender that needs it. Otherwise the replicas would waste the shared
+ * CPUs on generating the same log n times.
  *
- * <p>No sender gets further ahead than the runs that are kept for the others, as replicas of one
- * state machine commit together. Thread-safe; one lock per run.
+ * <p>A sender can be ahead of the others only by the runs that are kept for them, because the
+ * replicas of one state machine commit together. Thread-safe; the lock is taken for a whole run,
+ * not for each entry.
  */
 final class SharedLog {
   /**
-   * Runs kept for slower readers, twice the default send window. A reader that is further behind
-   * generates its entries again.
+   * The size of the runs that are kept for slower readers, twice the default send window. A reader
+   * that is further behind generates its entries again.
    */
   static final long KEPT_BYTES = 64 << 20;
 
   /** The others stop waiting for a reader that has not read for this long. */
-  static final long PATIENCE_NANOS = 5_000_000_000L;
+  static final long IDLE_TIMEOUT_NANOS = 5_000_000_000L;
 
   private record Key(String cluster, int payloadBytes) {}
 
@@ -35,22 +36,22 @@ final class SharedLog {
 
   private final Key key;
   private final LongSupplier clock;
-  private final CommittedLogReader maker;
+  private final CommittedLogReader generator;
   private final Set<Reader> readers = new HashSet<>();
   private final TreeMap<Long, Frame> runs = new TreeMap<>();
   private long keptBytes;
-  private long made;
+  private long generated;
 
   private SharedLog(Key key, LongSupplier clock) {
     this.key = key;
     this.clock = clock;
-    this.maker = GeneratorReader.open(key.payloadBytes(), 0);
+    this.generator = GeneratorReader.open(key.payloadBytes(), 0);
   }
 
   /**
-   * A reader of a cluster's log with payloads of that size, from its beginning.
+   * Opens a reader at the beginning of a cluster's log.
    *
-   * @param clock in nanoseconds; all readers' is that of the first
+   * @param clock returns nanoseconds; all readers of a log use the clock of the first one
    */
   static CommittedLogReader open(String cluster, int payloadBytes, LongSupplier clock) {
     synchronized (LOGS) {
@@ -78,13 +79,16 @@ final class SharedLog {
     return readers.isEmpty();
   }
 
-  /** Generates runs up to an entry; false while another reader still needs the kept ones. */
-  private synchronized boolean make(long entry, int maxBytes) throws InterruptedException {
-    while (made < entry) {
+  /**
+   * Generates runs up to an entry. Returns false if that would evict a run that a reader still
+   * needs.
+   */
+  private synchronized boolean generateUpTo(long entry, int maxBytes) throws InterruptedException {
+    while (generated < entry) {
       if (keptBytes > 0 && keptBytes + maxBytes > KEPT_BYTES && isNeeded(oldest())) {
         return false;
       }
-      keep(maker.read(maxBytes, Duration.ZERO));
+      keep(generator.read(maxBytes, Duration.ZERO));
     }
     return true;
   }
@@ -94,7 +98,7 @@ final class SharedLog {
   }
 
   private boolean isNeeded(Frame run) {
-    long since = clock.getAsLong() - PATIENCE_NANOS;
+    long since = clock.getAsLong() - IDLE_TIMEOUT_NANOS;
     for (Reader reader : readers) {
       if (reader.read < run.last() && reader.readAtNanos - since > 0) {
         return true;
@@ -103,14 +107,14 @@ final class SharedLog {
     return false;
   }
 
-  /** The kept run from an entry on, or null if it is gone. */
+  /** Returns the rest of the kept run that contains an entry, or null if it has been evicted. */
   private synchronized Frame run(long from) {
     Map.Entry<Long, Frame> run = runs.floorEntry(from);
     return run == null ? null : run.getValue().slice(from, run.getValue().last());
   }
 
   private void keep(Frame run) {
-    made = run.last();
+    generated = run.last();
     runs.put(run.first(), run);
     keptBytes += run.sizeBytes();
     while (runs.size() > 1 && (keptBytes > KEPT_BYTES || readers.size() == 1)) {
@@ -118,29 +122,30 @@ final class SharedLog {
     }
   }
 
-  /** One sender's place in the log. Not thread-safe but for {@link #close}. */
+  /** One sender's position in the log. Only {@link #close} is thread-safe. */
   private final class Reader implements CommittedLogReader {
     private volatile long read;
     private volatile long readAtNanos = clock.getAsLong();
-    private CommittedLogReader behind;
+    private CommittedLogReader ownGenerator;
     private volatile boolean closed;
 
     /**
-     * The first reader decides how long a run is. Returns null, whatever the timeout, while this
-     * reader is too far ahead.
+     * Returns null, regardless of the timeout, while this reader is too far ahead. The size of a
+     * run is decided by the reader that needs it first.
      */
     @Override
     public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
       readAtNanos = clock.getAsLong();
-      if (closed || !make(read + 1, maxBytes)) {
+      if (closed || !generateUpTo(read + 1, maxBytes)) {
         return null;
       }
       Frame run = run(read + 1);
       if (run != null) {
-        behind = null;
+        ownGenerator = null;
       } else {
-        behind = behind == null ? GeneratorReader.open(key.payloadBytes(), read) : behind;
-        run = behind.read(maxBytes, timeout);
+        ownGenerator =
+            ownGenerator == null ? GeneratorReader.open(key.payloadBytes(), read) : ownGenerator;
+        run = ownGenerator.read(maxBytes, timeout);
       }
       read = run.last();
       return run;

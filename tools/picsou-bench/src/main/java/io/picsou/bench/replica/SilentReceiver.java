@@ -6,7 +6,7 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
 
-/** Takes everything in and does nothing with it. */
+/** The protocol of a crashed receiver, which ignores all messages and sends none. */
 final class SilentReceiver implements ReceiverProtocol {
   @Override
   public void handle(Envelope envelope, long nowNanos) {}

@@ -6,7 +6,7 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.SenderCounters;
 import io.picsou.core.protocol.SenderProtocol;
 
-/** Takes acknowledgments in and never sends anything. */
+/** The protocol of a crashed sender, which ignores all messages and sends none. */
 final class SilentSender implements SenderProtocol {
   @Override
   public void handle(Envelope envelope, long nowNanos) {}

@@ -1,16 +1,15 @@
 package io.picsou.bench.replica;
 
 /**
- * Where a receiver's entries go; if neither file nor etcd are given, they are counted and digested
- * only.
+ * Describes the target of a receiver. Without a file or etcd, entries are only counted and hashed.
  *
- * @param file the log that they are appended to before they are acknowledged, or null
- * @param etcd the cluster that they come to before they are acknowledged, or null
- * @param gaps whether entries may be missing between others, because the strategy promises no more
- * @param timeline whether to note when which entry was there
+ * @param file the log file to which entries are appended before they are acknowledged, or null
+ * @param etcd the cluster to which entries are written before they are acknowledged, or null
+ * @param gaps whether the receiver may get only some of the entries
+ * @param timeline whether to record delivery times, for latency
  */
 public record SinkPlan(String file, EtcdPlan etcd, boolean gaps, boolean timeline) {
-  /** To a log file, or to nowhere. */
+  /** Creates a plan without etcd. */
   public SinkPlan(String file, boolean gaps, boolean timeline) {
     this(file, null, gaps, timeline);
   }

@@ -9,34 +9,32 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * The committed log of the sending cluster, the same at each of its replicas. It is made up if
- * neither file nor etcd member are given.
+ * Describes the committed log that a sender reads. Without a file or etcd, the log is generated.
  *
  * @param payloadBytes the size of every payload
  * @param file the log file to read, or null
  * @param etcd the client URL of the etcd member to read, or null
- * @param entries how many there are; 0 for no end
- * @param entriesPerSecond how fast entries appear to a reader, whenever they were committed; 0 for
- *     as fast as they are taken
+ * @param entries the length of the log, or 0 if it is endless
+ * @param entriesPerSecond the rate at which entries become readable, or 0 for no pacing
  */
 public record SourcePlan(
     int payloadBytes, String file, String etcd, long entries, double entriesPerSecond) {
-  /** A log that is made up as it is read, without end. */
+  /** Returns an endless log that is generated as it is read. */
   public static SourcePlan generated(int payloadBytes, double entriesPerSecond) {
     return new SourcePlan(payloadBytes, null, null, 0, entriesPerSecond);
   }
 
-  /** What a member of etcd has committed, as soon as it has. */
+  /** Returns the log of an etcd member, without pacing. */
   public static SourcePlan etcd(int payloadBytes, String endpoint) {
     return new SourcePlan(payloadBytes, null, endpoint, 0, 0);
   }
 
-  /** Whether there is no such log but the one that {@link GeneratorReader} makes up. */
-  boolean isMadeUp() {
+  /** Returns true if the log comes from a {@link GeneratorReader}. */
+  boolean isGenerated() {
     return file == null && etcd == null;
   }
 
-  /** Opens the log behind a sequence. */
+  /** Opens a reader for the entries after the given sequence. */
   public CommittedLogReader open(long after) {
     if (etcd != null) {
       return EtcdLogReader.open(EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, etcd)), after, null);

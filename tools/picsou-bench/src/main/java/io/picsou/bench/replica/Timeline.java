@@ -3,11 +3,12 @@ package io.picsou.bench.replica;
 import java.util.Arrays;
 
 /**
- * When which entry was delivered: a staircase of sequences and times. Bounded; once it is full the
- * last step moves, so that latencies computed from it can only come out too long. Not thread-safe.
+ * Records when entries were delivered, as pairs of a sequence and a time. Its size is bounded. Once
+ * it is full, each new step replaces the last one, which can only overstate latencies. Not
+ * thread-safe.
  */
 final class Timeline {
-  /** Steps; 16 bytes each. */
+  /** Each step takes 16 bytes. */
   static final int MAX_STEPS = 1 << 20;
 
   private final int maxSteps;
@@ -22,7 +23,7 @@ final class Timeline {
     this.maxSteps = maxSteps;
   }
 
-  /** Notes that everything up to a sequence has been there since a time. */
+  /** Records that all entries up to a sequence were delivered at the given time. */
   void add(long sequence, long nanos) {
     if (used == 2 * maxSteps) {
       used -= 2;
@@ -33,7 +34,7 @@ final class Timeline {
     steps[used++] = nanos;
   }
 
-  /** Sequence and time of each step, one after the other. */
+  /** Returns the sequence and the time of each step, alternating. */
   long[] steps() {
     return Arrays.copyOf(steps, used);
   }

@@ -1,14 +1,15 @@
 package io.picsou.bench.replica;
 
 /**
- * What one role has moved; totals. Bytes are counted where they arrive.
+ * The traffic counters of one role since the start. Bytes are counted where they arrive.
  *
- * @param cross bytes that came from the sending cluster
- * @param local bytes that came from peers of the own cluster
- * @param acks bytes that came to a sender
- * @param copies copies of entries that a sender has sent across
- * @param resent those of them that were no first attempt
- * @param dropped messages with entries that were not sent because the peer was too slow or away
+ * @param cross the bytes from the sending cluster
+ * @param local the bytes from peers in the same cluster
+ * @param acks the bytes that a sender has received
+ * @param copies the entries that a sender has sent to the other cluster
+ * @param resent the part of {@code copies} that were resends
+ * @param dropped the messages with entries that were dropped because the peer was too slow or
+ *     offline
  */
 public record Traffic(long cross, long local, long acks, long copies, long resent, long dropped) {
   public static final Traffic NONE = new Traffic(0, 0, 0, 0, 0, 0);

@@ -1,23 +1,25 @@
 package io.picsou.bench.replica;
 
-/** A thread that does one replica's work until it is closed, and remembers why it failed. */
+/**
+ * A thread that repeats one step of a replica's work until it is closed, and records any failure.
+ */
 final class WorkerThread implements AutoCloseable {
-  /** One turn of the work; short, because nobody interrupts it. */
-  interface Turn {
+  /** One step of the work. It must be short, because the thread is never interrupted. */
+  interface Step {
     void run() throws InterruptedException;
   }
 
   private static final long CLOSE_MILLIS = 5_000;
 
   private final String name;
-  private final Turn turn;
+  private final Step step;
   private final Thread thread;
   private volatile boolean closed;
   private volatile Throwable failure;
 
-  WorkerThread(String name, Turn turn) {
+  WorkerThread(String name, Step step) {
     this.name = name;
-    this.turn = turn;
+    this.step = step;
     this.thread = new Thread(this::run, name);
     thread.setDaemon(true);
   }
@@ -26,9 +28,7 @@ final class WorkerThread implements AutoCloseable {
     thread.start();
   }
 
-  /**
-   * @throws IllegalStateException if the work has failed
-   */
+  /** Throws an {@link IllegalStateException} if a step has failed. */
   void check() {
     if (failure != null) {
       throw new IllegalStateException(name + " failed", failure);
@@ -38,7 +38,7 @@ final class WorkerThread implements AutoCloseable {
   private void run() {
     try {
       while (!closed) {
-        turn.run();
+        step.run();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -47,7 +47,7 @@ final class WorkerThread implements AutoCloseable {
     }
   }
 
-  /** Ends the thread and waits for it. */
+  /** Stops the thread and waits for it. */
   @Override
   public void close() {
     closed = true;

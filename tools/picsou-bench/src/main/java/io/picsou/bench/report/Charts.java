@@ -26,12 +26,11 @@ import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.XYStyler;
 import org.knowm.xchart.style.markers.Marker;
 
-/** Draws graphs. Needs no display. */
+/** Draws graphs as PNG images, without a display. */
 final class Charts {
-  /** In pixels, twice what the page shows, for screens that have them. */
+  /** The width in pixels. It is twice the size on the page, for high-resolution screens. */
   static final int WIDTH = 1600;
 
-  /** Likewise. */
   static final int HEIGHT = 960;
 
   private static final Color INK = new Color(0x2b2f36);
@@ -39,6 +38,7 @@ final class Charts {
   private static final float THIN = 2f;
   private static final float THICK = 4f;
   private static final float[] DASHES = {14f, 10f};
+  private static final float[] DOTS = {3f, 8f};
 
   /** The ends of a bar from minimum to maximum. */
   private static final Marker WHISKER =
@@ -72,36 +72,39 @@ final class Charts {
     axes(chart.getStyler(), section);
     List<String> labels = section.series().stream().map(Series::label).distinct().toList();
     for (Series series : section.series()) {
-      LineStyle look = LineStyle.of(series.label(), labels.indexOf(series.label()), labels.size());
-      bars(chart, series, look);
-      line(chart, series, look);
+      LineStyle lineStyle =
+          LineStyle.of(series.label(), labels.indexOf(series.label()), labels.size());
+      bars(chart, series, lineStyle);
+      line(chart, series, lineStyle);
     }
     return chart;
   }
 
-  private static void line(XYChart chart, Series series, LineStyle look) {
+  private static void line(XYChart chart, Series series, LineStyle lineStyle) {
     XYSeries line =
         chart.addSeries(
             series.title(),
             values(series).mapToDouble(Value::x).toArray(),
             values(series).mapToDouble(Value::median).toArray());
-    boolean measured = series.kind() == Kind.MEASURED;
-    float width = look.emphasized() ? THICK + 1 : THICK - 1;
+
+    float width = lineStyle.emphasized() ? THICK + 1 : THICK - 1;
     line.setLineStyle(
         new BasicStroke(
             width,
             BasicStroke.CAP_ROUND,
             BasicStroke.JOIN_ROUND,
             10f,
-            measured && !look.dotted() ? null : measured ? new float[] {3f, 8f} : DASHES,
+            dashPattern(series, lineStyle),
             0f));
-    line.setLineColor(look.color());
-    line.setMarkerColor(look.color());
-    line.setMarker(look.marker());
+    line.setLineColor(lineStyle.color());
+    line.setMarkerColor(lineStyle.color());
+    line.setMarker(lineStyle.marker());
   }
 
-  /** A vertical bar at each point; gaps between them are what is not a number. */
-  private static void bars(XYChart chart, Series series, LineStyle look) {
+  /**
+   * Draws a bar from minimum to maximum at each point. NaN values break the line between the bars.
+   */
+  private static void bars(XYChart chart, Series series, LineStyle lineStyle) {
     if (values(series).allMatch(value -> value.min() == value.max())) {
       return;
     }
@@ -114,9 +117,17 @@ final class Charts {
     XYSeries bars = chart.addSeries("min-max of " + series.title(), x, y);
     bars.setShowInLegend(false);
     bars.setLineStyle(new BasicStroke(THIN));
-    bars.setLineColor(look.color());
-    bars.setMarkerColor(look.color());
+    bars.setLineColor(lineStyle.color());
+    bars.setMarkerColor(lineStyle.color());
     bars.setMarker(WHISKER);
+  }
+
+  /** Returns null for a solid line. */
+  private static float[] dashPattern(Series series, LineStyle lineStyle) {
+    if (series.kind() != Kind.MEASURED) {
+      return DASHES;
+    }
+    return lineStyle.dotted() ? DOTS : null;
   }
 
   private static Stream<Value> values(Series series) {
@@ -154,26 +165,26 @@ final class Charts {
 
   private static void axes(XYStyler styler, Section section) {
     horizontal(styler, section);
-    double most =
+    double max =
         section.series().stream().flatMap(Charts::values).mapToDouble(Value::max).max().orElse(1);
     styler.setYAxisTickLabelsFormattingFunction(Charts::amount);
     styler.setYAxisTickMarkSpacingHint(110);
     if (!section.y().logarithmic()) {
       styler.setYAxisMin(0.0);
-      styler.setYAxisMax(most * 1.1);
+      styler.setYAxisMax(max * 1.1);
       return;
     }
-    double least =
+    double min =
         section.series().stream()
             .flatMap(Charts::values)
             .mapToDouble(Value::min)
             .filter(value -> value > 0)
             .min()
-            .orElse(most);
+            .orElse(max);
     styler.setYAxisLogarithmic(true);
     styler.setYAxisLogarithmicDecadeOnly(true);
-    styler.setYAxisMin(Math.pow(10, Math.floor(Math.log10(least * 0.99))));
-    styler.setYAxisMax(Math.pow(10, Math.ceil(Math.log10(most * 1.01))));
+    styler.setYAxisMin(Math.pow(10, Math.floor(Math.log10(min * 0.99))));
+    styler.setYAxisMax(Math.pow(10, Math.ceil(Math.log10(max * 1.01))));
   }
 
   private static void horizontal(XYStyler styler, Section section) {
@@ -190,12 +201,14 @@ final class Charts {
     } else {
       styler.setXAxisMin(first - 1.0);
       styler.setXAxisMax(last + 1.0);
-      styler.setXAxisTickMarkSpacingHint(1); // a mark at each number, of which few get a label
+      styler.setXAxisTickMarkSpacingHint(1); // One tick for each integer; few get a label.
       styler.setXAxisTickLabelsFormattingFunction(value -> at(positions, value));
     }
   }
 
-  /** A label, or blanks: XChart thins out marks until no two labels are the same. */
+  /**
+   * Returns a label, or a unique run of spaces, because XChart drops ticks whose labels are equal.
+   */
   private static String at(List<Integer> positions, double value) {
     int nearest = (int) Math.round(value);
     boolean whole = Math.abs(value - nearest) < 1e-6;
@@ -205,12 +218,12 @@ final class Charts {
   /** A number with few digits, as on an axis. */
   private static String amount(double value) {
     if (value >= 1e6) {
-      return short1(value / 1e6) + " M";
+      return trimmed(value / 1e6) + " M";
     }
-    return value >= 1e3 ? short1(value / 1e3) + " k" : short1(value);
+    return value >= 1e3 ? trimmed(value / 1e3) + " k" : trimmed(value);
   }
 
-  private static String short1(double value) {
+  private static String trimmed(double value) {
     return String.format(Locale.ROOT, "%.3f", value).replaceAll("\\.?0+$", "");
   }
 }

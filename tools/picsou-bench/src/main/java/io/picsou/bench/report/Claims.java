@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The three claims of the publication, and what the results say about them. */
+/** Compares the results with the three claims of the paper. */
 final class Claims {
   private static final String NONE = "no results";
   private static final String NOT_MEASURED = "not measured";
@@ -76,7 +76,7 @@ final class Claims {
             claim(
                 "3. Geo, " + where + ": " + system,
                 all ? committed : "never above " + pair,
-                kind -> most(section, system, kind)));
+                kind -> highest(section, system, kind)));
       }
     }
     return claims;
@@ -90,7 +90,7 @@ final class Claims {
     return new Claim(text, published, found.apply(Kind.SIMULATED), found.apply(Kind.MEASURED));
   }
 
-  /** The range of a system's throughput as a multiple of another's, and where its ends are. */
+  /** Returns the lowest and the highest ratio of two systems' throughput, each with its x value. */
   private static String ratios(Section section, String system, String other, Kind kind) {
     List<Ratio> ratios =
         section.positions().stream()
@@ -104,12 +104,12 @@ final class Claims {
     if (ratios.isEmpty()) {
       return none(section, kind, system, other);
     }
-    Ratio least = ratios.get(0);
-    Ratio most = ratios.get(ratios.size() - 1);
-    return ratios.size() == 1 ? least.text() : least.text() + " to " + most.text();
+    Ratio lowest = ratios.get(0);
+    Ratio highest = ratios.get(ratios.size() - 1);
+    return ratios.size() == 1 ? lowest.text() : lowest.text() + " to " + highest.text();
   }
 
-  private static String most(Section section, String system, Kind kind) {
+  private static String highest(Section section, String system, Kind kind) {
     return section.positions().stream()
         .map(x -> section.value(system, kind, x))
         .flatMap(Optional::stream)
@@ -119,7 +119,7 @@ final class Claims {
         .orElseGet(() -> none(section, kind, system));
   }
 
-  /** Why there is nothing to compare, as far as it is known. */
+  /** Explains why there is no result, if the reason is known. */
   private static String none(Section section, Kind kind, String... systems) {
     if (kind == Kind.SIMULATED) {
       return NONE;

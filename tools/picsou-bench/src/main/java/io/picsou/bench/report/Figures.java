@@ -7,13 +7,13 @@ import io.picsou.bench.report.Report.Value;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How figures are written in tables. */
+/** Formats the numbers in the report's tables. */
 final class Figures {
   private static final String ATA = "ATA";
 
   private Figures() {}
 
-  /** With as many digits as tell something. */
+  /** Formats a value with the precision that suits its unit and size. */
   static String rate(Y y, double value) {
     if (y == Y.COPIES) {
       return format("%,.2f", value);
@@ -23,7 +23,9 @@ final class Figures {
     return format(value < 100 ? "%,.1f" : "%,.0f", value);
   }
 
-  /** A value as a multiple of ATA's of the same kind; empty for ATA, or if that has none. */
+  /**
+   * Formats a value as a multiple of ATA's. Returns nothing for ATA itself, or if ATA has no value.
+   */
   static Optional<String> toAta(Section section, Kind kind, String label, Value value) {
     if (label.equals(ATA)) {
       return Optional.empty();

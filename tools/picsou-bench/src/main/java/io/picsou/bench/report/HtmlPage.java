@@ -13,15 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A report as one page that needs no other file. */
+/** Renders a report as a self-contained HTML page. */
 final class HtmlPage {
   private final Report report;
   private final Map<String, byte[]> images;
   private final HtmlDocument html = new HtmlDocument();
 
-  /**
-   * @param images by the graphs' slugs, as PNG
-   */
+  /** Prepares the page. The images are PNG files, under the slugs of their graphs. */
   HtmlPage(Report report, Map<String, byte[]> images) {
     this.report = report;
     this.images = images;

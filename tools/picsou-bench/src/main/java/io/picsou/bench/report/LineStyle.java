@@ -7,11 +7,11 @@ import org.knowm.xchart.style.markers.Marker;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
 /**
- * What a line looks like: the same system looks the same in every graph. Colours are those of Okabe
- * and Ito, which the colour-blind can tell apart.
+ * The style of a line. A system has the same style in every graph. The colors are from the palette
+ * of Okabe and Ito, which color-blind readers can distinguish.
  *
- * @param emphasized whether the eye is to go there first
- * @param dotted whether it is a variant of a line that is drawn as well
+ * @param emphasized whether the line is drawn thicker
+ * @param dotted whether it is a variant of another line in the graph
  */
 record LineStyle(Color color, Marker marker, boolean emphasized, boolean dotted) {
   private static final Color BLUE = new Color(0x0072b2);
@@ -39,10 +39,10 @@ record LineStyle(Color color, Marker marker, boolean emphasized, boolean dotted)
           SeriesMarkers.TRIANGLE_DOWN);
 
   /**
-   * A system's own look, or a place on a scale from light to dark blue.
+   * Returns a system's style. Other lines get a shade from light to dark blue.
    *
-   * @param index of the line in its graph
-   * @param count how many lines it has
+   * @param index the position of the line in its graph
+   * @param count the number of lines in the graph
    */
   static LineStyle of(String label, int index, int count) {
     LineStyle system = SYSTEMS.get(label);

@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Everything that a results directory tells.
+ * The content of a results directory, arranged as in the paper.
  *
- * @param graphs all of the grid, in its order, whether or not there is anything to draw
- * @param claims of the publication, beside what came out here
- * @param machines on which was measured
- * @param damaged files that could not be used
+ * @param graphs all graphs in the grid's order, including those without results
+ * @param claims the paper's claims, next to our results
+ * @param machines the machines on which results were measured
+ * @param damaged the corrupt result files
  */
 public record Report(
     List<Section> graphs, List<Claim> claims, List<Environment> machines, List<Damage> damaged) {
@@ -25,12 +25,12 @@ public record Report(
   /**
    * One graph.
    *
-   * @param slug its name as a part of file names
-   * @param series what can be drawn; may be empty
-   * @param gaps what cannot, and why
+   * @param slug its name in a form that suits file names
+   * @param series the lines that have results; may be empty
+   * @param gaps the missing results, with the reasons
    */
   public record Section(String name, String slug, X x, Y y, List<Series> series, List<Gap> gaps) {
-    /** What a line has at some place. */
+    /** Returns the value of a line at an x position. */
     Optional<Value> value(String label, Kind kind, int at) {
       return series.stream()
           .filter(line -> line.label().equals(label) && line.kind() == kind)
@@ -39,7 +39,7 @@ public record Report(
           .findFirst();
     }
 
-    /** What is not drawn, together if it has the same reason. */
+    /** Returns the missing results, grouped by reason. */
     Map<String, String> gapsByReason() {
       return gaps.stream()
           .collect(
@@ -49,7 +49,7 @@ public record Report(
                   Collectors.mapping(Gap::what, Collectors.joining("; "))));
     }
 
-    /** Where any line has a value, in ascending order. */
+    /** Returns the x positions at which any line has a value, in ascending order. */
     List<Integer> positions() {
       return series.stream()
           .flatMap(line -> line.values().stream().map(Value::x))
@@ -61,7 +61,9 @@ public record Report(
 
   /** One line of a graph, by x. */
   public record Series(String label, Kind kind, List<Value> values) {
-    /** Of Kafka only its copies are counted, not its protocol simulated. */
+    /**
+     * Kafka's protocol is not simulated. Its result is an upper bound from the number of copies.
+     */
     private static final String COUNTED = "KAFKA";
 
     /** The label, with the kind unless measured. */
@@ -76,15 +78,15 @@ public record Report(
   /**
    * One point of a line, in the unit of the graph.
    *
-   * @param quacks growth of the highest QUACK, in the same unit
-   * @param rounds that the median is over
+   * @param quacks the QUACK rate, in the same unit
+   * @param rounds the number of rounds
    */
   public record Value(int x, double median, double min, double max, double quacks, int rounds) {}
 
   /**
-   * Something that is not drawn.
+   * A missing result.
    *
-   * @param what the line, and where on it
+   * @param what the label of the line, and the x positions unless the whole line is missing
    */
   public record Gap(String what, String reason) {}
 

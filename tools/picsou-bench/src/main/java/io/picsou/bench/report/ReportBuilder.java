@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Puts results in their places in the graphs. */
+/** Builds a {@link Report} by assigning stored results to the points of the graphs. */
 public final class ReportBuilder {
   private static final String NOT_RUN = "not run yet";
 
@@ -32,7 +32,7 @@ public final class ReportBuilder {
     this.content = content;
   }
 
-  /** A report of all graphs with what there is of their points. */
+  /** Returns a report of all graphs, with the results that exist. */
   public static Report build(List<Graph> graphs, ResultStore.Content content) {
     ReportBuilder builder = new ReportBuilder(content);
     List<Section> sections = graphs.stream().map(builder::section).toList();
@@ -86,7 +86,7 @@ public final class ReportBuilder {
         rounds);
   }
 
-  /** Of several results the one that was measured for the longest time. */
+  /** Returns the successful result of a point that was measured for the longest time. */
   private Optional<PointResult> best(Point point, Kind kind) {
     return content.results().stream()
         .filter(result -> result.kind() == kind && result.point().equals(point))
@@ -98,17 +98,17 @@ public final class ReportBuilder {
     return result.timing().seconds() * result.timing().rounds();
   }
 
-  /** What was not measured, places with the same reason together. */
+  /** Returns the missing results of a line, grouped by reason. */
   private List<Gap> gaps(Graph graph, String label, SortedMap<Integer, Point> line) {
-    Map<String, List<Integer>> places = new LinkedHashMap<>();
+    Map<String, List<Integer>> positions = new LinkedHashMap<>();
     line.forEach(
         (x, point) -> {
           if (best(point, Kind.MEASURED).isEmpty()) {
-            places.computeIfAbsent(reason(point), any -> new ArrayList<>()).add(x);
+            positions.computeIfAbsent(reason(point), any -> new ArrayList<>()).add(x);
           }
         });
     List<Gap> gaps = new ArrayList<>();
-    places.forEach((reason, at) -> gaps.add(new Gap(describe(graph, label, line, at), reason)));
+    positions.forEach((reason, at) -> gaps.add(new Gap(describe(graph, label, line, at), reason)));
     line.forEach(
         (x, point) ->
             failure(point, Kind.SIMULATED)
@@ -139,7 +139,7 @@ public final class ReportBuilder {
     return label + " at " + String.join(", ", at.stream().map(graph.x()::text).toList());
   }
 
-  /** Each machine and build once, with the time of its first result. */
+  /** Returns each distinct machine and build, with the time of its first result. */
   private List<Environment> machines() {
     Map<Environment, Environment> machines = new LinkedHashMap<>();
     content.results().stream()

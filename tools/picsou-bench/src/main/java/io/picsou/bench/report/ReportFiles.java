@@ -11,11 +11,7 @@ import java.util.Map;
 public final class ReportFiles {
   private ReportFiles() {}
 
-  /**
-   * Draws every graph that has anything to draw.
-   *
-   * @return the page
-   */
+  /** Writes an image for every graph that has results, and returns the path of the HTML page. */
   public static Path write(Report report, Path directory) throws IOException {
     System.setProperty("java.awt.headless", "true");
     Path graphs = Files.createDirectories(directory.resolve("graphs"));

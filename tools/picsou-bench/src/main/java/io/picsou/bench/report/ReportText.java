@@ -9,13 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A report for terminals. */
+/** Formats a report as tables for the terminal. */
 public final class ReportText {
   private static final String NONE = "-";
 
   private ReportText() {}
 
-  /** Prints it. */
   public static void print(Report report, PrintWriter out) {
     for (Section section : report.graphs()) {
       out.println(section.name() + ", " + section.y().label());
@@ -55,9 +54,9 @@ public final class ReportText {
   private static String cell(Section section, Series series, Optional<Value> value) {
     return value
         .map(
-            there ->
-                Figures.rate(section.y(), there.median())
-                    + Figures.toAta(section, series.kind(), series.label(), there)
+            found ->
+                Figures.rate(section.y(), found.median())
+                    + Figures.toAta(section, series.kind(), series.label(), found)
                         .map(ratio -> " (" + ratio + ")")
                         .orElse(""))
         .orElse(NONE);
@@ -70,7 +69,7 @@ public final class ReportText {
     return rows;
   }
 
-  /** Columns as wide as their widest cell; figures to the right if the first cell below is one. */
+  /** Prints a table whose columns fit their widest cell. Numbers are right-aligned. */
   private static void table(List<List<String>> rows, PrintWriter out) {
     int columns = rows.get(0).size();
     for (List<String> row : rows) {
@@ -85,7 +84,7 @@ public final class ReportText {
   private static String padded(List<List<String>> rows, int column, String cell) {
     int width = rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
     String blanks = " ".repeat(width - cell.length());
-    boolean figures = column > 0 && !rows.get(0).get(0).equals("claim");
-    return figures ? blanks + cell : cell + blanks;
+    boolean numeric = column > 0 && !rows.get(0).get(0).equals("claim");
+    return numeric ? blanks + cell : cell + blanks;
   }
 }

@@ -28,20 +28,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tiny comparisons, in processes of their own. */
+/** Short comparisons with real replica processes. */
 @Tag("slow")
 @Timeout(600)
 class CompareIT {
   /** Warm-ups last up to eight times as long as stated, until compilers are quiet. */
   private static final Timing SHORT = new Timing(0.5, 2, 1);
 
-  /** Senders first have to learn which replicas are dead, while entries wait. */
-  private static final Timing LEARNT = new Timing(4, 5, 1);
+  /** Longer, because senders must first detect which replicas have crashed. */
+  private static final Timing WITH_FAULTS = new Timing(4, 5, 1);
 
-  /** A load that a busy machine carries too: tests are about what arrives, not about how fast. */
+  /** A load that even a busy machine sustains. The tests check what arrives, not how fast. */
   private static final Workload MEMORY = new Workload(100, Source.GENERATOR, 2_000, false);
 
-  /** Compilers that are quiet soon end a warm-up soon. */
+  /** Without the optimizing compiler, the warm-up ends sooner. */
   private static final List<String> JAVA = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
   private static final Hosting TOGETHER = new Hosting(false, JAVA);
@@ -80,7 +80,7 @@ class CompareIT {
 
   /** One system of each kind; {@code DemoComparisonIT} has all. */
   @Test
-  void everyKindOfSystemKeepsItsPromise() throws Exception {
+  void everyKindOfSystemKeepsItsGuarantee() throws Exception {
     List<String> kinds = List.of("PICSOU", "OST", "KAFKA");
     CompareOptions options =
         new CompareOptions(
@@ -110,7 +110,7 @@ class CompareIT {
   }
 
   @Test
-  void brokersThatRunAlreadyAreUsedAndLeftAsTheyWere() throws Exception {
+  void existingBrokersAreUsedAndCleanedUp() throws Exception {
     Path data = Files.createDirectory(directory.resolve("brokers"));
     LocalKafkaOptions three = LocalKafkaOptions.in(data);
     try (LocalKafka kafka = LocalKafka.start(three);
@@ -135,7 +135,7 @@ class CompareIT {
   }
 
   @Test
-  void aProcessEachBothWaysOnDisk() throws Exception {
+  void durableDuplexWorksWithAProcessPerReplica() throws Exception {
     Workload durable = new Workload(1_000, Source.FILE, 2_000, true);
     CompareOptions options =
         new CompareOptions(
@@ -150,18 +150,18 @@ class CompareIT {
   }
 
   @Test
-  void crashedAndLyingReplicasStopNobody() throws Exception {
+  void crashedAndByzantineReplicasDoNotStopDelivery() throws Exception {
     for (FaultMode faults : List.of(FaultMode.CRASHED, FaultMode.ACK_INF)) {
       CompareOptions options =
           new CompareOptions(
-              List.of("PICSOU"), pair(4, faults, false), MEMORY, LEARNT, TOGETHER, Map.of());
+              List.of("PICSOU"), pair(4, faults, false), MEMORY, WITH_FAULTS, TOGETHER, Map.of());
       Path own = Files.createDirectory(directory.resolve(faults.name()));
       assertFine(new Comparison(options, Picsou.class, "test", own, (what, done) -> {}).run());
     }
   }
 
   @Test
-  void aReceiverWithOtherEntriesIsFound() throws Exception {
+  void aReceiverWithCorruptEntriesIsDetected() throws Exception {
     CompareOptions options =
         new CompareOptions(
             List.of("PICSOU"),

@@ -49,7 +49,7 @@ class CompareOptionsTest {
   }
 
   @Test
-  void aSettingThatNobodyHasIsNamed() {
+  void anUnknownSettingIsRejected() {
     CompareOptions wrong =
         options(
             Contenders.names(),
@@ -71,16 +71,16 @@ class CompareOptionsTest {
   }
 
   @Test
-  void crashesAreNothingForKafka() {
+  void kafkaCannotRunWithCrashes() {
     Hosting local = hosting(false, Limits.NONE, null);
     assertThatThrownBy(options(List.of("KAFKA"), FaultMode.CRASHED, local, Map.of())::check)
         .hasMessageContaining("nobody else publishes their share");
-    options(Contenders.bearing(FaultMode.CRASHED), FaultMode.CRASHED, local, Map.of()).check();
-    assertThat(Contenders.bearing(FaultMode.CORRECT)).contains("KAFKA");
+    options(Contenders.tolerating(FaultMode.CRASHED), FaultMode.CRASHED, local, Map.of()).check();
+    assertThat(Contenders.tolerating(FaultMode.CORRECT)).contains("KAFKA");
   }
 
   @Test
-  void aShapedNetworkIsForProcessesAndBrokersOfItsOwn() {
+  void aShapedNetworkNeedsSeparateProcessesAndNewBrokers() {
     of(hosting(true, SLOW, null)).check();
     assertThatThrownBy(of(hosting(false, SLOW, null))::check)
         .hasMessage("a shaped network needs --processes each");
@@ -131,7 +131,7 @@ class CompareOptionsTest {
   }
 
   @Test
-  void whatDoesNotFitEtcdIsRefused() {
+  void optionsThatConflictWithEtcdAreRejected() {
     Limits none = Limits.NONE;
     Workload mirror = workload(Source.ETCD, true, Target.ETCD);
     Workload shared = workload(Source.ETCD, true, Target.RECONCILE);
@@ -145,7 +145,7 @@ class CompareOptionsTest {
   }
 
   @Test
-  void brokersStandBesideTheReceivers() {
+  void brokersAreInTheReceiversRegion() {
     assertThat(Sites.shape(of(hosting(true, SLOW, null))).regions())
         .containsExactly(
             List.of("A0", "A1", "A2", "A3"),

@@ -32,8 +32,11 @@ class EtcdCompareIT {
 
   private static final Timing SHORT = new Timing(0.5, 3, 1);
 
-  /** Receivers that compare begin with keys that their own cluster has not got to yet. */
-  private static final Timing PATIENT = new Timing(2, 4, 1);
+  /**
+   * Longer, because reconciling receivers first repair keys that their own cluster has not written
+   * yet.
+   */
+  private static final Timing RECONCILING = new Timing(2, 4, 1);
 
   @TempDir private Path directory;
 
@@ -45,14 +48,14 @@ class EtcdCompareIT {
             systems,
             new ClusterOptions(3, 3, List.of(), thresholds, FaultMode.CORRECT, duplex),
             new Workload(BYTES, Source.ETCD, LOAD, true, target),
-            duplex ? PATIENT : SHORT,
+            duplex ? RECONCILING : SHORT,
             new Hosting(false, List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")),
             Map.of());
     options.check();
     return new Comparison(options, Picsou.class, "test", directory, (what, done) -> {}).run();
   }
 
-  private static void assertFine(CompareResult result) {
+  private static void assertReplicated(CompareResult result) {
     assertThat(result.problems()).isEmpty();
     for (SystemResult system : result.systems()) {
       RoundResult round = system.rounds().get(0);
@@ -67,7 +70,7 @@ class EtcdCompareIT {
   @Test
   void oneEtcdClusterBecomesACopyOfTheOther() throws Exception {
     CompareResult result = compare(List.of("PICSOU", "ATA", "KAFKA"), Target.ETCD);
-    assertFine(result);
+    assertReplicated(result);
     for (SystemResult system : result.systems()) {
       RoundResult round = system.rounds().get(0);
       assertThat(round.latency().p50()).as(system.name()).isPositive();
@@ -78,9 +81,9 @@ class EtcdCompareIT {
   }
 
   @Test
-  void twoEtcdClustersWithTheSameKeysEndUpAlike() throws Exception {
+  void twoEtcdClustersWithSharedKeysConverge() throws Exception {
     CompareResult result = compare(List.of("PICSOU"), Target.RECONCILE);
-    assertFine(result);
+    assertReplicated(result);
     assertThat(result.systems().get(0).rounds().get(0).perLink()).allMatch(rate -> rate > 0);
   }
 }

@@ -18,7 +18,7 @@ class FleetTest {
   }
 
   @Test
-  void givesNobodyLessThanItsLeastHoweverManyThereAre() {
+  void everyReplicaGetsTheMinimumHeap() {
     assertThat(heap(3, 1_000_000)).isEqualTo(3 * 256);
   }
 

@@ -38,7 +38,7 @@ class LatenciesTest {
   }
 
   @Test
-  void allEntriesThatWaitInFrontOfAStalledSystemCount() {
+  void allEntriesThatWaitForAStalledSystemCount() {
     ReplicaReport stalled = receiver(null, 10, at(10), 1_000, at(1_000));
     RoundResult.Latency latency = latencies.between(List.of(stalled), at(0), at(1_000));
     assertThat(latency.count()).isEqualTo(1_000);
@@ -47,7 +47,7 @@ class LatenciesTest {
   }
 
   @Test
-  void ofSharesTheOneReceiverCounts() {
+  void withSharesOnlyTheEntrysReceiverCounts() {
     long[] odd = {1, 1, 3, 3};
     long[] even = {2, 2};
     ReplicaReport first = receiver(odd, 1, at(3), 3, at(5));
@@ -58,7 +58,7 @@ class LatenciesTest {
   }
 
   @Test
-  void withoutEntriesThereIsNone() {
+  void withoutEntriesThereIsNoLatency() {
     assertThat(latencies.between(List.of(receiver(null)), at(0), at(100))).isNull();
   }
 }

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 class MeasurementTest {
   private static final long SECOND = 1_000_000_000;
 
-  private static RolePlan role(ReplicaKind kind, int replica, FaultMode conduct) {
+  private static RolePlan role(ReplicaKind kind, int replica, FaultMode faultMode) {
     String cluster = kind.receiving() ? "B" : "A";
-    return new RolePlan(kind, 0, cluster, replica, conduct, Map.of(), null, null);
+    return new RolePlan(kind, 0, cluster, replica, faultMode, Map.of(), null, null);
   }
 
   private static final List<RolePlan> ROLES =
@@ -49,8 +49,8 @@ class MeasurementTest {
     return new ReplicaSample(sequence, sequence, 0, new Traffic(sequence * 10, 0, 0, 0, 0, 0));
   }
 
-  private static Measurement measured(Guarantee promise) {
-    Measurement measurement = new Measurement(promise, 1);
+  private static Measurement measured(Guarantee guarantee) {
+    Measurement measurement = new Measurement(guarantee, 1);
     measurement.add(sample(1, 90, 100, 50));
     measurement.add(sample(2, 190, 200, 100));
     measurement.begin();

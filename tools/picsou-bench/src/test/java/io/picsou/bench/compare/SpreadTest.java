@@ -8,17 +8,17 @@ import org.junit.jupiter.api.Test;
 
 class SpreadTest {
   @Test
-  void ofAnOddNumberTheMiddleOne() {
+  void theMedianOfAnOddCountIsTheMiddleValue() {
     assertThat(Spread.of(Stream.of(9.0, 1.0, 2.0))).isEqualTo(new Spread(2, 1, 9));
   }
 
   @Test
-  void ofAnEvenNumberTheMeanOfTheTwoInTheMiddle() {
+  void theMedianOfAnEvenCountIsTheMeanOfTheMiddleValues() {
     assertThat(Spread.of(Stream.of(9.0, 1.0, 2.0, 4.0))).isEqualTo(new Spread(3, 1, 9));
   }
 
   @Test
-  void ofNothingNothing() {
+  void noValuesAreRejected() {
     assertThatThrownBy(() -> Spread.of(Stream.of())).hasMessage("no values");
   }
 }

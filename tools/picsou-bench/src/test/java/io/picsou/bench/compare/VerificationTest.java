@@ -25,10 +25,10 @@ class VerificationTest {
       throws InterruptedException {
     EntryDigest digest = new EntryDigest();
     try (CommittedLogReader log = SourcePlan.generated(payloadBytes, 0).open(0)) {
-      SequenceRuns.Walk walk = which.new Walk();
+      SequenceRuns.Cursor cursor = which.new Cursor();
       for (long next = 1; next <= which.last(); ) {
         Frame run = log.read(1 << 20, Duration.ZERO);
-        walk.within(run.first(), run.last(), (from, to) -> digest.add(run.slice(from, to)));
+        cursor.within(run.first(), run.last(), (from, to) -> digest.add(run.slice(from, to)));
         next = run.last() + 1;
       }
     }
@@ -48,20 +48,20 @@ class VerificationTest {
   }
 
   @Test
-  void whoHasEverythingIsFine() throws InterruptedException {
+  void aReceiverWithAllEntriesPasses() throws InterruptedException {
     verification.everything(NAMES, List.of(upTo(LAST, 100), upTo(LAST, 100)));
     assertThat(verification.problems()).isEmpty();
   }
 
   @Test
-  void whoLacksTheLastEntryIsNamed() throws InterruptedException {
+  void aReceiverWithoutTheLastEntryIsReported() throws InterruptedException {
     verification.everything(NAMES, List.of(upTo(LAST, 100), upTo(LAST - 1, 100)));
     assertThat(verification.problems())
         .containsExactly("B1 has 19,999 entries up to 19,999 instead of all 20,000");
   }
 
   @Test
-  void whoHasOtherEntriesIsNamed() throws InterruptedException {
+  void aReceiverWithDifferentEntriesIsReported() throws InterruptedException {
     verification.everything(NAMES, List.of(upTo(LAST, 99), upTo(LAST, 100)));
     assertThat(verification.problems())
         .containsExactly("B0 has other entries than were sent: its digest differs");

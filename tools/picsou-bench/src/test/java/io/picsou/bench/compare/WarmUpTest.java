@@ -21,15 +21,15 @@ class WarmUpTest {
       List.of(
           new RolePlan(ReplicaKind.RECEIVER, 0, null, 0, FaultMode.CORRECT, Map.of(), null, null));
 
-  /** When it is over, given how long compilers had run at a time. */
-  private static double over(double least, DoubleUnaryOperator compiled) {
-    return over(least, compiled, at -> 1_000 * at);
+  /** Returns when the warm-up ends, given the compilers' total CPU time as a function of time. */
+  private static double over(double minSeconds, DoubleUnaryOperator compiled) {
+    return over(minSeconds, compiled, at -> 1_000 * at);
   }
 
-  /** The same, given also how much was delivered. */
+  /** Also takes the number of delivered entries as a function of time. */
   private static double over(
-      double least, DoubleUnaryOperator compiled, DoubleUnaryOperator delivered) {
-    WarmUp warmUp = new WarmUp(new Timing(least, 1, 1), Guarantee.EVERYTHING);
+      double minSeconds, DoubleUnaryOperator compiled, DoubleUnaryOperator delivered) {
+    WarmUp warmUp = new WarmUp(new Timing(minSeconds, 1, 1), Guarantee.EVERYTHING);
     for (double at = TICK; ; at += TICK) {
       long sequence = (long) delivered.applyAsDouble(at);
       FleetSample sample = new FleetSample(RECEIVER);
@@ -48,23 +48,23 @@ class WarmUpTest {
   }
 
   @Test
-  void lastsTheStatedTimeIfCompilersAreQuiet() {
+  void lastsTheMinimumTimeIfCompilersAreQuiet() {
     assertThat(over(5, at -> Math.min(at, 1))).isBetween(5.0, 5.0 + TICK);
   }
 
   @Test
-  void goesOnWhileCompilersAreBusy() {
+  void continuesWhileCompilersAreBusy() {
     assertThat(over(5, at -> Math.min(at, 7) * 0.1)).isBetween(8.2, 8.2 + 2 * TICK);
   }
 
   @Test
-  void goesOnWhileCompilersWorkInBursts() {
-    // half a second in every five, until 62.5 s; 15 s with one burst alone are quiet
+  void continuesWhileCompilersWorkInBursts() {
+    // Bursts of 0.5 s every 5 s, until 62.5 s. A window of 15 s with only one burst is quiet.
     assertThat(over(30, at -> Math.min((int) (at / 5), 12) * 0.5)).isBetween(70.0, 70.0 + 2 * TICK);
   }
 
   @Test
-  void goesOnWhileItBecomesFaster() {
+  void continuesWhileThroughputRises() {
     double fastest = over(5, at -> 1, at -> 1_000 * (at < 12 ? at * at : 24 * at - 144));
     assertThat(fastest).isBetween(15.5, 16.5);
     assertThat(over(5, at -> 1, at -> 1e6 * Math.sqrt(at))).isBetween(5.0, 5.0 + TICK);

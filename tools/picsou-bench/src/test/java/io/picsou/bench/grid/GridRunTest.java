@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The loop over the points, around a runner that measures nothing. */
+/** Tests {@link GridRun} with a fake runner. */
 class GridRunTest implements GridRun.Watch {
   private static final Point PICSOU = Point.of("PICSOU", 4, 100);
   private static final Point ATA = Point.of("ATA", 4, 100);
@@ -93,7 +93,7 @@ class GridRunTest implements GridRun.Watch {
   }
 
   @Test
-  void whatIsThereIsNotMeasuredAgain() throws Exception {
+  void existingResultsAreNotMeasuredAgain() throws Exception {
     start();
     Files.delete(directory.resolve("points/ata-n4-100B-3x2s.json"));
     start();
@@ -103,7 +103,7 @@ class GridRunTest implements GridRun.Watch {
   }
 
   @Test
-  void aDamagedFileIsToldAndMeasuredAgain() throws Exception {
+  void aDamagedFileIsReportedAndMeasuredAgain() throws Exception {
     start();
     Path file = directory.resolve("points/picsou-n19-100B-3x2s.json");
     Files.writeString(file, Files.readString(file).substring(0, 100));
@@ -117,7 +117,7 @@ class GridRunTest implements GridRun.Watch {
   }
 
   @Test
-  void aPointThatFailsIsWrittenDownAndTheOthersGoOn() throws Exception {
+  void aFailedPointIsStoredAndTheOthersContinue() throws Exception {
     failing = Set.of(ATA);
     assertThat(start()).extracting(PointResult::point).containsExactly(ATA);
     assertThat(runs)

@@ -129,7 +129,7 @@ class GridTest {
   }
 
   @Test
-  void clustersThatNoMachineBearsAreSimulatedOnly() {
+  void clustersTooLargeForOneMachineAreSimulatedOnly() {
     assertThat(graph("replicas: throughput").points())
         .filteredOn(point -> point.replicas() > 19)
         .hasSize(6 * 4)
@@ -138,7 +138,7 @@ class GridTest {
   }
 
   @Test
-  void clustersBearTheFaultsOfEveryPoint() {
+  void clustersTolerateTheFaultsOfEveryPoint() {
     for (Graph graph : Grid.full()) {
       for (Point point : graph.points()) {
         ClusterOptions clusters = Point.options(List.of(point), SampleResults.TIMING).clusters();

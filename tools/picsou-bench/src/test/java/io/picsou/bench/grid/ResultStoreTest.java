@@ -29,7 +29,7 @@ class ResultStoreTest {
   }
 
   @Test
-  void theNameOfAFileTellsTheParameters() {
+  void aFileNameIncludesTheParameters() {
     Point crashed = Point.of("ATA", 19, 1_000_000).withFaults(FaultMode.ACK_INF).withLoad(1e6);
     assertThat(SampleResults.of(crashed, Kind.MEASURED).fileName())
         .isEqualTo("ata-n19-1000000B-ack-inf-load1000000-3x2s.json");
@@ -74,7 +74,7 @@ class ResultStoreTest {
   }
 
   @Test
-  void aFileWithoutFiguresIsDamaged() throws Exception {
+  void aFileWithoutThroughputIsDamaged() throws Exception {
     store.write(SampleResults.of(POINT, Kind.MEASURED));
     String whole = Files.readString(file());
     for (String broken :
@@ -93,7 +93,7 @@ class ResultStoreTest {
   }
 
   @Test
-  void oneWriterAtATimeWhoRemovesWhatAKilledOneLeft() throws Exception {
+  void theLockIsExclusiveAndRemovesPartialFiles() throws Exception {
     Path left = Files.createDirectories(directory.resolve("points")).resolve("x.json.tmp");
     Files.writeString(left, "{");
     try (ResultStore.Lock lock = store.lock()) {

@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** Made-up results, so that reports need no benchmark. */
+/** Fake results, so that tests of reports need not run a benchmark. */
 public final class SampleResults {
   /** How long they pretend to have been measured. */
   public static final Timing TIMING = new Timing(1, 2, 3);

@@ -21,7 +21,7 @@ class SimulatedClaimsTest {
 
   private final SimulatedRunner runner = new SimulatedRunner("test");
 
-  /** What systems come out as at one place of a graph. */
+  /** Returns the result of each system at one x position of a graph. */
   private Map<String, PointResult> at(String graph, int x, List<String> systems) throws Exception {
     Map<String, SortedMap<Integer, Point>> lines = Grid.named(graph, Grid.full()).lines();
     List<Point> points = systems.stream().map(system -> lines.get(system).get(x)).toList();
@@ -64,7 +64,7 @@ class SimulatedClaimsTest {
   @Test
   void withCrashesPicsouIsSomeTimesAsFastAsAllToAll() throws Exception {
     List<String> systems = List.of("PICSOU", "ATA", "LL", "OTU");
-    // Cards take in a copy of every living sender under ATA: 3, 7 and 13.
+    // With ATA, each NIC receives one copy from every live sender: 3, 7 and 13.
     Map<String, PointResult> four = at("Crash Failures: ", 4, systems);
     assertThat(ratio(four, "PICSOU", "ATA")).isBetween(2.7, 3.1);
     Map<String, PointResult> ten = at("Crash Failures: ", 10, systems);

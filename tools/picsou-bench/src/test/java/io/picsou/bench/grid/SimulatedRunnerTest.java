@@ -62,7 +62,7 @@ class SimulatedRunnerTest {
   }
 
   @Test
-  void roundsMakeNoSense() {
+  void roundsAreRejected() {
     assertThat(run(2, "--rounds", "3")).contains("--rounds: simulated results are deterministic");
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class FrameQueueTest {
   private static final int CAPACITY = 4 * FrameQueue.MAX_FRAME_BYTES;
 
-  /** Positive numbers add a frame of so many bytes, the others take one. */
+  /** A positive number adds a frame of that size, and any other number removes a frame. */
   @Property(tries = 100)
   void isAQueue(
       @ForAll @Size(max = 200) List<@IntRange(min = -30_000, max = 66_048) Integer> steps) {
@@ -58,14 +58,14 @@ class FrameQueueTest {
   }
 
   @Test
-  void isFullWhenItHoldsWhatItCan() {
+  void isFullAtItsCapacity() {
     FrameQueue queue = new FrameQueue(CAPACITY);
     int frames = 0;
     while (queue.reserve() != null) {
       queue.add(FrameQueue.MAX_FRAME_BYTES, 0);
       frames++;
     }
-    assertThat(frames).isEqualTo(3); // four, but for their headers
+    assertThat(frames).isEqualTo(3); // Four would fit without their headers.
     queue.remove();
     // The gap at the ring's end is too short, and what follows it must not overtake the first.
     assertThat(queue.reserve()).isNotNull();

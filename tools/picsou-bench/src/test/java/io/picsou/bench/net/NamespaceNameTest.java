@@ -10,7 +10,7 @@ import org.junit.jupiter.api.condition.OS;
 class NamespaceNameTest {
   @Test
   @EnabledOnOs(OS.LINUX)
-  void tellsItsOwner() throws IOException {
+  void identifiesItsOwner() throws IOException {
     NamespaceName mine = NamespaceName.ofThisProcess(3, "host-a-1");
     assertThat(NamespaceName.parse(mine.toString())).contains(mine);
     assertThat(mine.ownerIsAlive()).isTrue();
@@ -20,7 +20,7 @@ class NamespaceNameTest {
   }
 
   @Test
-  void knowsWhatIsNotOurs() {
+  void rejectsForeignNames() {
     assertThat(NamespaceName.parse("picsou-lab")).isEmpty();
     assertThat(NamespaceName.parse("my-picsou-1-2-3-x")).isEmpty();
     assertThat(NamespaceName.parse("picsou-1-2-3-")).isEmpty();

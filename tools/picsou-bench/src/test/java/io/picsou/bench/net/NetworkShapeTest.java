@@ -17,7 +17,7 @@ class NetworkShapeTest {
   }
 
   @Test
-  void hostsHaveNamesOfTheirOwn() {
+  void hostNamesAreUnique() {
     rejects(List.of(A, List.of("a1")), 0, 0, 0, "'a1'");
     rejects(List.of(List.of("../x")), 0, 0, 0, "'../x'");
     rejects(List.of(A, List.of()), 0, 0, 0, "hosts of a region");
@@ -26,7 +26,7 @@ class NetworkShapeTest {
   }
 
   @Test
-  void aPairAndARoundTripLieBetweenTwoRegions() {
+  void pairLimitsAndDelayNeedTwoRegions() {
     rejects(List.of(A), 0, 10, 0, "two regions");
     rejects(List.of(A), 0, 0, 10, "two regions");
     rejects(List.of(), 0, 0, 0, "one or two regions");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real networks, built by the command as a process of its own, as root or by sudo. */
+/** Runs the benchmark commands on real shaped networks, in a child process as root or with sudo. */
 @Tag("slow")
 class ShapedNetworkIT {
   private static final Duration LIMIT = Duration.ofSeconds(300);
@@ -206,7 +206,7 @@ class ShapedNetworkIT {
         .start();
   }
 
-  /** Waits until it is built; the process may be sudo's child. */
+  /** Waits until the process, or a descendant of it, owns this many namespaces. */
   private static NamespaceName awaitNetwork(Process process, int size) {
     return await()
         .atMost(LIMIT)
@@ -234,7 +234,7 @@ class ShapedNetworkIT {
     try (Stream<Path> files = Files.list(NAMESPACES)) {
       return files.map(file -> file.getFileName().toString()).toList();
     } catch (IOException e) {
-      return List.of(); // nobody has made one yet
+      return List.of(); // The directory does not exist before the first namespace is created.
     }
   }
 

@@ -10,7 +10,7 @@ class TrafficLimitsTest {
   private static final List<String> FAR = List.of("10.77.1.1", "10.77.1.2");
 
   @Test
-  void noLimitsNoLines() {
+  void noLimitsNeedNoCommands() {
     TrafficLimits limits = new TrafficLimits(new NetworkShape(REGIONS, 0, 0, 60));
     assertThat(limits.nic("h0")).isEmpty();
     assertThat(limits.sender("eth0", FAR)).isEmpty();

@@ -31,10 +31,11 @@ class ByzantineReceiverTest {
         id, 0, List.of(new Replica(0, "", 1), new Replica(1, "", 1)), new Thresholds(0, 0));
   }
 
-  /** Acknowledgments that go out once entries 1 to 10 have come. */
-  private List<Ack> acks(FaultMode conduct) {
+  /** Returns the acknowledgments that the receiver sends after entries 1 to 10. */
+  private List<Ack> acks(FaultMode faultMode) {
     ByzantineReceiver receiver =
-        new ByzantineReceiver(new PicsouReceiver(link, 0, LinkOptions.defaults(), 0), conduct, PHI);
+        new ByzantineReceiver(
+            new PicsouReceiver(link, 0, LinkOptions.defaults(), 0), faultMode, PHI);
     Frame run = Frame.of(LongStream.rangeClosed(1, HELD).mapToObj(k -> Entry.of(k, null)).toList());
     Message data = new Message.Data(run, false, 0);
     receiver.handle(new Envelope(Peer.sender(0), new Epochs(0, 0), data), 0);

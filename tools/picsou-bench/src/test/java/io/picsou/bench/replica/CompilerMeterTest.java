@@ -8,7 +8,7 @@ class CompilerMeterTest {
   private static final long SECOND = 1_000_000_000L;
 
   @Test
-  void compilersOfThisProcessHaveTakenSomeTimeAndNoMoreThanAllThreads() {
+  void compilerTimeIsPositiveAndWithinTheProcessCpuTime() {
     CompilerMeter meter = new CompilerMeter(ProcessHandle.current().pid());
     long first = meter.nanos(-SECOND);
     long second = meter.nanos(0);

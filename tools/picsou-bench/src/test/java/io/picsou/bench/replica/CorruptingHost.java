@@ -9,7 +9,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Hosts replicas as the command does, but receiver B1 delivers something else as entry 1. */
+/** Hosts replicas as the command does, except that receiver B1 delivers a corrupt entry 1. */
 public final class CorruptingHost {
   private CorruptingHost() {}
 

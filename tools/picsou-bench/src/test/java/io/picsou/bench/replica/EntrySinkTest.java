@@ -29,7 +29,7 @@ class EntrySinkTest {
   }
 
   @Test
-  void theDigestIsOfTheEntriesAndNotOfHowTheyCame() {
+  void theDigestDoesNotDependOnFraming() {
     ReplicaReport whole = report(MEMORY, run(1, 9));
     assertThat(report(MEMORY, run(1, 4), run(5, 9)).digest()).isEqualTo(whole.digest());
     assertThat(report(MEMORY, run(1, 8)).digest()).isNotEqualTo(whole.digest());
@@ -38,17 +38,17 @@ class EntrySinkTest {
   }
 
   @Test
-  void onlyWhatIsSettledCounts() {
+  void onlyFlushedEntriesCount() {
     try (EntrySink sink = EntrySink.open(MEMORY)) {
       sink.add(run(1, 5));
       assertThat(sink.sample(Traffic.NONE).sequence()).isZero();
-      assertThat(sink.settle()).isEqualTo(5);
+      assertThat(sink.flush()).isEqualTo(5);
       assertThat(sink.sample(Traffic.NONE).entries()).isEqualTo(5);
     }
   }
 
   @Test
-  void whatStaysUnsettledForLongIsToBeSettled() {
+  void aFlushIsDueAfterATimeout() {
     long[] now = {5};
     try (EntrySink sink = EntrySink.open(MEMORY, () -> now[0])) {
       assertThat(sink.add(run(1, 5))).isFalse();
@@ -56,7 +56,7 @@ class EntrySinkTest {
       assertThat(sink.add(run(6, 6))).isFalse();
       now[0] += 1_000_000;
       assertThat(sink.add(run(7, 7))).isTrue();
-      assertThat(sink.settle()).isEqualTo(7);
+      assertThat(sink.flush()).isEqualTo(7);
       assertThat(sink.add(run(8, 8))).isFalse();
     }
   }
@@ -71,7 +71,7 @@ class EntrySinkTest {
   }
 
   @Test
-  void whereGapsAreAllowedTheReportSaysWhatCame() {
+  void withGapsTheReportListsTheSequences() {
     ReplicaReport report = report(new SinkPlan(null, true, false), run(3, 4), run(9, 9));
     assertThat(report.which()).containsExactly(3, 4, 9, 9);
     assertThat(report.entries()).isEqualTo(3);
@@ -86,7 +86,7 @@ class EntrySinkTest {
     Path file = directory.resolve("log");
     try (EntrySink sink = EntrySink.open(new SinkPlan(file.toString(), false, false))) {
       sink.add(run(1, 5));
-      assertThat(sink.settle()).isEqualTo(5);
+      assertThat(sink.flush()).isEqualTo(5);
       assertThat(LogFiles.verify(file).entries()).isEqualTo(5);
     }
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What receivers do with entries, on etcd of a single member. */
+/** Tests each duty of a receiver against an etcd cluster with one member. */
 @Tag("slow")
 class EtcdSinkIT {
   @TempDir private static Path directory;
@@ -69,7 +69,7 @@ class EtcdSinkIT {
   }
 
   private static String value(String key) {
-    return client.now(bytes(key)).map(kv -> kv.getValue().toStringUtf8()).orElse(null);
+    return client.get(bytes(key)).map(kv -> kv.getValue().toStringUtf8()).orElse(null);
   }
 
   private static void put(String key, String value) {
@@ -79,28 +79,28 @@ class EtcdSinkIT {
   }
 
   @Test
-  void whoFollowsHasWhatTheApplierHasApplied() {
+  void aFollowerCountsWhatTheApplierHasApplied() {
     try (EntrySink applier = sink(Duty.APPLY, "a", false);
         EntrySink follower = sink(Duty.FOLLOW, "a", false)) {
       follower.add(run("mirror/", 1, 50));
-      assertThat(follower.settle()).isZero();
+      assertThat(follower.flush()).isZero();
       applier.add(run("mirror/", 1, 20));
-      assertThat(applier.settle()).isEqualTo(20);
-      await().until(() -> follower.settle() == 20);
+      assertThat(applier.flush()).isEqualTo(20);
+      await().until(() -> follower.flush() == 20);
       applier.add(run("mirror/", 21, 60));
-      assertThat(applier.settle()).isEqualTo(60);
-      await().until(() -> follower.settle() == 50);
+      assertThat(applier.flush()).isEqualTo(60);
+      await().until(() -> follower.flush() == 50);
       assertThat(follower.sample(Traffic.NONE).entries()).isEqualTo(50);
       assertThat(value("mirror/60")).isEqualTo("value 60");
     }
   }
 
   @Test
-  void aShareIsAppliedThoughOthersAreMissingInBetween() {
+  void aShareIsAppliedDespiteItsGaps() {
     try (EntrySink share = sink(Duty.APPLY_SHARE, "a-share-1", true)) {
       share.add(run("share/", 3, 4));
       share.add(run("share/", 9, 9));
-      assertThat(share.settle()).isEqualTo(9);
+      assertThat(share.flush()).isEqualTo(9);
       assertThat(share.sample(Traffic.NONE).entries()).isEqualTo(3);
       assertThat(value("share/9")).isEqualTo("value 9");
       assertThat(value("share/5")).isNull();
@@ -108,7 +108,7 @@ class EtcdSinkIT {
   }
 
   @Test
-  void onlyAGreaterValueReplacesWhatIsThere() {
+  void onlyAGreaterValueReplacesTheLocalOne() {
     put("shared/less", "1");
     put("shared/same", "2");
     put("shared/more", "3");
@@ -122,7 +122,7 @@ class EtcdSinkIT {
                   entry(3, "shared/more", "2"),
                   entry(4, "shared/none", "2"),
                   entry(5, "shared/none", "1"))));
-      assertThat(sink.settle()).isEqualTo(5);
+      assertThat(sink.flush()).isEqualTo(5);
     }
     assertThat(value("shared/less")).isEqualTo("2");
     assertThat(client.now(bytes("shared/same"))).contains(same);

@@ -6,7 +6,7 @@ import io.picsou.core.entry.Frame;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What of the log is there when; by a clock that the test moves. */
+/** Tests when entries become readable, with a clock that the test advances. */
 class PacedSourceTest {
   private static final int ALL = 1 << 20;
 
@@ -21,7 +21,7 @@ class PacedSourceTest {
   }
 
   @Test
-  void nothingIsThereBeforeTheStart() throws InterruptedException {
+  void nothingIsReadableBeforeTheStart() throws InterruptedException {
     assertThat(take(source(0), ALL)).isNull();
   }
 
@@ -49,7 +49,7 @@ class PacedSourceTest {
   }
 
   @Test
-  void aHeldSourceGoesOnToTheGivenEntryAtOnceAndNoFurther() throws InterruptedException {
+  void aPausedSourceFinishesAtTheGivenEntryWithoutPacing() throws InterruptedException {
     PacedSource source = source(1_000);
     source.start(now);
     now += 10_000_000;

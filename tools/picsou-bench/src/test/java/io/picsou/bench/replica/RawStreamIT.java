@@ -14,13 +14,16 @@ class RawStreamIT {
     return new RolePlan(kind, 0, "A", 0, FaultMode.CORRECT, settings, null, null);
   }
 
-  /** In processes of their own, either end may be there first; the second time Java is warm. */
+  /**
+   * In separate processes, either end may start first. The test repeats so that it also runs in a
+   * warm JVM.
+   */
   @RepeatedTest(2)
-  void theSenderMayBeThereFirst() throws Exception {
+  void theSenderMayStartFirst() throws Exception {
     String address = "127.0.0.1:" + LocalPorts.next();
     Map<String, String> settings = Map.of(RawStream.ADDRESS, address, RawStream.ENTRY_BYTES, "100");
     try (Replica sender = RawSender.open(role(ReplicaKind.RAW_SENDER, settings))) {
-      Thread.sleep(300); // an eager sender is refused meanwhile
+      Thread.sleep(300); // A sender that connected too early would be refused now.
       try (Replica receiver = RawReceiver.open(role(ReplicaKind.RAW_RECEIVER, settings))) {
         sender.start(System.nanoTime());
         await()

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class SequenceRunsTest {
   @Test
-  void aReceiversTurnsOfALongLogTakeFewBytes() {
+  void theStripesOfALongLogTakeLittleMemory() {
     SequenceRuns turns = new SequenceRuns();
     for (long from = 1; from < 4_000_000_000L; from += 4 * 2_048) {
       turns.add(from, from + 2_047);
@@ -25,7 +25,7 @@ class SequenceRunsTest {
   }
 
   @Test
-  void whatFollowsIsTheSameRun() {
+  void adjacentRunsAreMerged() {
     SequenceRuns runs = new SequenceRuns();
     runs.add(1, 3);
     runs.add(4, 4);
@@ -42,18 +42,18 @@ class SequenceRunsTest {
   }
 
   @Property(tries = 300)
-  void aWalkTellsWhatASetWould(
+  void aCursorAgreesWithASet(
       @ForAll @Size(max = 60) List<@LongRange(min = 1, max = 90) Long> members,
       @ForAll @Size(min = 1, max = 9) List<@LongRange(min = 1, max = 20) Long> lengths) {
     TreeSet<Long> set = new TreeSet<>(members);
     SequenceRuns runs = new SequenceRuns();
     set.forEach(sequence -> runs.add(sequence, sequence));
-    SequenceRuns.Walk walk = SequenceRuns.of(runs.bounds()).new Walk();
+    SequenceRuns.Cursor cursor = SequenceRuns.of(runs.bounds()).new Cursor();
     long from = 1;
     for (long length : lengths) {
       long end = from + length - 1;
       List<Long> found = new ArrayList<>();
-      walk.within(
+      cursor.within(
           from, end, (first, last) -> LongStream.rangeClosed(first, last).forEach(found::add));
       assertThat(found).containsExactlyElementsOf(set.subSet(from, true, end, true));
       from = end + 1;

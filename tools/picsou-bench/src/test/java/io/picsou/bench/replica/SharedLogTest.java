@@ -14,7 +14,7 @@ class SharedLogTest {
   private static final int PAYLOAD = 10_000;
   private static final int RUN = 256 << 10;
 
-  /** Its clock stands still, so that nobody's patience ends. */
+  /** Its clock stands still, so that no reader times out. */
   private static CommittedLogReader open(String cluster) {
     return SharedLog.open(cluster, PAYLOAD, () -> 0);
   }
@@ -41,7 +41,7 @@ class SharedLogTest {
   }
 
   @Test
-  void nobodyGetsFurtherAheadThanWhatIsKept() throws InterruptedException {
+  void noReaderGetsFurtherAheadThanTheKeptRuns() throws InterruptedException {
     try (CommittedLogReader ahead = open("A");
         CommittedLogReader late = open("A")) {
       Frame first = read(ahead, RUN);
@@ -63,7 +63,7 @@ class SharedLogTest {
   }
 
   @Test
-  void whoDoesNotReadIsNotWaitedForAndGetsTheSameLogAllTheSame() throws InterruptedException {
+  void anIdleReaderTimesOutAndStillGetsTheSameLog() throws InterruptedException {
     AtomicLong now = new AtomicLong();
     try (CommittedLogReader ahead = SharedLog.open("A", PAYLOAD, now::get);
         CommittedLogReader late = SharedLog.open("A", PAYLOAD, now::get);
@@ -71,7 +71,7 @@ class SharedLogTest {
       long bytes = 0;
       Frame newest = null;
       while (bytes <= 2 * SharedLog.KEPT_BYTES) {
-        now.addAndGet(SharedLog.PATIENCE_NANOS);
+        now.addAndGet(SharedLog.IDLE_TIMEOUT_NANOS);
         newest = read(ahead, RUN);
         bytes += newest.sizeBytes();
       }
@@ -88,7 +88,7 @@ class SharedLogTest {
   }
 
   @Test
-  void aRunLargerThanWhatIsKeptIsMadeAllTheSame() throws InterruptedException {
+  void aRunLargerThanTheLimitIsStillGenerated() throws InterruptedException {
     try (CommittedLogReader one = open("A");
         CommittedLogReader other = open("A")) {
       Frame large = read(one, (int) SharedLog.KEPT_BYTES + 1);
@@ -109,7 +109,7 @@ class SharedLogTest {
   }
 
   @Test
-  void runsAreAsLongAsWhoeverCameFirstWantedThem() throws InterruptedException {
+  void theFirstReaderDecidesTheSizeOfARun() throws InterruptedException {
     try (CommittedLogReader ahead = open("A");
         CommittedLogReader late = open("A")) {
       Frame oneEntry = read(ahead, 1);
@@ -119,7 +119,7 @@ class SharedLogTest {
   }
 
   @Test
-  void aLogBeginsAnewWhenNobodyReadsTheLastOne() throws InterruptedException {
+  void aLogRestartsAfterItsLastReaderHasClosed() throws InterruptedException {
     try (CommittedLogReader reader = open("A")) {
       read(reader, RUN);
     }
@@ -130,7 +130,7 @@ class SharedLogTest {
   }
 
   @Test
-  void aClosedReaderReadsNothingAndOthersGoOn() throws InterruptedException {
+  void aClosedReaderReadsNothingAndOthersContinue() throws InterruptedException {
     try (CommittedLogReader other = open("A")) {
       CommittedLogReader reader = open("A");
       Frame first = read(reader, RUN);

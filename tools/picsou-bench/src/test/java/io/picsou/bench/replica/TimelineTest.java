@@ -15,7 +15,7 @@ class TimelineTest {
   }
 
   @Test
-  void aFullOneMovesItsLastStepSoThatEntriesOnlySeemLater() {
+  void aFullTimelineReplacesItsLastStep() {
     Timeline timeline = new Timeline(2);
     timeline.add(10, 1);
     timeline.add(20, 2);

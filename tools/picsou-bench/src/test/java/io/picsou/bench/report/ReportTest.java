@@ -162,7 +162,7 @@ class ReportTest {
   }
 
   @Test
-  void theTextHasFiguresRatiosAndGaps() throws Exception {
+  void theTextHasValuesRatiosAndGaps() throws Exception {
     Files.writeString(directory.resolve("points/broken.json"), "{");
     StringWriter text = new StringWriter();
     ReportText.print(report(), new PrintWriter(text));
