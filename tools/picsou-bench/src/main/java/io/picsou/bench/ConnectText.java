@@ -12,7 +12,8 @@ import java.util.function.Function;
 /** Formats the results of {@code picsou bench connect} as tables with one row for each system. */
 final class ConnectText {
   private static final String NONE = "-";
-  private static final String ROW = "%-12s %12s %12s %12s %14s %12s%n";
+  private static final String RATE_ROW = "%-12s %12s %12s %12s %14s %12s%n";
+  private static final String LAG_ROW = "%-12s %12s %12s %12s %14s %12s %12s%n";
 
   private ConnectText() {}
 
@@ -20,7 +21,8 @@ final class ConnectText {
   static String rates(Map<Replicator, List<ConnectRound>> results) {
     StringBuilder table =
         new StringBuilder(
-            ROW.formatted("system", "entries/s", "min", "max", "x MIRRORMAKER", "machine CPU"));
+            RATE_ROW.formatted(
+                "system", "entries/s", "min", "max", "x MIRRORMAKER", "machine CPU"));
     Spread base =
         spread(results.getOrDefault(Replicator.MIRRORMAKER, List.of()), ConnectRound::perSecond);
     boolean rateMissing = false;
@@ -30,7 +32,7 @@ final class ConnectText {
       boolean comparable = rate.median() > 0 && base != null && base.median() > 0;
       rateMissing |= rate.median() == 0;
       table.append(
-          ROW.formatted(
+          RATE_ROW.formatted(
               system.getKey(),
               perSecond(rate.median()),
               perSecond(rate.min()),
@@ -47,18 +49,21 @@ final class ConnectText {
   /** Returns the median lag with its range, and the latency of the systems that kept up. */
   static String lags(Map<Replicator, List<ConnectRound>> results) {
     StringBuilder table =
-        new StringBuilder(ROW.formatted("system", "lag ms", "min", "max", "median ms", "99 % ms"));
+        new StringBuilder(
+            LAG_ROW.formatted(
+                "system", "lag ms", "min", "max", "median ms", "99 % ms", "written/s"));
     results.forEach(
         (system, rounds) -> {
           Spread lag = spread(rounds, ConnectRound::lagMillis);
           table.append(
-              ROW.formatted(
+              LAG_ROW.formatted(
                   system,
                   format("%,.0f", lag.median()),
                   format("%,.0f", lag.min()),
                   format("%,.0f", lag.max()),
                   latency(rounds, 50),
-                  latency(rounds, 99)));
+                  latency(rounds, 99),
+                  perSecond(spread(rounds, ConnectRound::writtenPerSecond).median())));
         });
     return table.toString();
   }

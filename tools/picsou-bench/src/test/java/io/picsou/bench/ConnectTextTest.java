@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 class ConnectTextTest {
   private static ConnectRound rate(double perSecond) {
-    return new ConnectRound(perSecond, null, List.of(), 0.25);
+    return new ConnectRound(perSecond, null, null, List.of(), 0.25);
   }
 
   private static ConnectRound lag(long millis, Long... latencies) {
-    return new ConnectRound(100, millis, List.of(latencies), null);
+    return new ConnectRound(100, 120.0, millis, List.of(latencies), null);
   }
 
   @Test
@@ -67,8 +67,8 @@ class ConnectTextTest {
 
     assertThat(ConnectText.lags(results).lines())
         .containsExactly(
-            "system             lag ms          min          max      median ms      99 % ms",
-            "PICSOU              1,000        1,000        1,000              3        1,000",
-            "MIRRORMAKER         6,000        4,000        7,000              -            -");
+            "system             lag ms          min          max      median ms      99 % ms    written/s",
+            "PICSOU              1,000        1,000        1,000              3        1,000          120",
+            "MIRRORMAKER         6,000        4,000        7,000              -            -          120");
   }
 }

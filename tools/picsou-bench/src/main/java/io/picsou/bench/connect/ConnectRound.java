@@ -11,6 +11,8 @@ import java.util.TreeMap;
  *
  * @param perSecond the entries per second that reached every partition of the target topic, or 0 if
  *     too few records arrived to compute a rate
+ * @param writtenPerSecond the load that was actually written, or null without a steady load. It is
+ *     lower than requested if the machine is overloaded
  * @param lagMillis the highest age of an entry that had not arrived yet, or null without a steady
  *     load
  * @param millis the sorted latencies of the entries from topic to topic. It is empty without a
@@ -18,7 +20,11 @@ import java.util.TreeMap;
  * @param cpuUtilization the busy share of the machine's CPUs, or null if it is unknown
  */
 public record ConnectRound(
-    double perSecond, Long lagMillis, List<Long> millis, Double cpuUtilization) {
+    double perSecond,
+    Double writtenPerSecond,
+    Long lagMillis,
+    List<Long> millis,
+    Double cpuUtilization) {
   /** The share of a round that is not measured, while connectors start and batches fill. */
   private static final double SKIPPED = 0.2;
 
@@ -33,7 +39,7 @@ public record ConnectRound(
     long first = arrivals.ceilingKey(skipped(last));
     long millis = arrivals.get(last) - arrivals.get(first);
     return new ConnectRound(
-        1_000.0 * (last - first) / Math.max(1, millis), null, List.of(), cpuUtilization);
+        1_000.0 * (last - first) / Math.max(1, millis), null, null, List.of(), cpuUtilization);
   }
 
   /**
@@ -45,7 +51,7 @@ public record ConnectRound(
     long first = arrivals.firstEntry().getValue();
     long last = arrivals.lastEntry().getValue();
     double perSecond = rate(arrivals, first + skipped(last - first), last);
-    return new ConnectRound(perSecond, null, List.of(), cpuUtilization);
+    return new ConnectRound(perSecond, null, null, List.of(), cpuUtilization);
   }
 
   /**
@@ -76,17 +82,21 @@ public record ConnectRound(
             .sorted()
             .toList();
     return new ConnectRound(
-        rate(arrivals, begin, end), lag, withLatency ? latencies : List.of(), cpuUtilization);
+        rate(arrivals, begin, end),
+        rate(written, begin, end),
+        lag,
+        withLatency ? latencies : List.of(),
+        cpuUtilization);
   }
 
   private static long arrival(NavigableMap<Long, Long> arrivals, long sequence) {
     return arrivals.ceilingEntry(sequence).getValue();
   }
 
-  /** Returns the rate between the last arrivals before two times, which are the ends of bursts. */
-  private static double rate(NavigableMap<Long, Long> arrivals, long beginMillis, long endMillis) {
+  /** Returns the rate between the last appends before two times, which are the ends of bursts. */
+  private static double rate(NavigableMap<Long, Long> times, long beginMillis, long endMillis) {
     NavigableMap<Long, Long> sequenceByTime = new TreeMap<>();
-    arrivals.forEach((sequence, millis) -> sequenceByTime.put(millis, sequence));
+    times.forEach((sequence, millis) -> sequenceByTime.put(millis, sequence));
     Map.Entry<Long, Long> from = sequenceByTime.floorEntry(beginMillis);
     Map.Entry<Long, Long> to = sequenceByTime.floorEntry(endMillis);
     if (from == null || from.equals(to)) {

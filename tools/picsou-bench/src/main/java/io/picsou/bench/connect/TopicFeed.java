@@ -30,7 +30,7 @@ final class TopicFeed implements AutoCloseable {
    * A fetch response ends with a partial batch, which the consumer discards and fetches again.
    * Small batches keep MirrorMaker 2 from wasting a limited link on that.
    */
-  private static final int LIMITED_BATCH_BYTES = 16_384;
+  private static final int LIMITED_BATCH_BYTES = 32_768;
 
   private static final long SEED = 1;
 
@@ -44,7 +44,12 @@ final class TopicFeed implements AutoCloseable {
 
   TopicFeed(
       Replicator system, Topology topology, String bootstrap, String topic, int payloadBytes) {
-    this(system, producer(topology, bootstrap), topic, system.partitions(topology), payloadBytes);
+    this(
+        system,
+        producer(system, topology, bootstrap),
+        topic,
+        system.partitions(topology),
+        payloadBytes);
   }
 
   TopicFeed(
@@ -66,13 +71,15 @@ final class TopicFeed implements AutoCloseable {
    * does not lead the new topic yet, and accept the second. It would then reject every retry of the
    * first.
    */
-  private static Producer<byte[], byte[]> producer(Topology topology, String bootstrap) {
+  private static Producer<byte[], byte[]> producer(
+      Replicator system, Topology topology, String bootstrap) {
+    boolean fetchedOverLimitedLink = system == Replicator.MIRRORMAKER && topology.pairMbit() > 0;
     Map<String, Object> settings =
         Map.of(
             "bootstrap.servers",
             bootstrap,
             "batch.size",
-            topology.pairMbit() > 0 ? LIMITED_BATCH_BYTES : BATCH_BYTES,
+            fetchedOverLimitedLink ? LIMITED_BATCH_BYTES : BATCH_BYTES,
             "max.request.size",
             16 << 20,
             "max.in.flight.requests.per.connection",

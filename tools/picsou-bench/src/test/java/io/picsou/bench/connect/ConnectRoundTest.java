@@ -63,6 +63,7 @@ class ConnectRoundTest {
     ConnectRound round = ConnectRound.ofLoad(written, arrivals, false, null);
 
     assertThat(round.perSecond()).isEqualTo(2.5);
+    assertThat(round.writtenPerSecond()).isEqualTo(10);
     assertThat(round.lagMillis()).as("entry 25 took from 2.5 s to 10 s").isEqualTo(7_500);
     assertThat(round.millis()).isEmpty();
   }
