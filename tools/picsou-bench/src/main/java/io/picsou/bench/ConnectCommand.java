@@ -143,7 +143,7 @@ final class ConnectCommand implements Callable<Integer> {
     if (topology().isShaped() && !ControlNamespace.isEntered()) {
       return BenchCommand.runInControlNamespace(spec);
     }
-    return Interruption.guard(this::run);
+    return Interruption.guard(this::runInterruptibly);
   }
 
   private void checkArguments() {
@@ -192,33 +192,52 @@ final class ConnectCommand implements Callable<Integer> {
     return system == Replicator.PACKED ? Math.max(single, packed) : single;
   }
 
-  private int run(Interruption interruption) throws IOException, InterruptedException {
-    if (!topology().isShaped()) {
-      return run(Network.LOOPBACK, interruption);
-    }
-    try (ShapedNetwork network = ShapedNetwork.build(topology().shape())) {
-      return run(network, interruption);
+  /**
+   * A signal interrupts this thread, which may be waiting for servers that the signal has stopped.
+   */
+  private int runInterruptibly(Interruption interruption) throws IOException, InterruptedException {
+    Thread hook = new Thread(Thread.currentThread()::interrupt, "interrupt-benchmark");
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      run();
+      return ExitCode.OK;
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      if (!interruption.requested()) {
+        throw e;
+      }
+      spec.commandLine().getErr().println("interrupted; nothing was reported");
+      return ExitCode.SOFTWARE;
+    } finally {
+      if (!interruption.requested()) {
+        Runtime.getRuntime().removeShutdownHook(hook);
+      }
     }
   }
 
-  private int run(Network network, Interruption interruption)
-      throws IOException, InterruptedException {
+  private void run() throws IOException, InterruptedException {
+    if (!topology().isShaped()) {
+      run(Network.LOOPBACK);
+      return;
+    }
+    try (ShapedNetwork network = ShapedNetwork.build(topology().shape())) {
+      run(network);
+    }
+  }
+
+  private void run(Network network) throws IOException, InterruptedException {
     Path directory = TemporaryFiles.create(data, "picsou-connect");
     Map<Replicator, List<ConnectRound>> results = new EnumMap<>(Replicator.class);
     try (ConnectBench bench = ConnectBench.start(topology(), network, directory);
         Profiler profiler = profile == null ? null : bench.profiler(profile)) {
-      for (int done = 0; !isWarm(done, results) && !interruption.requested(); done++) {
-        runRound("warm-up " + (done + 1), bench, null, results, interruption);
+      for (int done = 0; !isWarm(done, results); done++) {
+        runRound("warm-up " + (done + 1), bench, null, results);
       }
       results.clear();
       for (int round = 1; round <= rounds; round++) {
-        if (!runRound("round " + round + " of " + rounds, bench, null, results, interruption)) {
-          spec.commandLine().getErr().println("interrupted; nothing was reported");
-          return ExitCode.SOFTWARE;
-        }
+        runRound("round " + round + " of " + rounds, bench, null, results);
       }
       if (profiler != null) {
-        runRound("profile", bench, profiler, new EnumMap<>(Replicator.class), interruption);
+        runRound("profile", bench, profiler, new EnumMap<>(Replicator.class));
       }
     } finally {
       TemporaryFiles.delete(directory);
@@ -230,7 +249,6 @@ final class ConnectCommand implements Callable<Integer> {
       out.print(ConnectText.lags(results));
     }
     out.flush();
-    return ExitCode.OK;
   }
 
   /** Returns true if the warm-up rounds that are done, with these results, are enough. */
@@ -252,23 +270,19 @@ final class ConnectCommand implements Callable<Integer> {
     return rounds.get(last).perSecond() > SPEED_UP * best;
   }
 
-  /** Runs each system once and adds its result. Returns false if the user has interrupted it. */
-  private boolean runRound(
+  /** Runs each system once and adds its result. */
+  private void runRound(
       String name,
       ConnectBench bench,
       Profiler profiler,
-      Map<Replicator, List<ConnectRound>> results,
-      Interruption interruption)
+      Map<Replicator, List<ConnectRound>> results)
       throws IOException, InterruptedException {
     for (Replicator system : systems) {
-      if (interruption.requested()) {
-        return false;
-      }
+
       ConnectRound round =
           bench.run(system, new ConnectBench.Load(bytes, entryCount(system), load), profiler);
       results.computeIfAbsent(system, key -> new ArrayList<>()).add(round);
       spec.commandLine().getErr().println(ConnectText.round(name, system, round));
     }
-    return true;
   }
 }

@@ -6,6 +6,7 @@ import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.EntryHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -155,8 +156,9 @@ final class TopicFeed implements AutoCloseable {
     }
   }
 
+  /** Does not wait for unsent records, which exist only if the round has failed. */
   @Override
   public void close() {
-    producer.close();
+    producer.close(Duration.ZERO);
   }
 }

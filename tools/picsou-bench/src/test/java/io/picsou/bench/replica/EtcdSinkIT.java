@@ -112,7 +112,7 @@ class EtcdSinkIT {
     put("shared/less", "1");
     put("shared/same", "2");
     put("shared/more", "3");
-    KeyValue same = client.now(bytes("shared/same")).orElseThrow();
+    KeyValue same = client.get(bytes("shared/same")).orElseThrow();
     try (EntrySink sink = sink(Duty.RECONCILE, "a", false)) {
       sink.add(
           Frame.of(
@@ -125,7 +125,7 @@ class EtcdSinkIT {
       assertThat(sink.flush()).isEqualTo(5);
     }
     assertThat(value("shared/less")).isEqualTo("2");
-    assertThat(client.now(bytes("shared/same"))).contains(same);
+    assertThat(client.get(bytes("shared/same"))).contains(same);
     assertThat(value("shared/more")).isEqualTo("3");
     assertThat(value("shared/none")).isEqualTo("2");
   }
