@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Frame;
 import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests when entries become readable, with a clock that the test advances. */
@@ -11,9 +12,17 @@ class PacedSourceTest {
   private static final int ALL = 1 << 20;
 
   private long now = 5_000_000_000L;
+  private PacedSource opened;
 
   private PacedSource source(double entriesPerSecond) {
-    return new PacedSource("A", SourcePlan.generated(10, entriesPerSecond), () -> now);
+    opened = new PacedSource("A", SourcePlan.generated(10, entriesPerSecond), () -> now);
+    return opened;
+  }
+
+  /** An open source would share its generated log with the next test. */
+  @AfterEach
+  void closeSource() {
+    opened.close();
   }
 
   private static Frame take(PacedSource source, int maxBytes) throws InterruptedException {
