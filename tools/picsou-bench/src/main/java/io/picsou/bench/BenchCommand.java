@@ -1,8 +1,8 @@
 package io.picsou.bench;
 
 import io.picsou.bench.net.ControlNamespace;
-import io.picsou.cli.Interruption;
 import io.picsou.cli.Picsou;
+import io.picsou.cli.process.Interruption;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

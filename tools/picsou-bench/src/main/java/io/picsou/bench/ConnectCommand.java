@@ -8,7 +8,7 @@ import io.picsou.bench.connect.Topology;
 import io.picsou.bench.net.ControlNamespace;
 import io.picsou.bench.net.Network;
 import io.picsou.bench.net.ShapedNetwork;
-import io.picsou.cli.Interruption;
+import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.TemporaryFiles;
 import io.picsou.core.entry.EntryCodec;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.picsou.bench;
 
 import io.picsou.bench.grid.GridRun;
 import io.picsou.bench.grid.PointResult;
-import io.picsou.cli.Interruption;
-import io.picsou.cli.Progress;
+import io.picsou.cli.process.Interruption;
+import io.picsou.cli.process.Progress;
 import java.io.PrintWriter;
 import java.time.Duration;
 

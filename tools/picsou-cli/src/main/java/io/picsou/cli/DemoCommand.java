@@ -9,6 +9,8 @@ import io.picsou.cli.demo.DemoReport;
 import io.picsou.cli.demo.DemoText;
 import io.picsou.cli.page.DemoPage;
 import io.picsou.cli.process.ErrorReport;
+import io.picsou.cli.process.Interruption;
+import io.picsou.cli.process.Progress;
 import io.picsou.cli.process.TemporaryFiles;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,5 +1,6 @@
 package io.picsou.cli;
 
+import io.picsou.cli.process.Interruption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

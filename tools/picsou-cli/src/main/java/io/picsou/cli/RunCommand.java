@@ -1,6 +1,7 @@
 package io.picsou.cli;
 
 import io.picsou.cli.process.ErrorReport;
+import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.StopConditions;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;

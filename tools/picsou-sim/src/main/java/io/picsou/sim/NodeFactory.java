@@ -7,8 +7,8 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverProtocol;
 import io.picsou.core.protocol.SenderProtocol;
 import io.picsou.core.protocol.Side;
-import io.picsou.sim.liar.ReceiverLie;
-import io.picsou.sim.liar.SenderLie;
+import io.picsou.sim.byzantine.ReceiverBehavior;
+import io.picsou.sim.byzantine.SenderBehavior;
 import io.picsou.sim.node.NodeContext;
 import io.picsou.sim.node.ReceiverNode;
 import io.picsou.sim.node.SenderNode;
@@ -54,7 +54,7 @@ final class NodeFactory {
         scenario.setup().strategy().sender(link, peer.replica(), options(), after);
     for (Fault fault : scenario.faults()) {
       if (fault instanceof Fault.LyingSender byzantine && byzantine.peer().equals(peer)) {
-        SenderLie lie = byzantine.lieOf();
+        SenderBehavior lie = byzantine.lieOf();
         protocol = lie.wrap(protocol, random);
       }
     }
@@ -67,7 +67,7 @@ final class NodeFactory {
     greet(protocol);
     for (Fault fault : scenario.faults()) {
       if (fault instanceof Fault.LyingReceiver byzantine && byzantine.peer().equals(peer)) {
-        ReceiverLie lie = byzantine.lieOf();
+        ReceiverBehavior lie = byzantine.lieOf();
         protocol = lie.wrap(protocol, options().phi(), random);
       }
     }
@@ -84,7 +84,7 @@ final class NodeFactory {
     }
     for (Fault fault : scenario.faults()) {
       if (fault instanceof Fault.LyingSender byzantine
-          && byzantine.lieOf() == SenderLie.OLD_RELEASE) {
+          && byzantine.lieOf() == SenderBehavior.OLD_RELEASE) {
         receiver.greeted(byzantine.peer(), false);
       }
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.strategy.Strategy;
-import io.picsou.sim.liar.SenderLie;
+import io.picsou.sim.byzantine.SenderBehavior;
 import io.picsou.sim.scenario.Fault;
 import io.picsou.sim.scenario.Profile;
 import io.picsou.sim.scenario.Scenario;
@@ -95,7 +95,7 @@ class SimulationTest {
             .filter(generated -> generated.cluster(Side.RECEIVING).thresholds().r() == 0)
             .findFirst()
             .orElseThrow();
-    Fault forger = new Fault.LyingSender(Peer.sender(0), SenderLie.WRONG_PAYLOAD);
+    Fault forger = new Fault.LyingSender(Peer.sender(0), SenderBehavior.WRONG_PAYLOAD);
 
     Outcome outcome = Simulation.run(scenario.with(List.of(forger)));
 

@@ -7,7 +7,7 @@
  * claim from a reordered message. {@code ProgressTimeline} records since when an entry has been
  * known, and {@code SenderActivityTracker} which senders are active.
  *
- * <p>{@code CongestionWindow} limits a sender's bytes in flight, and {@code Congestion} limits how
- * long a full outgoing queue may pause the link.
+ * <p>{@code CongestionWindow} limits a sender's bytes in flight, and {@code CongestionTimer} limits
+ * how long a full outgoing queue may pause the link.
  */
 package io.picsou.core.pace;

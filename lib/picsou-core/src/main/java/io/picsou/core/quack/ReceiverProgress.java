@@ -1,6 +1,6 @@
 package io.picsou.core.quack;
 
-import io.picsou.core.pace.Congestion;
+import io.picsou.core.pace.CongestionTimer;
 import io.picsou.core.pace.ProgressTimeline;
 import io.picsou.core.pace.RetransmissionTimeout;
 import io.picsou.core.pace.UnconfirmedClaimTimer;
@@ -110,7 +110,7 @@ public final class ReceiverProgress {
   /** Whether it lacks too much of the retention buffer, for {@link SlowReceiverThrottle}. */
   boolean lags = true;
 
-  final Congestion lag;
+  final CongestionTimer lag;
   long heldBytes;
 
   /**
@@ -135,7 +135,7 @@ public final class ReceiverProgress {
     this.timeout = new RetransmissionTimeout(ReorderWindows.initialNanos(options));
     this.paths = new Path[senders];
     Arrays.setAll(paths, sender -> new Path());
-    this.lag = new Congestion(options.retentionBytes());
+    this.lag = new CongestionTimer(options.retentionBytes());
   }
 
   /**

@@ -2,7 +2,7 @@ package io.picsou.core.quack;
 
 import io.picsou.core.cluster.Tally;
 import io.picsou.core.gc.SentLog;
-import io.picsou.core.pace.Congestion;
+import io.picsou.core.pace.CongestionTimer;
 
 /**
  * Pauses a sender for slow receivers, which would otherwise fall so far behind that no peer retains
@@ -17,7 +17,7 @@ public final class SlowReceiverThrottle {
    * How long to pause for a receiver that makes progress, while receivers with a stake above u are
    * lagging or faulty.
    */
-  static final long LONG_PAUSE_NANOS = 30 * Congestion.PATIENCE_NANOS;
+  static final long LONG_PAUSE_NANOS = 30 * CongestionTimer.MAX_PAUSE_NANOS;
 
   /**
    * A receiver lags at the latest when it lacks more than the retention buffer divided by this
@@ -84,8 +84,8 @@ public final class SlowReceiverThrottle {
         lagging.add(id);
         long start = receiver.lag.sinceNanos();
         long progress = Math.min(receiver.progressAtNanos, start + LONG_PAUSE_NANOS);
-        end = Math.max(end, start + Congestion.PATIENCE_NANOS);
-        longEnd = Math.max(longEnd, Math.max(start, progress) + Congestion.PATIENCE_NANOS);
+        end = Math.max(end, start + CongestionTimer.MAX_PAUSE_NANOS);
+        longEnd = Math.max(longEnd, Math.max(start, progress) + CongestionTimer.MAX_PAUSE_NANOS);
       }
     }
     // If more than u appear faulty, at least one of them is correct.

@@ -1,6 +1,6 @@
 package io.picsou.core.quack;
 
-import static io.picsou.core.pace.Congestion.PATIENCE_NANOS;
+import static io.picsou.core.pace.CongestionTimer.MAX_PAUSE_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.cluster.Cluster;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class SlowReceiverThrottleTest {
   private static final long START = -77;
-  private static final long STEP = PATIENCE_NANOS / 10;
+  private static final long STEP = MAX_PAUSE_NANOS / 10;
   private static final int ENTRIES = 4_000;
 
   /** The number of entries that a receiver may lack without lagging. */
@@ -98,36 +98,36 @@ class SlowReceiverThrottleTest {
 
   @Test
   void doesNotPauseIfAllLaggingReceiversMayBeByzantine() {
-    assertThat(pausedFor(PATIENCE_NANOS, 0, 2)).isZero();
+    assertThat(pausedFor(MAX_PAUSE_NANOS, 0, 2)).isZero();
   }
 
   @Test
   void pausesForASecondWhereAnHonestReceiverLags() {
     receivers(new Thresholds(1, 0), 1, 1, 1);
-    assertThat(pausedFor(10 * PATIENCE_NANOS, 0, 2)).isEqualTo(PATIENCE_NANOS);
+    assertThat(pausedFor(10 * MAX_PAUSE_NANOS, 0, 2)).isEqualTo(MAX_PAUSE_NANOS);
   }
 
   @Test
   void pausesForHalfOfTheReceiversHoweverLittleStakeTheyHave() {
     receivers(new Thresholds(22, 22), 64, 1, 1, 1);
-    assertThat(pausedFor(10 * PATIENCE_NANOS, 0, 1)).isZero();
-    assertThat(pausedFor(10 * PATIENCE_NANOS, 0, 1, 2)).isEqualTo(PATIENCE_NANOS);
+    assertThat(pausedFor(10 * MAX_PAUSE_NANOS, 0, 1)).isZero();
+    assertThat(pausedFor(10 * MAX_PAUSE_NANOS, 0, 1, 2)).isEqualTo(MAX_PAUSE_NANOS);
   }
 
   @Test
   void pausesLongerWhereMoreThanULagAndOneMakesProgress() {
     assertThat(pausedFor(2 * SlowReceiverThrottle.LONG_PAUSE_NANOS, 1, 1, 2))
-        .isEqualTo(SlowReceiverThrottle.LONG_PAUSE_NANOS + PATIENCE_NANOS);
+        .isEqualTo(SlowReceiverThrottle.LONG_PAUSE_NANOS + MAX_PAUSE_NANOS);
     receivers(new Thresholds(1, 1), 1, 1, 1, 1);
-    assertThat(pausedFor(10 * PATIENCE_NANOS, 0, 1, 2)).isEqualTo(PATIENCE_NANOS);
+    assertThat(pausedFor(10 * MAX_PAUSE_NANOS, 0, 1, 2)).isEqualTo(MAX_PAUSE_NANOS);
   }
 
   @Test
   void aProvenByzantineReceiverCountsAsLagging() {
     for (int claims = 0; claims < 3; claims++) {
-      view.receivers[0].checkForImpossibleAck(0, START + claims * 10 * PATIENCE_NANOS);
+      view.receivers[0].checkForImpossibleAck(0, START + claims * 10 * MAX_PAUSE_NANOS);
     }
-    assertThat(pausedFor(10 * PATIENCE_NANOS, 1, 2)).isEqualTo(10 * PATIENCE_NANOS);
+    assertThat(pausedFor(10 * MAX_PAUSE_NANOS, 1, 2)).isEqualTo(10 * MAX_PAUSE_NANOS);
   }
 
   @Test
@@ -147,7 +147,7 @@ class SlowReceiverThrottleTest {
   void pausesAgainOnlyForAReceiverThatHasAdvanced() {
     receivers(ENTRIES / 2, new Thresholds(1, 0), 1, 1, 1);
     lacks(1, MUCH, START);
-    long later = START + PATIENCE_NANOS;
+    long later = START + MAX_PAUSE_NANOS;
     lacks(1, LIMIT, later);
     lacks(1, MUCH, later);
     assertThat(pauses(later)).as("one step forward, one back").isFalse();
@@ -173,7 +173,7 @@ class SlowReceiverThrottleTest {
     receivers(new Thresholds(1, 0), 1, 1, 1);
     assertThat(throttle.pauseEndNanos(START)).isEqualTo(Long.MAX_VALUE);
     lacks(1, MUCH, START);
-    assertThat(throttle.pauseEndNanos(START + 1)).isEqualTo(START + PATIENCE_NANOS);
-    assertThat(throttle.pauseEndNanos(START + PATIENCE_NANOS)).isEqualTo(Long.MAX_VALUE);
+    assertThat(throttle.pauseEndNanos(START + 1)).isEqualTo(START + MAX_PAUSE_NANOS);
+    assertThat(throttle.pauseEndNanos(START + MAX_PAUSE_NANOS)).isEqualTo(Long.MAX_VALUE);
   }
 }

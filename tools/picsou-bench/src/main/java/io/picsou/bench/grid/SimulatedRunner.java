@@ -7,10 +7,10 @@ import io.picsou.bench.compare.RoundResult;
 import io.picsou.bench.compare.Spread;
 import io.picsou.bench.grid.PointResult.Kind;
 import io.picsou.core.strategy.Strategy;
-import io.picsou.sim.figures.Experiment;
-import io.picsou.sim.figures.ExperimentRun;
-import io.picsou.sim.figures.Figures;
-import io.picsou.sim.figures.KafkaBound;
+import io.picsou.sim.experiment.Experiment;
+import io.picsou.sim.experiment.ExperimentResult;
+import io.picsou.sim.experiment.ExperimentRun;
+import io.picsou.sim.experiment.KafkaBound;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,10 +126,10 @@ public record SimulatedRunner(String version) implements PointRunner {
       return round(point, virtual, KafkaBound.entriesPerSecond(any), 0, null);
     }
     Experiment experiment = PublishedTestbed.experiment(point, Strategy.valueOf(point.system()));
-    Figures figures =
+    ExperimentResult figures =
         new ExperimentRun(experiment, virtual.warmupSeconds(), virtual.seconds())
             .run(SimulatedRunner::checkInterrupt);
-    Figures.Traffic moved = figures.traffic();
+    ExperimentResult.Traffic moved = figures.traffic();
     RoundResult.Wire wire =
         new RoundResult.Wire(
             moved.crossBytes(),

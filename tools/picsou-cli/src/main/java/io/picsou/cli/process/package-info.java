@@ -1,5 +1,5 @@
 /**
- * What subcommands need from their process: error messages and exit codes, conditions for stopping,
- * the terminal, and temporary files.
+ * What subcommands need from their process: signal handling, error messages and exit codes,
+ * progress bars, conditions for stopping, the terminal, and temporary files.
  */
 package io.picsou.cli.process;

@@ -2,8 +2,8 @@ package io.picsou.sim.scenario;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
-import io.picsou.sim.liar.ReceiverLie;
-import io.picsou.sim.liar.SenderLie;
+import io.picsou.sim.byzantine.ReceiverBehavior;
+import io.picsou.sim.byzantine.SenderBehavior;
 import java.util.List;
 
 /** A fault that is injected into a history. Times are virtual nanoseconds since its start. */
@@ -107,7 +107,7 @@ public sealed interface Fault {
   record Expiry(Peer peer, long atNanos, long upTo) implements Single {}
 
   /** A receiver is Byzantine. */
-  record LyingReceiver(Peer peer, ReceiverLie lieOf) implements Single {
+  record LyingReceiver(Peer peer, ReceiverBehavior lieOf) implements Single {
     @Override
     public boolean permanent() {
       return true;
@@ -125,7 +125,7 @@ public sealed interface Fault {
   }
 
   /** A sender is Byzantine. */
-  record LyingSender(Peer peer, SenderLie lieOf) implements Single {
+  record LyingSender(Peer peer, SenderBehavior lieOf) implements Single {
     @Override
     public boolean permanent() {
       return true;

@@ -5,9 +5,9 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
-import io.picsou.sim.liar.BehaviorKind;
-import io.picsou.sim.liar.ReceiverLie;
-import io.picsou.sim.liar.SenderLie;
+import io.picsou.sim.byzantine.BehaviorKind;
+import io.picsou.sim.byzantine.ReceiverBehavior;
+import io.picsou.sim.byzantine.SenderBehavior;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -92,7 +92,7 @@ final class FaultGenerator {
         .map(
             fault ->
                 fault instanceof Fault.LyingReceiver byzantine && random.chance(0.25)
-                    ? new Fault.LyingReceiver(byzantine.peer(), ReceiverLie.ROLL_BACK)
+                    ? new Fault.LyingReceiver(byzantine.peer(), ReceiverBehavior.ROLL_BACK)
                     : fault)
         .toList();
   }
@@ -106,8 +106,8 @@ final class FaultGenerator {
   private Fault forging(Fault fault) {
     if (fault instanceof Fault.LyingSender byzantine
         && byzantine.lieOf().kind() == BehaviorKind.OMISSIONS) {
-      SenderLie any = random.oneOf(senderLies(List.of(BehaviorKind.FORGERIES)));
-      SenderLie vouched = random.oneOf(SenderLie.WRONG_PAYLOAD, SenderLie.OTHER_LOG);
+      SenderBehavior any = random.oneOf(senderLies(List.of(BehaviorKind.FORGERIES)));
+      SenderBehavior vouched = random.oneOf(SenderBehavior.WRONG_PAYLOAD, SenderBehavior.OTHER_LOG);
       return new Fault.LyingSender(byzantine.peer(), random.chance(0.5) ? any : vouched);
     }
     if (fault instanceof Fault.LyingReceiver byzantine
@@ -117,8 +117,10 @@ final class FaultGenerator {
     return fault;
   }
 
-  private static List<SenderLie> senderLies(List<BehaviorKind> kinds) {
-    return Arrays.stream(SenderLie.values()).filter(lie -> kinds.contains(lie.kind())).toList();
+  private static List<SenderBehavior> senderLies(List<BehaviorKind> kinds) {
+    return Arrays.stream(SenderBehavior.values())
+        .filter(lie -> kinds.contains(lie.kind()))
+        .toList();
   }
 
   /** Adds rollbacks of one, several or all receivers. */
@@ -206,8 +208,9 @@ final class FaultGenerator {
     return new Fault.LyingSender(peer, random.oneOf(senderLies(usableKinds())));
   }
 
-  private ReceiverLie lie(BehaviorKind kind) {
-    return random.oneOf(Arrays.stream(ReceiverLie.values()).filter(l -> l.kind() == kind).toList());
+  private ReceiverBehavior lie(BehaviorKind kind) {
+    return random.oneOf(
+        Arrays.stream(ReceiverBehavior.values()).filter(l -> l.kind() == kind).toList());
   }
 
   private List<BehaviorKind> usableKinds() {

@@ -4,7 +4,7 @@ import static io.picsou.sim.scenario.SeededRandom.MILLIS;
 
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.protocol.Peer;
-import io.picsou.sim.liar.SenderLie;
+import io.picsou.sim.byzantine.SenderBehavior;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -54,7 +54,8 @@ final class GapGenerator {
             fault ->
                 fault instanceof Fault.LyingSender byzantine && random.chance(0.6)
                     ? new Fault.LyingSender(
-                        byzantine.peer(), random.oneOf(SenderLie.FALSE_GAPS, SenderLie.NO_GAPS))
+                        byzantine.peer(),
+                        random.oneOf(SenderBehavior.FALSE_GAPS, SenderBehavior.NO_GAPS))
                     : fault)
         .toList();
   }

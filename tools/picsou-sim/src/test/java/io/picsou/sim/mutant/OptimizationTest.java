@@ -2,7 +2,7 @@ package io.picsou.sim.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.sim.figures.ThroughputScenarios;
+import io.picsou.sim.experiment.ThroughputScenarios;
 import net.bytebuddy.asm.Advice;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

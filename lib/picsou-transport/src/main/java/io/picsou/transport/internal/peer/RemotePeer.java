@@ -1,7 +1,7 @@
 package io.picsou.transport.internal.peer;
 
 import io.grpc.Status;
-import io.picsou.core.pace.Congestion;
+import io.picsou.core.pace.CongestionTimer;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Peer;
 import io.picsou.transport.Wire;
@@ -16,7 +16,7 @@ public final class RemotePeer {
   private final Peer peer;
   private final String address;
   private final Outbox outbox;
-  private final Congestion congestion;
+  private final CongestionTimer congestion;
   private final PeerConnectionState state = new PeerConnectionState(this);
   private PeerSession session;
   private long incarnation;
@@ -42,7 +42,7 @@ public final class RemotePeer {
     this.peer = peer;
     this.address = address;
     this.outbox = outbox;
-    this.congestion = new Congestion(outbox.capacityBytes());
+    this.congestion = new CongestionTimer(outbox.capacityBytes());
   }
 
   public Peer peer() {

@@ -6,7 +6,7 @@ import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.cluster.Thresholds;
-import io.picsou.core.pace.Congestion;
+import io.picsou.core.pace.CongestionTimer;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Epochs;
@@ -171,8 +171,8 @@ class PeerNetworkTest {
     congest();
     receive(sender, 1);
     network.flush(START);
-    long end = START + Congestion.PATIENCE_NANOS;
-    assertThat(network.idleNanos(START)).isLessThanOrEqualTo(Congestion.PATIENCE_NANOS);
+    long end = START + CongestionTimer.MAX_PAUSE_NANOS;
+    assertThat(network.idleNanos(START)).isLessThanOrEqualTo(CongestionTimer.MAX_PAUSE_NANOS);
 
     network.flush(end - 1);
     assertThat(listener.handled).isEmpty();
@@ -189,7 +189,7 @@ class PeerNetworkTest {
     receive(sender, 1);
     network.flush(START);
 
-    network.flush(START + 100 * Congestion.PATIENCE_NANOS);
+    network.flush(START + 100 * CongestionTimer.MAX_PAUSE_NANOS);
 
     assertThat(listener.handled).isEmpty();
   }

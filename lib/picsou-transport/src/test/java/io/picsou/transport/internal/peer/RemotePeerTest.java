@@ -2,7 +2,7 @@ package io.picsou.transport.internal.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.core.pace.Congestion;
+import io.picsou.core.pace.CongestionTimer;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
@@ -20,13 +20,15 @@ import org.junit.jupiter.api.Test;
 /** Checks how long an endpoint pauses for a peer that reads its messages slowly. */
 class RemotePeerTest {
   private static final long START = -77;
-  private static final long END = START + Congestion.PATIENCE_NANOS;
+  private static final long END = START + CongestionTimer.MAX_PAUSE_NANOS;
 
-  /** Each batch has one entry. The queue holds two entries for each step of {@link Congestion}. */
+  /**
+   * Each batch has one entry. The queue holds two entries for each step of {@link CongestionTimer}.
+   */
   private static final int PAYLOAD = 100;
 
   private static final int COST = PAYLOAD + 24 + BatchCodec.MESSAGE_OVERHEAD_BYTES;
-  private static final int CAPACITY = 2 * Congestion.STEPS;
+  private static final int CAPACITY = 2 * CongestionTimer.STEPS;
   private static final int HALF = CAPACITY / 2;
 
   private final FakeStream stream = new FakeStream();
@@ -102,7 +104,7 @@ class RemotePeerTest {
     remote.flush(END);
 
     assertThat(remote.warrantsPause(END)).isTrue();
-    assertThat(remote.deadlineNanos(END)).isEqualTo(END + Congestion.PATIENCE_NANOS);
+    assertThat(remote.deadlineNanos(END)).isEqualTo(END + CongestionTimer.MAX_PAUSE_NANOS);
   }
 
   @Test

@@ -1,0 +1,96 @@
+package io.picsou.cli.shim;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.cli.process.ErrorReport;
+import io.picsou.cli.process.Interruption;
+import io.picsou.cli.process.Progress;
+import io.picsou.cli.process.StopConditions;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+
+/**
+ * The part that both shim subcommands share: it waits for a stop condition, and prints the results.
+ */
+final class ShimRun {
+  private static final long TICK_MILLIS = 100;
+
+  /**
+   * Gives uniform access to a producer shim or a consumer shim.
+   *
+   * @param counters all counters; equal records mean that there was no progress
+   * @param entries the number of completed entries
+   * @param bytes the size of the completed entries
+   * @param drained whether all entries that were read are completed
+   * @param failure the error that stopped the shim, or null
+   */
+  record View(
+      Supplier<Record> counters,
+      Supplier<Long> entries,
+      Supplier<Long> bytes,
+      BooleanSupplier drained,
+      Supplier<Throwable> failure) {}
+
+  @Mixin private StopConditions stop;
+
+  @Option(names = "--json", description = "Print the results as one JSON object at the end.")
+  private boolean json;
+
+  @Spec(Target.MIXEE)
+  private CommandSpec spec;
+
+  private final ThroughputMeter meter = new ThroughputMeter();
+
+  /** Waits until it is time to stop, showing progress. */
+  void await(View view, Interruption interruption) throws InterruptedException {
+    stop.begin();
+    try (Progress progress = Progress.start(spec.name(), -1)) {
+      do {
+        Thread.sleep(TICK_MILLIS);
+        long entries = view.entries().get();
+        meter.sample(entries, view.bytes().get(), System.nanoTime());
+        progress.to(entries);
+      } while (view.failure().get() == null
+          && !interruption.requested()
+          && !stop.met(view.counters().get(), view.drained().getAsBoolean()));
+    }
+  }
+
+  /** Prints the results of a closed shim and any failure, and returns the exit code. */
+  int report(View view) throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      Map<String, Object> results = new LinkedHashMap<>();
+      results.put("seconds", meter.seconds());
+      results.put("entriesPerSecond", meter.entriesPerSecond());
+      results.put("megabytesPerSecond", meter.megabytesPerSecond());
+      results.put("counters", view.counters().get());
+      out.println(JsonMapper.builder().build().writeValueAsString(results));
+    } else {
+      out.printf(
+          "%d entries, from the first to the last %.1f s: %.0f entries/s, %.1f MB/s%n",
+          view.entries().get(),
+          meter.seconds(),
+          meter.entriesPerSecond(),
+          meter.megabytesPerSecond());
+      out.println(view.counters().get());
+    }
+    out.flush();
+    Throwable failure = view.failure().get();
+    String problem = failure == null ? stop.stuck() : ErrorReport.describe(failure);
+    if (problem == null) {
+      return ExitCode.OK;
+    }
+    spec.commandLine().getErr().println(problem);
+    return ExitCode.SOFTWARE;
+  }
+}

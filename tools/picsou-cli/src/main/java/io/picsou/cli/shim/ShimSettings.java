@@ -1,0 +1,52 @@
+package io.picsou.cli.shim;
+
+import io.picsou.runner.ConnectorFile;
+import io.picsou.runner.InvalidConfigurationException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.apache.kafka.common.config.ConfigException;
+import picocli.CommandLine.Option;
+
+/** The options that provide a shim's settings: a file, and overrides on the command line. */
+final class ShimSettings {
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "The shim's settings, a properties file.")
+  private Path file;
+
+  @Option(
+      names = "--bootstrap",
+      paramLabel = "HOST:PORT",
+      description = "Bootstrap brokers. This overrides bootstrap.servers in the file.")
+  private String bootstrap;
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "Override a setting in the file. May be repeated.")
+  private Map<String, String> overrides = Map.of();
+
+  /**
+   * Merges and parses the settings.
+   *
+   * @throws InvalidConfigurationException naming the file, if they are invalid
+   */
+  <S> S read(Function<Map<String, String>, S> parser) {
+    ConnectorFile read =
+        file == null ? new ConnectorFile("command line", Map.of()) : ConnectorFile.read(file);
+    Map<String, String> settings = new TreeMap<>(read.settings());
+    settings.putAll(overrides);
+    if (bootstrap != null) {
+      settings.put("bootstrap.servers", bootstrap);
+    }
+    try {
+      return parser.apply(settings);
+    } catch (ConfigException e) {
+      throw new InvalidConfigurationException(List.of(read.origin() + ": " + e.getMessage()));
+    }
+  }
+}

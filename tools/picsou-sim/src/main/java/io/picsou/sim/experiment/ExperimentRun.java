@@ -1,0 +1,197 @@
+package io.picsou.sim.experiment;
+
+import io.picsou.core.protocol.LinkOptions;
+import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.Protocol;
+import io.picsou.core.protocol.ReceiverProtocol;
+import io.picsou.core.protocol.SenderCounters;
+import io.picsou.core.protocol.Side;
+import io.picsou.core.strategy.Strategy;
+import io.picsou.sim.byzantine.ReceiverBehavior;
+import io.picsou.sim.event.EventQueue;
+import io.picsou.sim.experiment.Experiment.Fault;
+import io.picsou.sim.experiment.ExperimentResult.Traffic;
+import io.picsou.sim.net.Network;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Runs one experiment in virtual time, with the real protocol classes over the network model. It
+ * measures only throughput and traffic, and checks no invariants. The results are deterministic.
+ * Not thread-safe.
+ */
+public final class ExperimentRun {
+  /** Receives progress reports, and can cancel the run. */
+  public interface Watch {
+    /**
+     * @param done from 0 to 1
+     * @throws InterruptedException to cancel the run
+     */
+    void running(double done) throws InterruptedException;
+  }
+
+  private static final long SEED = 0x5eed;
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  private static final int EVENTS_PER_PROGRESS_REPORT = 20_000;
+
+  private final Experiment experiment;
+  private final long warmNanos;
+  private final long endNanos;
+  private final EventQueue events = new EventQueue();
+  private final List<ExperimentSender> senders = new ArrayList<>();
+  private final List<ExperimentReceiver> receivers = new ArrayList<>();
+  private final ThroughputMeter meter;
+  private final ExperimentContext context;
+
+  /**
+   * @param warmupSeconds the virtual time before the measurement starts
+   * @param seconds the virtual duration of the measurement
+   */
+  public ExperimentRun(Experiment experiment, double warmupSeconds, double seconds) {
+    this.experiment = experiment;
+    this.warmNanos = (long) (warmupSeconds * NANOS_PER_SECOND);
+    this.endNanos = warmNanos + (long) (seconds * NANOS_PER_SECOND);
+    this.meter = new ThroughputMeter(warmNanos, experiment.strategy() == Strategy.OST, correct());
+    Network network =
+        new Network(
+            events,
+            new Random(SEED),
+            experiment.testbed().network(),
+            experiment.link().sending().size(),
+            experiment.link().receiving().size(),
+            (from, to, in) -> {
+              throw new IllegalStateException("only batches travel here");
+            });
+    this.context = new ExperimentContext(experiment, events, network, meter);
+    createNodes();
+  }
+
+  private boolean[] correct() {
+    boolean[] correct = new boolean[experiment.link().receiving().size()];
+    for (int i = 0; i < correct.length; i++) {
+      correct[i] = experiment.fault(Side.RECEIVING, i) == Fault.NONE;
+    }
+    return correct;
+  }
+
+  /** Stalls a receiver for a while, as an overloaded machine would. */
+  void stall(int receiver, long fromNanos, long untilNanos) {
+    events.at(fromNanos, () -> receivers.get(receiver).stall(untilNanos));
+  }
+
+  /**
+   * Runs the warm-up and the measurement.
+   *
+   * @throws InterruptedException if the watch cancels the run
+   */
+  public ExperimentResult run(Watch watch) throws InterruptedException {
+    senders.forEach(node -> events.at(0, node::start));
+    receivers.forEach(node -> events.at(0, node::start));
+    runUntil(warmNanos, watch);
+    Totals before = totals();
+    runUntil(endNanos, watch);
+    return figures(before, totals());
+  }
+
+  private void runUntil(long untilNanos, Watch watch) throws InterruptedException {
+    while (events.nextNanos() <= untilNanos) {
+      for (int i = 0; i < EVENTS_PER_PROGRESS_REPORT && events.nextNanos() <= untilNanos; i++) {
+        events.step();
+      }
+      watch.running((double) events.nowNanos() / endNanos);
+    }
+    events.advanceTo(untilNanos);
+  }
+
+  private void createNodes() {
+    LinkOptions options = experiment.options();
+    Strategy strategy = experiment.strategy();
+    EndlessLog log = new EndlessLog(experiment.load());
+    for (Peer self : context.peers()) {
+      Fault fault = experiment.fault(self.side(), self.replica());
+      boolean up = fault != Fault.CRASHED;
+      if (self.side() == Side.SENDING) {
+        senders.add(
+            new ExperimentSender(
+                context,
+                self,
+                up
+                    ? withoutVouching(
+                        strategy.sender(experiment.link(), self.replica(), options, 0))
+                    : null,
+                log));
+        context.install(senders.get(self.replica()));
+      } else {
+        receivers.add(
+            new ExperimentReceiver(context, self, up ? receiver(self.replica(), fault) : null));
+        context.install(receivers.get(self.replica()));
+      }
+    }
+  }
+
+  /** The published protocol does not vouch, and the time that digests take is not simulated. */
+  private <P extends Protocol> P withoutVouching(P protocol) {
+    context.peers().forEach(peer -> protocol.greeted(peer, false));
+    return protocol;
+  }
+
+  private ReceiverProtocol receiver(int replica, Fault fault) {
+    LinkOptions options = experiment.options();
+    ReceiverProtocol honest =
+        withoutVouching(experiment.strategy().receiver(experiment.link(), replica, options, 0));
+    ReceiverBehavior lie =
+        switch (fault) {
+          case ACK_INF -> ReceiverBehavior.ACK_INF;
+          case ACK_ZERO -> ReceiverBehavior.ACK_ZERO;
+          case ACK_DELAY -> ReceiverBehavior.ACK_DELAY;
+          case NONE, CRASHED -> null;
+        };
+    return lie == null ? honest : lie.wrap(honest, options.phi(), new Random(SEED + replica));
+  }
+
+  /** The counters at one point in time. */
+  private record Totals(
+      long everywhere, long cross, long local, long acks, long sent, long resent, long dropped) {}
+
+  private Totals totals() {
+    long sent = 0;
+    long resent = 0;
+    long dropped = 0;
+    for (ExperimentSender sender : senders) {
+      SenderCounters counters = sender.crashed() ? null : sender.protocol.counters();
+      sent += counters == null ? 0 : counters.entriesSent();
+      resent += counters == null ? 0 : counters.entriesResent();
+      dropped += sender.drops();
+    }
+    for (ExperimentReceiver receiver : receivers) {
+      dropped += receiver.drops();
+    }
+    return new Totals(
+        meter.everywhere(),
+        context.crossBytes(),
+        context.localBytes(),
+        context.ackBytes(),
+        sent,
+        resent,
+        dropped);
+  }
+
+  private ExperimentResult figures(Totals from, Totals to) {
+    double entries = Math.max(1, to.everywhere() - from.everywhere());
+    Traffic traffic =
+        new Traffic(
+            (to.cross() - from.cross()) / entries,
+            (to.local() - from.local()) / entries,
+            (to.acks() - from.acks()) / entries,
+            (to.sent() - from.sent()) / entries,
+            to.resent() - from.resent(),
+            to.dropped() - from.dropped());
+    return new ExperimentResult(
+        meter.entriesPerSecond(endNanos),
+        meter.quacksPerSecond(endNanos),
+        traffic,
+        events.executed());
+  }
+}

@@ -1,0 +1,60 @@
+package io.picsou.sim.experiment;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Replica;
+import io.picsou.core.cluster.Thresholds;
+import io.picsou.core.protocol.LinkOptions;
+import io.picsou.core.strategy.Strategy;
+import io.picsou.sim.experiment.Experiment.Fault;
+import io.picsou.sim.experiment.Experiment.Load;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Measures throughput in virtual time. It runs inside a mutant's class loader, so its signatures
+ * use only JDK types.
+ */
+public final class ThroughputScenarios {
+  private static final int MEGABYTE = 1_000_000;
+  private static final long SECOND = 1_000_000_000;
+
+  private ThroughputScenarios() {}
+
+  /** Returns the fraction of the network's capacity that a link uses in a scenario. */
+  public static double rate(String scenario) throws InterruptedException {
+    return switch (scenario) {
+      case "crashes" -> rate(run(4, 1, MEGABYTE, 800, Fault.CRASHED, 5, 5), 100);
+      case "crashes, small entries" -> rate(run(4, 1, 100, 15_000, Fault.CRASHED, 4, 0.25), 15e6);
+      case "crashes, ten replicas" -> rate(run(10, 0, 10_000, 100, Fault.CRASHED, 20, 10), 1_250);
+      case "false acks" -> rate(run(4, 1, MEGABYTE, 800, Fault.ACK_INF, 5, 5), 100);
+      case "false acks, a stall" -> {
+        ExperimentRun run = run(4, 1, MEGABYTE, 800, Fault.ACK_INF, 20, 10);
+        run.stall(1, 6 * SECOND, 8 * SECOND);
+        yield rate(run, 100);
+      }
+      case "slow network" -> rate(run(4, 0, MEGABYTE, 100, Fault.NONE, 30, 30), 12.5);
+      default -> throw new IllegalArgumentException(scenario);
+    };
+  }
+
+  private static double rate(ExperimentRun run, double capacity) throws InterruptedException {
+    return run.run(done -> {}).entriesPerSecond() / capacity;
+  }
+
+  private static ExperimentRun run(
+      int n, int byzantine, int bytes, long megabits, Fault fault, double warmup, double seconds) {
+    Link link = new Link("link", cluster("A", n, byzantine), cluster("B", n, byzantine));
+    Testbed testbed = Testbed.published().withNic(megabits * 1_000_000);
+    Load load = new Load(bytes, 0);
+    LinkOptions options = LinkOptions.defaults();
+    return new ExperimentRun(
+        new Experiment(Strategy.PICSOU, link, options, load, fault, testbed), warmup, seconds);
+  }
+
+  private static Cluster cluster(String id, int n, int byzantine) {
+    List<Replica> replicas = IntStream.range(0, n).mapToObj(i -> new Replica(i, "", 1)).toList();
+    return new Cluster(
+        id, 0, replicas, byzantine == 0 ? Thresholds.crash(n) : Thresholds.byzantine(n));
+  }
+}
