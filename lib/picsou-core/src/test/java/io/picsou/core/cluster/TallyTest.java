@@ -45,8 +45,8 @@ class TallyTest {
       @ForAll @IntRange(min = 1, max = 100) int size) {
     long[] stakes = IntStream.range(0, size).mapToLong(i -> 1).toArray();
     Thresholds byzantine = Thresholds.byzantine(size);
-    Tally byzantine =
+    Tally tally =
         tally(cluster(byzantine, stakes), IntStream.range(0, (int) byzantine.r()).toArray());
-    assertThat(byzantine.isWorthAPause()).isFalse();
+    assertThat(tally.isWorthAPause()).isFalse();
   }
 }
