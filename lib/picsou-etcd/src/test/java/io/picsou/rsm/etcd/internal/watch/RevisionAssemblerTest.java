@@ -1,6 +1,5 @@
 package io.picsou.rsm.etcd.internal.watch;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.UnknownFieldSet;
