@@ -146,7 +146,7 @@ public final class EtcdConfig {
   }
 
   /** Returns a new backoff for retries. */
-  public Backoff backoff() {
+  Backoff backoff() {
     return EtcdConfigDefinition.SERVER.backoff(config);
   }
 

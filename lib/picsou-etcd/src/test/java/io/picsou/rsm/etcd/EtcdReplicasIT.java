@@ -170,7 +170,9 @@ class EtcdReplicasIT {
    */
   private static Callable<Void> copy(String from, String to, AtomicLong last) {
     return () -> {
-      EtcdConfig target = ReaderRun.config(to, EtcdConfig.REQUEST_TIMEOUT, "2000");
+      EtcdConfig target =
+          ReaderRun.config(
+              to, EtcdConfig.REQUEST_TIMEOUT, "2000", EtcdConfig.MERGE_WHEN_LAGGING, "false");
       long applied = 0;
       while (applied < last.get()) {
         try (EtcdApplier applier = EtcdApplier.open(target, "a");

@@ -67,7 +67,11 @@ public final class MemberWatch implements RevisionWatch {
 
   public MemberWatch(EtcdConfig config, EtcdMember member, String clusterId) {
     this.member = member;
-    this.backoff = config.backoff();
+    this.backoff =
+        new Backoff(
+            config.getDuration(EtcdConfig.RETRY_BACKOFF),
+            config.getDuration(EtcdConfig.RETRY_BACKOFF_MAX),
+            config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
     this.errors = new WatchErrors(config, member);
     this.stallDetector = new StallDetector(config, member, errors, backoff);
     this.streams = new WatchStreams(member, config.getInt(EtcdConfig.CATCH_UP_STREAMS));
