@@ -75,8 +75,8 @@ class ShapedNetworkIT {
     assertLimited(result.at("/network/nicMbit/max"), 40);
     assertThat(result.at("/network/acrossRttMillis").asDouble()).isGreaterThan(10);
     assertThat(result.at("/ceiling/summary/megabytesPerSecond/median").asDouble())
-        .as("one pair of hosts")
-        .isBetween(0.1, 30.0 / 8);
+        .as("one pair of hosts, with the tolerance of assertLimited")
+        .isBetween(0.1, 1.2 * 30 / 8);
     for (JsonNode system : result.get("systems")) {
       JsonNode round = system.at("/rounds/0");
       assertThat(round.at("/verdict/problems")).as(system.get("name").asText()).isEmpty();
