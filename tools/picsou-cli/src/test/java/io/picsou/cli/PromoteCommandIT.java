@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -182,6 +184,32 @@ class PromoteCommandIT {
     assertThat(clientB.content(PREFIX)).isEmpty();
     mirror(0, a, b);
     assertThat(clientB.content(PREFIX)).hasSize(2);
+  }
+
+  /** The checkpoint of a busy source advances between the reads of the two clusters. */
+  @Tag("slow")
+  @Test
+  void aBusySourceIsNotMistakenForARestoredOne() throws Exception {
+    mirror(0, a, b);
+    AtomicBoolean done = new AtomicBoolean();
+    CompletableFuture<Void> client =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int i = 0; !done.get(); i++) {
+                clientA.put(PREFIX + "stock", "" + i);
+              }
+            });
+    try (PicsouProcess mirror =
+        PicsouProcess.start(directory, List.of("mirror", a, b, "--prefix", PREFIX))) {
+      await().until(() -> !clientB.content(PREFIX).get(PREFIX + "stock").equals("10"));
+      for (int i = 0; i < 20; i++) {
+        assertThat(picsou(0, "promote", b, "--source", a, "--dry-run")).contains("Would fence");
+      }
+      assertThat(mirror.isAlive()).isTrue();
+    } finally {
+      done.set(true);
+      client.join();
+    }
   }
 
   @Test

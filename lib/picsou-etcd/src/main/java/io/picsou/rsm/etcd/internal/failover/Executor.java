@@ -188,10 +188,15 @@ public final class Executor {
     // A lost source is asked only once, because each attempt delays the promotion.
     sourceIsDown = source == null || sourceIsDown || !isReachable(source);
     boolean targetIsUp = isReachable(target);
-    ClusterState from =
-        sourceIsDown ? ClusterState.UNREACHABLE : sourceStore.observe(targetIsUp ? target : null);
+    // A standby is read before its source. Otherwise its checkpoint could pass the source's
+    // revision between the two reads, and a busy source would seem to have been restored.
     ClusterState to =
         targetIsUp ? targetStore.observe(reachableSource()) : ClusterState.UNREACHABLE;
+    ClusterState from =
+        sourceIsDown ? ClusterState.UNREACHABLE : sourceStore.observe(targetIsUp ? target : null);
+    if (targetIsUp && to.checkpoint() == null && from.checkpoint() != null) {
+      to = targetStore.observe(source);
+    }
     observed =
         new Observation(
             from,
