@@ -37,6 +37,9 @@ public final class ConnectCluster {
   private final Consumer<String> out;
   private ConnectClient client;
 
+  /** Whether a worker has shown that it knows all connectors. */
+  private boolean started;
+
   /**
    * @param defaults the credentials of the command line
    */
@@ -51,6 +54,7 @@ public final class ConnectCluster {
    * omits a connector that has no status yet from a list that expands the status.
    */
   public Map<String, JsonNode> connectors() throws InterruptedException {
+    awaitStartup();
     JsonNode infos = get("/connectors?expand=info");
     JsonNode statuses = get("/connectors?expand=status");
     Map<String, JsonNode> connectors = new TreeMap<>();
@@ -63,6 +67,24 @@ public final class ConnectCluster {
       connectors.put(name, connector);
     }
     return connectors;
+  }
+
+  /**
+   * A worker that is starting lists no connectors, because it has not read its config topic yet. A
+   * request for a single connector is answered only after that, even if no connector has the name.
+   */
+  private void awaitStartup() throws InterruptedException {
+    if (!started) {
+      Request request = Request.get(connectorPath("picsou-startup-check"));
+      RestResponse response = send(request, REBALANCE_TIMEOUT);
+      if (isTemporary(response)) {
+        throw new RsmException(
+            "the workers of %s are not ready: %s".formatted(side.name(), response.error()),
+            true,
+            null);
+      }
+      started = true;
+    }
   }
 
   private static JsonNode unassigned(String name) {
