@@ -94,8 +94,8 @@ public final class MirrorCheck implements AutoCloseable {
         }
         pause(
             deadline,
-            "revision %d of the source, which the target shows, is compacted, and no mirror is running"
-                .formatted(revision()));
+            "the source has compacted revision %d, or the target revision %d, and no mirror is running"
+                .formatted(revision(), targetRevision));
         awaitRevisions();
       }
     }
