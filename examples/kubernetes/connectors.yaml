@@ -17,6 +17,8 @@ spec:
     etcd.endpoints: "http://a0:2379,http://a1:2379,http://a2:2379"
     # A new target starts from a snapshot, so the topics must retain more than this interval.
     etcd.snapshot.interval.ms: "86400000"
+    # If the source is restored from a backup or wiped, the target keeps its data.
+    etcd.on.restore: "fail"
     exactly.once.support: "required"
     key.converter: "org.apache.kafka.connect.converters.ByteArrayConverter"
     value.converter: "org.apache.kafka.connect.converters.ByteArrayConverter"

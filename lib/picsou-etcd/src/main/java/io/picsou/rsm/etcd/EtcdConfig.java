@@ -42,6 +42,7 @@ public final class EtcdConfig {
   public static final String STALL_TIMEOUT = "etcd.stall.timeout.ms";
   public static final String CATCH_UP_STREAMS = "etcd.catchup.streams";
   public static final String ON_COMPACTION = "etcd.on.compaction";
+  public static final String ON_RESTORE = "etcd.on.restore";
 
   public static final String SNAPSHOT_INTERVAL = "etcd.snapshot.interval.ms";
 
@@ -203,6 +204,11 @@ public final class EtcdConfig {
   /** Returns whether a reader that has missed revisions resumes with a snapshot. */
   public boolean snapshotsEnabled() {
     return config.getString(ON_COMPACTION).equals(EtcdConfigDefinition.SNAPSHOT);
+  }
+
+  /** Returns whether a reader fails if its cluster was restored from a backup or wiped. */
+  public boolean failsOnRestore() {
+    return !config.getString(ON_RESTORE).equals(EtcdConfigDefinition.SNAPSHOT);
   }
 
   /** The value of {@link #LEASES}. */

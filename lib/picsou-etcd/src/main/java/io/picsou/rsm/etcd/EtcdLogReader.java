@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * produce the same sequence numbers, and a missing revision is detected.
  *
  * <p>If revisions that it needs are gone, the reader either resumes at the start of a snapshot or
- * fails, depending on {@code etcd.on.compaction}.
+ * fails, depending on {@code etcd.on.compaction} and {@code etcd.on.restore}.
  *
  * <p>{@link #read} connects and reconnects as needed, and returns null in the meantime. A member
  * that is partitioned from its cluster simply has no new entries.
@@ -65,6 +65,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private final LeaseReplicator leases;
 
   private final boolean snapshotsEnabled;
+  private final boolean failsOnRestore;
   private final boolean copiesAllKeys;
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -81,6 +82,9 @@ public final class EtcdLogReader implements CommittedLogReader {
 
   /** Whether history was lost, so that the next entry must be the start of a snapshot. */
   private boolean needsSnapshotStart;
+
+  /** Whether the cluster has lost revisions that were read, as opposed to compacting them. */
+  private boolean historyRewritten;
 
   /** Whether {@link SnapshotCoordinator#resume} has succeeded. */
   private boolean startupChecked;
@@ -103,6 +107,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     // A log that begins after a base revision is meant to leave out the keys before it.
     this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
     this.snapshotsEnabled = snapshots != null && config.snapshotsEnabled();
+    this.failsOnRestore = config.failsOnRestore();
   }
 
   /** Like {@link #open(EtcdConfig, long, String, String)}, without a digest. */
@@ -285,10 +290,13 @@ public final class EtcdLogReader implements CommittedLogReader {
     }
     if (sequencer.lastSequence() == 0) {
       LOG.info("{}. The log begins with a snapshot", e.reason());
+    } else if (failsOnRestore && e.isHistoryRewritten()) {
+      LOG.warn("Cannot resume from the offset: {}", e.reason());
     } else {
       LOG.warn("{}. The log resumes with a snapshot", e.reason());
     }
     needsSnapshotStart = true;
+    historyRewritten = e.isHistoryRewritten();
     snapshots.registration().onHistoryLost(leases.isOn());
     unread.clear();
     watch.reset();
@@ -301,6 +309,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private boolean seekToSnapshot(Duration timeout) throws InterruptedException {
     long revision = 0;
     try {
+      snapshots.restoreGuard().checkBeforeSnapshot(historyRewritten, sequencer.lastSequence() > 0);
       snapshots.registration().write();
       revision = snapshots.findStart(sequencer.lastSequence());
       snapshotOutage = revision == 0 ? snapshots.outage() : null;

@@ -3,6 +3,7 @@ package io.picsou.cli.connect.check;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,8 @@ import java.util.TreeSet;
 /**
  * A connector's settings as a Connect cluster accepts them. The REST API does not show a worker's
  * configuration, but validation reveals its override policy and its exactly-once support. Defaults
- * of the command that these forbid are dropped. What the pair file asks for is never dropped.
+ * of the command that these forbid, or that older plugins lack, are dropped. What the pair file
+ * asks for is never dropped.
  *
  * @param settings what to register
  * @param dropped the defaults that the workers forbid
@@ -56,7 +58,7 @@ public record AcceptedSettings(
   }
 
   private static boolean isOptional(String key) {
-    return key.contains(OVERRIDE) || key.equals(EXACTLY_ONCE);
+    return key.contains(OVERRIDE) || key.equals(EXACTLY_ONCE) || key.equals(EtcdConfig.ON_RESTORE);
   }
 
   public List<Finding> findings(ConnectMirror mirror, ConnectorRole role) {
@@ -75,6 +77,14 @@ public record AcceptedSettings(
                   + ": the workers have no exactly-once support. Records may repeat in the topics"
                   + " after a restart; the sinks skip them. To avoid that, set"
                   + " exactly.once.source.support=enabled on the workers"));
+    }
+    if (dropped.contains(EtcdConfig.ON_RESTORE)) {
+      findings.add(
+          Finding.warning(
+              side
+                  + ": the workers' plugins are too old to stop replication if etcd is restored or"
+                  + " wiped, so the standby would lose the same data. Upgrade the plugins, and then"
+                  + " run picsou connect start"));
     }
     List<String> required =
         dropped.stream()

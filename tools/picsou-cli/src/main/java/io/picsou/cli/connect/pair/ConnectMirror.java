@@ -146,6 +146,7 @@ public record ConnectMirror(
     // Only one direction runs at a time, so all keys are this side's own.
     settings.put(EtcdConfig.FORWARD_APPLIED, "true");
     settings.put(EtcdConfig.SNAPSHOT_INTERVAL, SNAPSHOT_INTERVAL_MILLIS);
+    settings.put(EtcdConfig.ON_RESTORE, "fail");
     for (String setting : List.of(EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE)) {
       if (!scope(setting).isEmpty()) {
         settings.put(setting, scope(setting));

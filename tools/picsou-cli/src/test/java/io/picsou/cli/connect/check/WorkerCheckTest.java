@@ -33,6 +33,7 @@ class WorkerCheckTest {
   private volatile String pluginVersion = PluginVersion.current();
   private volatile String installed = "io.picsou";
   private volatile String refused = "nothing";
+  private volatile boolean hasStarted;
   private HttpServer server;
   private Side side;
   private ConnectCluster workers;
@@ -56,6 +57,11 @@ class WorkerCheckTest {
     Object body =
         switch (exchange.getRequestURI().getPath()) {
           case "/" -> Map.of("version", kafka);
+          case "/connectors" -> hasStarted ? Map.of("a-to-b-etcd-sink", Map.of()) : Map.of();
+          case "/connectors/picsou-startup-check" -> {
+            hasStarted = true;
+            yield Map.of();
+          }
           case "/connector-plugins" ->
               Stream.of(ConnectorRole.values())
                   .filter(role -> role.type().contains(installed))
@@ -110,6 +116,24 @@ class WorkerCheckTest {
     assertThat(findings()).contains("warning: ", "in version 0.1");
     installed = ".source.";
     assertThat(findings()).contains("error: ", "lacks the plugin picsou-connect-sink.");
+  }
+
+  @Test
+  void doesNotTrustTheEmptyListOfAWorkerThatIsStarting() throws InterruptedException {
+    assertThat(workers.connectors()).containsOnlyKeys("a-to-b-etcd-sink");
+  }
+
+  @Test
+  void warnsOfPluginsThatWouldFollowARestoredSource() throws InterruptedException {
+    refused = "etcd.on.restore";
+    ConnectMirror link = link(Map.of());
+
+    AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.ETCD_SOURCE);
+
+    assertThat(result.errors()).isEmpty();
+    assertThat(result.dropped()).containsExactly("etcd.on.restore");
+    assertThat(result.findings(link, ConnectorRole.ETCD_SOURCE).toString())
+        .contains("Upgrade the plugins");
   }
 
   @Test

@@ -158,9 +158,16 @@ public final class EtcdConfigDefinition {
     ValidString choices = ValidString.in(SNAPSHOT, "fail");
     add(MEDIUM, EtcdConfig.ON_COMPACTION, Type.STRING, SNAPSHOT, choices)
         .documentedAs(
-            "What to do when etcd was restored, or has compacted revisions that the connector"
+            "What to do when etcd no longer has revisions that the connector"
                 + " needs. snapshot: resume with a snapshot of all keys. fail: stop with an"
                 + " error. Use fail until all connectors of the log can read snapshots.");
+    add(MEDIUM, EtcdConfig.ON_RESTORE, Type.STRING, SNAPSHOT, choices)
+        .documentedAs(
+            "What to do when etcd was restored from a backup or wiped. snapshot: resume with a"
+                + " snapshot, so that the target loses what the source has lost. fail: stop with an"
+                + " error, so that the target keeps its data. picsou connect sets fail. With "
+                + EtcdConfig.ON_COMPACTION
+                + "=fail, the connector stops in any case.");
     add(LOW, EtcdConfig.SNAPSHOT_INTERVAL, Type.LONG, 0L, atLeast(0))
         .documentedAs(
             "Time between snapshots of all keys, so that topics may delete older entries."

@@ -101,12 +101,14 @@ final class CatchUp {
     if (result.status() == Status.CORRUPT) {
       throw RsmException.fatal(
           ("%s is not a true copy of %s: it differs in %s. To save these keys to a rescue file and"
-                  + " make it equal again, run: %s --replace")
+                  + " make it equal again, run: %s --replace%nIf %2$s was restored from a backup, and you"
+                  + " want to keep the data of %1$s, run: %s")
               .formatted(
                   target.name(),
                   source.name(),
                   examples(result),
-                  operator.replicateCommand(source, target)));
+                  operator.replicateCommand(source, target),
+                  operator.promoteLostCommand(target)));
     }
   }
 

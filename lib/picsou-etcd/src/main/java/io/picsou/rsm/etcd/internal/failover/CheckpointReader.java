@@ -5,11 +5,13 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint.SourceLog;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.snapshot.Marker;
@@ -53,7 +55,7 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
         stored.getModRevision(),
         new Checkpoint.Origin(
             checkpoint.cluster(), checkpoint.from(), Scope.ofPrefix(checkpoint.prefix())),
-        false);
+        SourceLog.UNREMARKABLE);
   }
 
   private Checkpoint ofSink(KeyValue stored) throws InterruptedException {
@@ -63,7 +65,6 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
     long sourceRevision = sourceRevision(keys, sequence, marker);
     Completeness completeness =
         sequence == 0 ? Completeness.INCOMPLETE : completeness(keys, marker, sourceRevision);
-    boolean unknownToSource = marker != null && marker.getVersion() == 0 && !sourceMayKnowLog(keys);
     return new Checkpoint(
         stored.getKey(),
         completeness,
@@ -71,7 +72,18 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
         sourceRevision,
         stored.getModRevision(),
         null,
-        unknownToSource);
+        sourceLog(keys, marker));
+  }
+
+  private SourceLog sourceLog(SinkKeys keys, KeyValue marker) throws InterruptedException {
+    if (marker == null) {
+      return SourceLog.UNREMARKABLE;
+    }
+    if (marker.getValue().equals(RestoreGuard.RESTORED)) {
+      return SourceLog.RESTORED;
+    }
+    boolean known = marker.getVersion() > 0 || sourceMayKnowLog(keys);
+    return known ? SourceLog.UNREMARKABLE : SourceLog.ABSENT;
   }
 
   /** Returns false only if the source is readable and the log is not registered there. */

@@ -12,8 +12,7 @@ import java.util.List;
  * @param revision the source revision that the cluster holds, or 0 if that is not known
  * @param writtenAt the revision of this cluster in which the checkpoint was last written
  * @param origin what a mirror has recorded about its source, or null for a sink
- * @param unknownToSource whether the other cluster is reachable but has no key of the sink's log,
- *     which suggests that it is not the cluster that the log came from
+ * @param sourceLog what the other cluster has recorded about the log of a sink
  */
 public record Checkpoint(
     ByteString key,
@@ -22,7 +21,17 @@ public record Checkpoint(
     long revision,
     long writtenAt,
     Origin origin,
-    boolean unknownToSource) {
+    SourceLog sourceLog) {
+
+  /** What the keys of a sink's log in the other cluster show. */
+  public enum SourceLog {
+    /** They show no problem, they cannot be read, or the checkpoint is a mirror's. */
+    UNREMARKABLE,
+    /** There are none, which suggests that the log did not come from that cluster. */
+    ABSENT,
+    /** A source connector has recorded that the cluster was restored from a backup. */
+    RESTORED
+  }
 
   /** Whether the cluster holds a state that its source has had. */
   public enum Completeness {

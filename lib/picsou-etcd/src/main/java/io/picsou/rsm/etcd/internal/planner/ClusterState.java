@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.planner;
 
 import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint.SourceLog;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Upstream;
@@ -141,14 +142,19 @@ public record ClusterState(
    * role record identifies the source, the source must not be known to lack the sink's log.
    */
   boolean followsForCertain(ClusterState other) {
-    return follows(other) && !(upstream().id().isEmpty() && checkpoint.unknownToSource());
+    return follows(other)
+        && !(upstream().id().isEmpty() && checkpoint.sourceLog() == SourceLog.ABSENT);
   }
 
-  /** Returns whether the source of this mirror was restored or wiped since the checkpoint. */
+  /** Returns whether the source of this standby was restored or wiped since the checkpoint. */
   boolean isAheadOf(ClusterState source) {
-    return checkpoint.origin() != null
-        && (!checkpoint.origin().clusterId().equals(source.clusterId)
-            || source.revision < checkpoint.revision());
+    boolean laterRevision = checkpoint.revision() > source.revision;
+    if (checkpoint.origin() != null) {
+      return laterRevision || !checkpoint.origin().clusterId().equals(source.clusterId);
+    }
+    // Without a recorded link, the revision of a sink's checkpoint is only an estimate.
+    return checkpoint.sourceLog() == SourceLog.RESTORED
+        || (laterRevision && !upstream().link().isEmpty());
   }
 
   /**

@@ -160,7 +160,8 @@ final class ReplicationPlanner {
       return Plan.refuse(Refusal.SOURCE_OUTDATED);
     }
     if (request.consent() != Consent.REPLACE && !discardsPromotion) {
-      if (sourceIsOutdated()) {
+      // A mirror follows a restored source. Connectors wait for the operator's decision.
+      if (sourceIsOutdated() || (connectors.areManaged() && sourceWasRestored())) {
         return Plan.refuse(Refusal.SOURCE_OUTDATED);
       }
       if (hasRecordOfOtherKeys(source) || hasRecordOfOtherKeys(target)) {

@@ -68,6 +68,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
   private long lastMarkerMicros;
 
   private final LogRegistration registration;
+  private final RestoreGuard restoreGuard;
+  private final boolean resumes;
 
   /** Whether a user or another replica has requested a snapshot. */
   private boolean snapshotRequested;
@@ -91,6 +93,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
     this.requests = new EtcdRequests(config, REQUEST_TIMEOUT);
     this.store = new SnapshotMarkerStore(config, requests, rsmId);
     this.registration = new LogRegistration(store, rsmId, config.leases(), resumes);
+    this.restoreGuard = new RestoreGuard(store, rsmId, config.failsOnRestore());
+    this.resumes = resumes;
     this.chunks = new SnapshotChunkReader(requests, rsmId, keys);
     this.rounds = new Rounds(keysDigest, CHUNK_BYTES);
     this.intervalMicros = config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL).toNanos() / 1_000;
@@ -115,6 +119,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
       throw new LostPlaceException(why, why);
     }
     ByteString written = store.writtenIn(revision);
+    restoreGuard.checkMarker(written);
     if (written != null && !Marker.isMarker(written)) {
       // Deleting the marker, or writing any other value, requests a new snapshot.
       snapshotRequested = true;
@@ -177,8 +182,9 @@ public final class SnapshotCoordinator implements AutoCloseable {
     if (state == null) {
       return false;
     }
+    restoreGuard.checkMarker(state.markerValue());
     registration.onStateRead(state);
-    if (prefersSnapshot(last, state)) {
+    if (!restoreGuard.isWiped(state, resumes) && prefersSnapshot(last, state)) {
       String reason = state.revision() - last + " revisions are still to be read";
       throw new LostPlaceException(reason, "log " + rsmId + ": " + reason);
     }
@@ -217,6 +223,10 @@ public final class SnapshotCoordinator implements AutoCloseable {
 
   public LogRegistration registration() {
     return registration;
+  }
+
+  public RestoreGuard restoreGuard() {
+    return restoreGuard;
   }
 
   /** See {@link SnapshotMarkerStore#isControl}. */
@@ -304,6 +314,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
     nextMarker = null;
     chunks.reset();
     SnapshotMarkerStore.State state = store.read();
+    restoreGuard.checkMarker(state.markerValue());
     Rounds.Step step = rounds.next(state.marker(), state.revision(), last, epochMicros());
     if (step.begin() != null) {
       store.failIfSinkWritesHere(state);

@@ -71,6 +71,7 @@ public final class SnapshotMarkerStore {
    * The state of the source cluster at one revision.
    *
    * @param marker null if the key is absent, or holds a request for a new snapshot
+   * @param markerValue the value of the marker key, or empty if it is absent
    * @param markerRevision the mod revision of the marker key, or 0 if it is absent
    * @param revision the revision of the source
    * @param sink the checkpoint key of a sink that writes to the source and thereby rules out
@@ -79,6 +80,7 @@ public final class SnapshotMarkerStore {
    */
   record State(
       Rounds.Found marker,
+      ByteString markerValue,
       long markerRevision,
       long revision,
       ByteString sink,
@@ -145,7 +147,12 @@ public final class SnapshotMarkerStore {
             .findFirst()
             .orElse(null);
     return new State(
-        latest, written, response.getHeader().getRevision(), sink, find(found, registrationKey));
+        latest,
+        marker.getValue(),
+        written,
+        response.getHeader().getRevision(),
+        sink,
+        find(found, registrationKey));
   }
 
   private static KeyValue find(List<KeyValue> keys, ByteString key) {

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.planner;
 
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -39,6 +40,12 @@ final class ModelCluster {
   /** Whether connectors that read this cluster have left their keys in it. */
   boolean knowsLog;
 
+  /** Whether a source connector has recorded that this cluster was restored from a backup. */
+  boolean restored;
+
+  /** Not observable: a restore has removed a write from the history of this cluster. */
+  boolean lostHistory;
+
   /** Not observable: clients were told to write here, and the other side was not promoted since. */
   boolean servesClients;
 
@@ -55,6 +62,8 @@ final class ModelCluster {
     copy.record = record;
     copy.checkpoint = checkpoint;
     copy.knowsLog = knowsLog;
+    copy.restored = restored;
+    copy.lostHistory = lostHistory;
     copy.servesClients = servesClients;
     return copy;
   }
@@ -78,6 +87,11 @@ final class ModelCluster {
 
   @Override
   public String toString() {
-    return name + up + workersUp + knowsLog + servesClients + revision + keys + record + checkpoint;
+    return name
+        + List.of(up, workersUp, knowsLog, restored, lostHistory, servesClients)
+        + revision
+        + keys
+        + record
+        + checkpoint;
   }
 }

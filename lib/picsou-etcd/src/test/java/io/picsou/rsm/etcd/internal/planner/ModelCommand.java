@@ -146,6 +146,7 @@ final class ModelCommand {
       require(!pair.invalidSettings, "4: the workers refuse connectors after others were removed");
       require(pair.links[from].equals(Link.NONE), "connectors are created twice");
       source().knowsLog = true;
+      source().restored = false;
       createdLink = "link" + pair.ids;
       pair.links[from] = new Link(createdLink, true, true, false, null);
     } else if (step instanceof Step.Seed seed) {
@@ -211,6 +212,7 @@ final class ModelCommand {
     require(!pair.secondPair, "the connectors of another pair are changed");
     require(
         link.id().equals(target().checkpoint.link()), "a link resumes from another's checkpoint");
+    require(!source().restored, "connectors are resumed although their source was restored");
     pair.links[from] = link.running(true);
   }
 
@@ -323,7 +325,7 @@ final class ModelCommand {
 
   /** Clients never delete keys in the model, so a primary that lacks one of them was wiped. */
   private static boolean primaryRemembers(ModelCluster primary, Position checkpoint) {
-    return primary.keys.keySet().containsAll(checkpoint.content().keySet());
+    return !primary.lostHistory && primary.keys.keySet().containsAll(checkpoint.content().keySet());
   }
 
   private static Page.Item item(Value value) {

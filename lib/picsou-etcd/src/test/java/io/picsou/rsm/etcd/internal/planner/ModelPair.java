@@ -2,6 +2,7 @@ package io.picsou.rsm.etcd.internal.planner;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint.SourceLog;
 import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
 import io.picsou.rsm.etcd.internal.planner.Connectors.Presence;
 import io.picsou.rsm.etcd.internal.planner.ModelCluster.Position;
@@ -92,10 +93,22 @@ final class ModelPair {
     empty.workersUp = sides[side].workersUp;
     sides[side] = empty;
     promised.retainAll(values());
-    // Connectors that outlive their cluster are outside the planner's control.
+    // Source connectors fail, because of etcd.on.restore.
     links[0] = links[0].running(false);
     links[1] = links[1].running(false);
     ids++;
+  }
+
+  /**
+   * The cluster is restored from a backup that lacks one key. Its running source connector records
+   * that and fails. Its revision does not reveal the restore, as if clients had written since.
+   */
+  void restore(int side) {
+    sides[side].keys.remove("in/1");
+    sides[side].restored = true;
+    sides[side].lostHistory = true;
+    promised.retainAll(values());
+    links[side] = links[side].running(false);
   }
 
   /** All values in both clusters. */
@@ -188,7 +201,7 @@ final class ModelPair {
                 position.revision(),
                 position.writtenAt(),
                 connectors ? null : new Checkpoint.Origin(peer, List.of(peer), scope(SCOPE)),
-                connectors && sides[1 - side].up && !sides[1 - side].knowsLog);
+                sourceLog(sides[1 - side]));
     return new ClusterState(
         Access.WRITABLE,
         cluster.name,
@@ -198,6 +211,16 @@ final class ModelPair {
         CHECKPOINT,
         cluster.record,
         checkpoint);
+  }
+
+  private SourceLog sourceLog(ModelCluster source) {
+    if (!connectors || !source.up) {
+      return SourceLog.UNREMARKABLE;
+    }
+    if (source.restored) {
+      return SourceLog.RESTORED;
+    }
+    return source.knowsLog ? SourceLog.UNREMARKABLE : SourceLog.ABSENT;
   }
 
   private static Scope scope(String prefix) {

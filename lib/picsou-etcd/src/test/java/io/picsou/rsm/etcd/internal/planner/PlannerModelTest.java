@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Explores every sequence of events up to a length, breadth first, from an empty pair, a healthy
  * pair, a pair of a release without role records, and a pair after each kind of failover. An event
  * is any command on either side, complete or interrupted after any step; a client write; a lost or
- * returning cluster or Connect cluster; a wiped cluster; stopped, removed or refused connectors; or
- * a second pair. {@code -Dpicsou.depth} sets the length. The invariants are:
+ * returning cluster or Connect cluster; a wiped or restored cluster; stopped, removed or refused
+ * connectors; or a second pair. {@code -Dpicsou.depth} sets the length. The invariants are:
  *
  * <ol>
  *   <li>Every acknowledged write is in a cluster or a rescue file, unless a client replaced it.
@@ -139,6 +139,9 @@ class PlannerModelTest {
     if (node.pair().links[side].running()) {
       event(node, "entries of " + name + " are received", pair -> pair.receive(side));
       event(node, "entries of " + name + " are applied", pair -> pair.applyReceived(side));
+      if (cluster.up && node.pair().workersUp()) {
+        event(node, name + " is restored", pair -> pair.restore(side));
+      }
     }
   }
 

@@ -1,0 +1,132 @@
+package io.picsou.rsm.etcd;
+
+import static io.picsou.rsm.etcd.SnapshotIT.data;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With {@code etcd.on.restore=fail}, the target keeps what its source has lost. */
+@Tag("slow")
+class RestoredSourceIT {
+  private static final String[] FAIL_ON_RESTORE = {EtcdConfig.ON_RESTORE, "fail"};
+
+  @TempDir Path directory;
+  private EtcdCluster from;
+  private EtcdCluster to;
+  private EtcdClient source;
+  private EtcdClient target;
+  private LogCopy copy;
+
+  /** A replica that has stopped before the backup, and so cannot see the restore itself. */
+  private LogCopy lagging;
+
+  private Path empty;
+  private Path backup;
+  private Map<String, String> replicated;
+
+  @BeforeEach
+  void start() {
+    from = EtcdCluster.start(directory.resolve("from"), 1);
+    to = EtcdCluster.start(directory.resolve("to"), 1);
+    source = from.client(0);
+    target = to.client(0);
+    empty = directory.resolve("empty");
+    backup = directory.resolve("backup");
+    Etcdctl.save(from, empty);
+    source.put("old", "1");
+    copy = new LogCopy(from, 0, to, FAIL_ON_RESTORE).start();
+    awaitEqual();
+    await().until(() -> copy.offset().sequence() > 0);
+    lagging = copy.with(from, 0, null, FAIL_ON_RESTORE);
+    Etcdctl.save(from, backup);
+    write("lost", 5);
+    awaitEqual();
+    replicated = data(target);
+  }
+
+  @AfterEach
+  void stop() {
+    copy.close();
+    lagging.close();
+    source.close();
+    target.close();
+    from.close();
+    to.close();
+  }
+
+  private void write(String prefix, int keys) {
+    for (int i = 0; i < keys; i++) {
+      source.put(prefix + i, "1");
+    }
+  }
+
+  private void restore(Path file, boolean sameId) {
+    from.restore(file, sameId);
+    source.close();
+    source = from.client(0);
+  }
+
+  private void writeAndCompact() {
+    write("new", 20);
+    source.compact(source.revision());
+  }
+
+  private void awaitEqual() {
+    await()
+        .failFast(() -> assertThat(copy.failure()).isNull())
+        .untilAsserted(() -> assertThat(data(target)).isEqualTo(data(source)));
+  }
+
+  private void assertStops(LogCopy replica) {
+    await().until(() -> replica.failure() != null);
+    assertThat(replica.failure()).hasMessageContaining("Replication has stopped");
+    replica.close();
+    assertThat(data(target)).isEqualTo(replicated);
+  }
+
+  @ParameterizedTest(name = "same cluster ID: {0}")
+  @ValueSource(booleans = {true, false})
+  void aRestoreStopsAllReplicasEvenAfterACompaction(boolean sameId) {
+    restore(backup, sameId);
+    assertStops(copy);
+    assertStops(lagging.start());
+    writeAndCompact();
+    assertStops(copy.start());
+
+    copy = copy.with(from, 0, to, EtcdConfig.ON_RESTORE, "snapshot").start();
+    awaitEqual();
+  }
+
+  @Test
+  void aWipeStopsTheLog() {
+    restore(empty, true);
+    assertStops(copy);
+    assertThat(source.content()).isEmpty();
+  }
+
+  @Test
+  void aWipeIsRecognizedEvenIfEtcdHasCompactedSince() {
+    copy.close();
+    restore(empty, true);
+    writeAndCompact();
+    assertStops(copy.start());
+  }
+
+  @Test
+  void aCompactionAloneDoesNotStopTheLog() {
+    copy.close();
+    source.delete("old");
+    writeAndCompact();
+    copy.start();
+    awaitEqual();
+  }
+}
