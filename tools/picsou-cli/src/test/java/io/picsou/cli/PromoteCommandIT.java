@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +60,19 @@ class PromoteCommandIT {
   }
 
   private String picsou(int exitCode, String... arguments) {
-    StringWriter output = new StringWriter();
+    return picsou(line -> {}, exitCode, arguments);
+  }
+
+  /** Runs a command, which waits while the listener handles a line of its output. */
+  private static String picsou(Consumer<String> listener, int exitCode, String... arguments) {
+    StringWriter output =
+        new StringWriter() {
+          @Override
+          public void write(String text, int offset, int length) {
+            super.write(text, offset, length);
+            listener.accept(text);
+          }
+        };
     PrintWriter writer = new PrintWriter(output, true);
     int actual = Picsou.commandLine().setOut(writer).setErr(writer).execute(arguments);
     assertThat(actual).as("%s%n%s", List.of(arguments), output).isEqualTo(exitCode);
@@ -210,6 +223,70 @@ class PromoteCommandIT {
       done.set(true);
       client.join();
     }
+  }
+
+  @Tag("slow")
+  @Test
+  void leasesThatKeepExpiringDoNotPreventASwitch() {
+    for (int seconds = 2; seconds < 60; seconds++) {
+      clientA.put(PREFIX + "event/" + seconds, "1", clientA.grant(seconds));
+    }
+    long lock = clientA.grant(600);
+    clientA.put(PREFIX + "lock", "held", lock);
+    mirror(0, a, b);
+    Consumer<String> expireAfterFence = when("Fenced", () -> clientA.revoke(lock));
+    picsou(expireAfterFence, 0, "promote", b, "--source", a, "--give-up=10");
+    assertThat(clientA.content(PREFIX + "event/")).isNotEmpty();
+    assertThat(clientB.get(PREFIX + "lock").getLease()).isNotZero();
+  }
+
+  @Tag("slow")
+  @Test
+  void aSwitchFailsIfTheOldPrimaryAcceptsAWriteDuringThePromotion() {
+    mirror(0, a, b);
+    Consumer<String> lateWrite = when("compacted at", () -> clientA.put(PREFIX + "late", "1"));
+    assertThat(picsou(lateWrite, 1, "promote", b, "--source", a)).contains("late", "--replace");
+  }
+
+  @Tag("slow")
+  @Test
+  void aStandbyIsPromotedIfItsSourceWasRestoredToItsOwnTimeAsAStandby() {
+    mirror(0, a, b);
+    picsou(0, "promote", b, "--source", a);
+    mirror(0, b, a);
+    Etcdctl.save(clusterA, directory.resolve("backup"));
+    picsou(0, "promote", a, "--source", b);
+    clientA.put(PREFIX + "order", "paid");
+    mirror(0, a, b);
+    clusterA.restore(directory.resolve("backup"), true);
+
+    picsou(1, "promote", b, "--source", a);
+    assertThat(picsou(0, "promote", "--lost", b)).contains("primary in epoch 3");
+    mirror(0, b, a, "--replace");
+    assertThat(clientA.content(PREFIX)).containsKey(PREFIX + "order");
+  }
+
+  /** Without the revision, a failback would take all of the old primary's keys for diverged. */
+  @Tag("slow")
+  @Test
+  void theBranchPointOfARenumberedLogIsKnownWithoutTheSource() {
+    clientA.compact(clientA.revision());
+    try (LogCopy copy = new LogCopy(clusterA, 0, clusterB).start()) {
+      await().until(() -> clientB.content(PREFIX).size() == 2);
+      await().until(() -> clientB.content("picsou/applied/state/").containsValue("v1 complete"));
+      long revision = clientA.put(PREFIX + "order", "paid");
+      await().until(() -> clientB.content(PREFIX).size() == 3);
+      assertThat(copy.failure()).isNull();
+      assertThat(picsou(0, "promote", "--lost", b)).contains("up to revision " + revision + " ");
+    }
+  }
+
+  private static Consumer<String> when(String prefix, Runnable action) {
+    return line -> {
+      if (line.startsWith(prefix)) {
+        action.run();
+      }
+    };
   }
 
   @Test

@@ -309,7 +309,10 @@ public final class EtcdLogReader implements CommittedLogReader {
   private boolean seekToSnapshot(Duration timeout) throws InterruptedException {
     long revision = 0;
     try {
-      snapshots.restoreGuard().checkBeforeSnapshot(historyRewritten, sequencer.lastSequence() > 0);
+      snapshots
+          .restoreGuard()
+          .checkBeforeSnapshot(
+              historyRewritten, sequencer.lastSequence() > 0, sequencer.last().revision());
       snapshots.registration().write();
       revision = snapshots.findStart(sequencer.lastSequence());
       snapshotOutage = revision == 0 ? snapshots.outage() : null;

@@ -106,6 +106,32 @@ class RestoredSourceIT {
     awaitEqual();
   }
 
+  /** The marker in the backup has another numbering than the offset. */
+  @ParameterizedTest(name = "writes after the restore: {0}")
+  @ValueSource(ints = {0, 100})
+  void aRestoreFromBeforeARenumberingStopsTheLog(int writes) {
+    renumber();
+    Path older = directory.resolve("older");
+    Etcdctl.save(from, older);
+    renumber();
+    replicated = data(target);
+    restore(older, true);
+    write("after", writes);
+    assertStops(copy.start());
+  }
+
+  /** Lets the log resume after a gap, and stops it. */
+  private void renumber() {
+    copy.close();
+    source.put("gap" + source.revision(), "1");
+    writeAndCompact();
+    copy.start();
+    awaitEqual();
+    source.put("end" + source.revision(), "1");
+    awaitEqual();
+    copy.close();
+  }
+
   @Test
   void aWipeStopsTheLog() {
     restore(empty, true);

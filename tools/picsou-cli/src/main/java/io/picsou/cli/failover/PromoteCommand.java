@@ -181,10 +181,17 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
         each.check(request);
       }
     }
+    List<Executor> promoted = new ArrayList<>();
     for (Executor each : executors) {
       if (!(dryRun ? each.dryRun(request) : each.run(request))) {
         say("%s is the primary already; clients may write to it.".formatted(standby));
+      } else if (!dryRun && request instanceof Request.Switch) {
+        promoted.add(each);
       }
+    }
+    // A repeated switch is refused if the old primary has accepted a write during the promotion.
+    for (Executor each : promoted) {
+      each.check(request);
     }
   }
 

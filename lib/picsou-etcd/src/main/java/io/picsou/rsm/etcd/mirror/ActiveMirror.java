@@ -2,6 +2,7 @@ package io.picsou.rsm.etcd.mirror;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.ClusterWatch;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -128,8 +129,7 @@ final class ActiveMirror implements AutoCloseable {
           throw otherSource(e.reason());
         }
         TopologyChecks.checkOneCluster(settings.source());
-        if (e.isHistoryRewritten()
-            || source.header().getRevision() < checkpoint.revision().revision()) {
+        if (e.isHistoryRewritten() || isSourceReplaced()) {
           throw new SourceRestoredException(e.reason());
         }
         context.log("source: " + e.reason() + "; comparing all keys");
@@ -141,6 +141,13 @@ final class ActiveMirror implements AutoCloseable {
       }
       checkpoint = emptyCheckpoint();
     }
+  }
+
+  /** Returns whether the source has another cluster ID than the checkpoint, or a lower revision. */
+  private boolean isSourceReplaced() throws InterruptedException {
+    ResponseHeader header = source.header();
+    return !Long.toHexString(header.getClusterId()).equals(checkpoint.cluster())
+        || header.getRevision() < checkpoint.revision().revision();
   }
 
   /**

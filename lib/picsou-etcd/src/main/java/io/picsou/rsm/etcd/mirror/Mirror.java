@@ -186,7 +186,7 @@ public final class Mirror implements AutoCloseable {
                 + REPLACE_ADVICE);
       }
       trigger = Trigger.NEW_COPY;
-    } else if (result.status() == CopyVerifier.Status.LAGGING) {
+    } else if (result.status() != CopyVerifier.Status.EQUAL) {
       Thread.sleep(STANDBY_MILLIS);
     }
     return result.status() == CopyVerifier.Status.EQUAL;

@@ -122,9 +122,11 @@ final class CatchUp {
     while (true) {
       Result now = verifier.compareNow();
       boolean equal = now.status() == Status.EQUAL;
-      if (!equal || !hasSameWrites(before, now)) {
+      boolean isFirst = before == null;
+      boolean isQuiet = hasSameWrites(before, now);
+      if (!isQuiet) {
         quiet.reset();
-      } else if (quiet.exceeds(QUIET_PERIOD)) {
+      } else if (equal && quiet.exceeds(QUIET_PERIOD)) {
         return;
       }
       before = now;
@@ -143,8 +145,7 @@ final class CatchUp {
           operator.say("  %s still differs in %s".formatted(target.name(), examples(now)));
         }
       }
-      if (progress.exceeds(timeout.plus(QUIET_PERIOD))
-          && !quiet.exceeds(Duration.ofMillis(POLL_MILLIS))) {
+      if (progress.exceeds(timeout.plus(QUIET_PERIOD)) && !(equal && (isQuiet || isFirst))) {
         throw missingWritesError(now, "Clients still write to it, or replication does not run");
       }
       Thread.sleep(POLL_MILLIS);
@@ -152,14 +153,16 @@ final class CatchUp {
   }
 
   /**
-   * Returns whether two comparisons saw the same source data. A put raises the last write, and a
-   * deletion lowers the number of keys.
+   * Returns whether no client has written between two comparisons. A put raises the last write, and
+   * a deletion lowers the number of keys. Deletions of leased keys do not count, because leases
+   * keep expiring after the clients have stopped.
    */
   private static boolean hasSameWrites(Result before, Result now) {
     return before != null
-        && before.status() == Status.EQUAL
-        && before.keys() == now.keys()
-        && before.lastWrite() == now.lastWrite();
+        && before.hasAllWrites()
+        && now.hasAllWrites()
+        && before.keysWithoutLease() == now.keysWithoutLease()
+        && before.lastWrite() >= now.lastWrite();
   }
 
   private RsmException missingWritesError(Result result, String reason) {
@@ -174,10 +177,10 @@ final class CatchUp {
                 operator.promoteLostCommand(target)));
   }
 
-  /** Fails unless the source still equals the fenced target. */
+  /** Fails if the source has accepted a write that the fenced target lacks. */
   void verifySource() throws InterruptedException {
     Result result = verifier.compareNow();
-    if (result.status() != Status.EQUAL) {
+    if (!result.hasAllWrites()) {
       throw RsmException.fatal(
           ("%s has changed since replication to %s was fenced: they differ in %s. Stop the clients"
                   + " of %1$s, then finish the promotion with: %s%nThese writes are saved to a"

@@ -3,6 +3,8 @@ package io.picsou.rsm.etcd.internal.failover;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.SourceLog;
@@ -118,7 +120,14 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
       return translated > 0 && translated < RENUMBERED ? translated : 0;
     }
     long base = baseRevision(keys, marker);
-    return base > 0 && sequence < RENUMBERED ? sequence + base : 0;
+    return base > 0 && sequence < RENUMBERED ? sequence + base : fromRecordedShift(keys, sequence);
+  }
+
+  /** Uses the shift that a log with leases records in the standby. Returns 0 if there is none. */
+  private long fromRecordedShift(SinkKeys keys, long sequence) throws InterruptedException {
+    LeaseKeys leaseKeys = LeaseKeys.of(keys.checkpoint(), site.config().appliedPrefix());
+    Long shift = SourceFact.decode(value(leaseKeys.fact(SourceFact.SHIFT)));
+    return shift == null ? 0 : SourceFact.revisionOf(sequence, shift);
   }
 
   /** Returns the source revision before the log's first entry, or 0 if it is unknown. */

@@ -1,6 +1,8 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -23,6 +25,8 @@ public final class CopyVerifier {
   /** The outcome of a verification. */
   public enum Status {
     EQUAL,
+    /** The only differences are leased keys that the source no longer has. */
+    EQUAL_EXCEPT_EXPIRED_KEYS,
     /** The target may still catch up. */
     LAGGING,
     /** The target differs from the source at the revision of its own checkpoint. */
@@ -33,6 +37,7 @@ public final class CopyVerifier {
    * The result of one comparison.
    *
    * @param keys how many keys of the source were read
+   * @param keysWithoutLease how many of those keys have no lease
    * @param lastWrite the highest mod revision of those keys
    * @param differences examples of keys that differ. The list is also empty if no comparison was
    *     possible
@@ -42,11 +47,18 @@ public final class CopyVerifier {
       long sourceRevision,
       long targetRevision,
       long keys,
+      long keysWithoutLease,
       long lastWrite,
       List<String> differences) {
 
     private Result withStatus(Status other) {
-      return new Result(other, sourceRevision, targetRevision, keys, lastWrite, differences);
+      return new Result(
+          other, sourceRevision, targetRevision, keys, keysWithoutLease, lastWrite, differences);
+    }
+
+    /** Returns whether the target has every write, although leases may have expired since. */
+    boolean hasAllWrites() {
+      return status == Status.EQUAL || status == Status.EQUAL_EXCEPT_EXPIRED_KEYS;
     }
   }
 
@@ -106,24 +118,58 @@ public final class CopyVerifier {
   private Result scan(long sourceRevision, long targetRevision) throws InterruptedException {
     SideBySide keys = comparison.at(sourceRevision, targetRevision);
     List<String> differences = new ArrayList<>();
+    List<String> expired = new ArrayList<>();
+    long keysWithoutLease = 0;
     long lastWrite = 0;
     try {
       while (differences.size() < KeyComparison.EXAMPLES && keys.advance()) {
         Page.Item item = keys.sourceItem();
-        lastWrite = Math.max(lastWrite, item == null ? 0 : item.revision());
-        if (!keys.same()) {
-          differences.add(KeyText.of(target.root().concat(keys.rest())));
+        if (item != null) {
+          lastWrite = Math.max(lastWrite, item.revision());
+          keysWithoutLease += item.leased() ? 0 : 1;
+        }
+        if (keys.same()) {
+          continue;
+        }
+        ByteString key = target.root().concat(keys.rest());
+        if (item != null || !isLeased(key, keys.targetItem(), targetRevision)) {
+          differences.add(KeyText.of(key));
+        } else if (expired.size() < KeyComparison.EXAMPLES) {
+          expired.add(KeyText.of(key));
         }
       }
     } catch (LostPlaceException e) {
       return null;
     }
-    Status status = differences.isEmpty() ? Status.EQUAL : Status.LAGGING;
+    Status status = Status.LAGGING;
+    if (differences.isEmpty()) {
+      status = expired.isEmpty() ? Status.EQUAL : Status.EQUAL_EXCEPT_EXPIRED_KEYS;
+    }
     return new Result(
-        status, sourceRevision, targetRevision, keys.takeCount(), lastWrite, differences);
+        status,
+        sourceRevision,
+        targetRevision,
+        keys.takeCount(),
+        keysWithoutLease,
+        lastWrite,
+        differences.isEmpty() ? expired : differences);
+  }
+
+  /**
+   * Returns whether a key of the target has a lease record, or a promotion has given it a lease.
+   */
+  private boolean isLeased(ByteString key, Page.Item item, long targetRevision)
+      throws InterruptedException {
+    LeaseKeys leaseKeys = LeaseKeys.of(target.checkpointKey(), target.config().appliedPrefix());
+    return item.leased()
+        || target
+                .etcd()
+                .get("reading a lease record", leaseKeys.record(key), targetRevision)
+                .getVersion()
+            > 0;
   }
 
   private static Result notCompared(long targetRevision) {
-    return new Result(Status.LAGGING, 0, targetRevision, 0, 0, List.of());
+    return new Result(Status.LAGGING, 0, targetRevision, 0, 0, 0, List.of());
   }
 }

@@ -72,6 +72,10 @@ final class PromotionPlanner {
    * obsolete checkpoint from the time before the direction was reversed.
    */
   private boolean isPrimaryOfSource() {
+    if (target.role() == Role.STANDBY && target.epoch() > source.epoch()) {
+      // The source was restored from a backup that was taken while it was the standby.
+      return false;
+    }
     boolean primary = target.role() == null || target.role() == Role.PRIMARY;
     return source.isStandbyOf(target) && (primary || target.follows(source));
   }

@@ -39,6 +39,10 @@ public final class RestoreGuard {
     }
   }
 
+  boolean isEnabled() {
+    return enabled;
+  }
+
   /**
    * Returns whether the cluster must be treated as wiped. Nothing may be written to it then,
    * because any key of the log would hide that.
@@ -55,8 +59,9 @@ public final class RestoreGuard {
    *
    * @param historyRewritten whether the reader has seen that revisions it had read are gone
    * @param hasEntries whether entries of this log have been read before
+   * @param lastRevision the revision of the last of those entries
    */
-  public void checkBeforeSnapshot(boolean historyRewritten, boolean hasEntries)
+  public void checkBeforeSnapshot(boolean historyRewritten, boolean hasEntries, long lastRevision)
       throws InterruptedException {
     if (!enabled) {
       return;
@@ -66,7 +71,7 @@ public final class RestoreGuard {
     if (isWiped(state, hasEntries)) {
       throw failure();
     }
-    if (historyRewritten) {
+    if (historyRewritten || (hasEntries && state.revision() < lastRevision)) {
       store.write(RESTORED, state.markerRevision());
       // The write is conditional, so the next call reads whether it has succeeded.
       throw store.isRefused() ? failure() : new UnansweredException("recording a restore");

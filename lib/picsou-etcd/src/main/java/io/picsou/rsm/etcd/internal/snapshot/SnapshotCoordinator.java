@@ -192,9 +192,12 @@ public final class SnapshotCoordinator implements AutoCloseable {
     boolean isRead = state.markerRevision() <= last;
     if (found != null && isRead && found.marker().keys().equals(keysDigest)) {
       if (found.marker().shift() != shift) {
-        // A release without snapshots has read past the marker.
+        // Either a release without snapshots has read past the marker, or the marker is from a
+        // backup. The restore guard assumes the latter.
         throw new LostPlaceException(
-            "a snapshot began before revision " + last + ", and has renumbered the entries",
+            restoreGuard.isEnabled()
+                ? "the snapshot marker is outdated: the cluster was " + LostPlaceException.REWRITTEN
+                : "a snapshot began before revision " + last + ", and has renumbered the entries",
             "log " + rsmId + " has different sequence numbers at revision " + last);
       }
       nextMarker = found.marker().isEnd() ? null : found.marker().again(found.revision());
