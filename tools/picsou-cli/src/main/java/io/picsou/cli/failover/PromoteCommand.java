@@ -189,7 +189,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
         promoted.add(each);
       }
     }
-    // A repeated switch is refused if the old primary has accepted a write during the promotion.
+    // Plan the switch again. That fails if the old primary accepted a write during the promotion.
     for (Executor each : promoted) {
       each.check(request);
     }

@@ -94,7 +94,7 @@ public final class MirrorCheck implements AutoCloseable {
         }
         pause(
             deadline,
-            "the source has compacted revision %d, or the target revision %d, and no mirror is running"
+            "revision %d of the source or revision %d of the target was compacted, and no mirror is running"
                 .formatted(revision(), targetRevision));
         awaitRevisions();
       }

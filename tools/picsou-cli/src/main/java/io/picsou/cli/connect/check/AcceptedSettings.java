@@ -29,6 +29,7 @@ public record AcceptedSettings(
     Map<String, String> errors,
     boolean validated) {
   private static final String EXACTLY_ONCE = "exactly.once.support";
+  private static final String UNKNOWN_ON_RESTORE = "Unknown setting " + EtcdConfig.ON_RESTORE + ":";
   private static final String OVERRIDE = ".override.";
 
   /** For each override that may be dropped, the setting that the worker itself then needs. */
@@ -48,6 +49,10 @@ public record AcceptedSettings(
     Optional<Map<String, String>> first = workers.validate(mirror.name(role), settings);
     Map<String, String> errors = first.orElse(Map.of());
     Set<String> dropped = new TreeSet<>(errors.keySet());
+    // A plugin reports an unknown setting under the name of the most similar one that it knows.
+    if (errors.values().stream().anyMatch(error -> error.startsWith(UNKNOWN_ON_RESTORE))) {
+      dropped.add(EtcdConfig.ON_RESTORE);
+    }
     dropped.retainAll(settings.keySet());
     dropped.removeIf(key -> !isOptional(key) || mirror.isSetInFile(role, key));
     if (!dropped.isEmpty()) {

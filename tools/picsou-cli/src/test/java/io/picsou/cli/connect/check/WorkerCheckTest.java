@@ -33,6 +33,7 @@ class WorkerCheckTest {
   private volatile String pluginVersion = PluginVersion.current();
   private volatile String installed = "io.picsou";
   private volatile String refused = "nothing";
+  private volatile String unknown = "nothing";
   private volatile boolean hasStarted;
   private HttpServer server;
   private Side side;
@@ -77,6 +78,10 @@ class WorkerCheckTest {
 
   private Object validation(JsonNode settings) {
     List<Object> configs = new ArrayList<>();
+    if (settings.has(unknown)) {
+      List<String> errors = List.of("Unknown setting " + unknown + ": remove it.");
+      configs.add(Map.of("value", Map.of("name", "etcd.on.compaction", "errors", errors)));
+    }
     for (Map.Entry<String, JsonNode> each : settings.properties()) {
       if (each.getKey().matches(refused)) {
         List<String> errors = List.of("Invalid value " + each.getValue().asText());
@@ -125,7 +130,7 @@ class WorkerCheckTest {
 
   @Test
   void warnsOfPluginsThatWouldFollowARestoredSource() throws InterruptedException {
-    refused = "etcd.on.restore";
+    unknown = "etcd.on.restore";
     ConnectMirror link = link(Map.of());
 
     AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.ETCD_SOURCE);

@@ -165,7 +165,9 @@ public final class EtcdConfigDefinition {
         .documentedAs(
             "What to do when etcd was restored from a backup or wiped. snapshot: resume with a"
                 + " snapshot, so that the target loses what the source has lost. fail: stop with an"
-                + " error, so that the target keeps its data. picsou connect sets fail. With "
+                + " error, so that the target keeps its data. picsou connect sets fail, which needs write access to "
+                + EtcdConfig.APPLIED_PREFIX
+                + ". With "
                 + EtcdConfig.ON_COMPACTION
                 + "=fail, the connector stops in any case.");
     add(LOW, EtcdConfig.SNAPSHOT_INTERVAL, Type.LONG, 0L, atLeast(0))
