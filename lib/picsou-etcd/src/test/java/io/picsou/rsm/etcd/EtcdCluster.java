@@ -178,21 +178,31 @@ public final class EtcdCluster implements AutoCloseable {
    * Restores all members from a backup.
    *
    * @param sameId whether the cluster keeps its ID, as one that is restored in place does
+   * @param more further flags of {@code snapshot restore}
    */
-  public void restore(Path backup, boolean sameId) {
+  public void restore(Path backup, boolean sameId, String... more) {
     killAll();
     String newToken = sameId ? token : UUID.randomUUID().toString();
     int[] members = IntStream.range(0, size()).toArray();
     for (int member : members) {
       kill(member);
-      Etcdctl.restore(
-          backup,
-          data(member),
-          List.of(
-              "--name=m" + member,
-              "--initial-cluster=" + initialCluster(),
-              "--initial-cluster-token=" + newToken,
-              "--initial-advertise-peer-urls=" + peerUrl(member)));
+      List<String> options = new ArrayList<>(List.of(more));
+      options.add("--name=m" + member);
+      options.add("--initial-cluster=" + initialCluster());
+      options.add("--initial-cluster-token=" + newToken);
+      options.add("--initial-advertise-peer-urls=" + peerUrl(member));
+      Etcdctl.restore(backup, data(member), options);
+    }
+    restartAll(members);
+  }
+
+  /** Deletes the data of all members, and starts an empty cluster at the same addresses. */
+  public void wipe() {
+    killAll();
+    int[] members = IntStream.range(0, size()).toArray();
+    for (int member : members) {
+      kill(member);
+      Etcdctl.delete(data(member));
     }
     restartAll(members);
   }

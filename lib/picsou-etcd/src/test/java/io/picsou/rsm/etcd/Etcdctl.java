@@ -72,6 +72,13 @@ public final class Etcdctl {
     run(command);
   }
 
+  /** Whether this release of etcd can restore with {@code --bump-revision}. */
+  public static boolean canBumpRevision() {
+    List<String> command = new ArrayList<>(restoring());
+    command.addAll(List.of("snapshot", "restore", "--help"));
+    return run(command).contains("--bump-revision");
+  }
+
   /** Returns the restore command. Newer releases of etcd have a separate program for it. */
   private static List<String> restoring() {
     try {
