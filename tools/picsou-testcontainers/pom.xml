@@ -25,7 +25,7 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- The example in docs/testing.md uses this client. -->
+    <!-- The example in docs/testcontainers.md uses this client. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>

@@ -15,12 +15,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/**
- * The types that releases keep compatible: those in the packages that docs/own-state-machine.md
- * lists, and those of the library in docs/testing.md.
- */
+/** The types that releases keep compatible: those in the packages that docs/upgrading.md lists. */
 final class PromisedTypes {
-  private static final Path PAGE = Path.of("..", "docs", "own-state-machine.md");
+  private static final Path PAGE = Path.of("..", "docs", "upgrading.md");
   private static final Pattern PACKAGE = Pattern.compile("`(io\\.picsou[\\w.]*)`");
   private static final List<String> PACKAGES = readPackages();
 
@@ -54,11 +51,10 @@ final class PromisedTypes {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    String section = page.substring(page.indexOf("## What you may depend on"));
+    String section = page.substring(page.indexOf("## The Java API"));
     List<String> packages = new ArrayList<>();
     PACKAGE.matcher(section).results().forEach(match -> packages.add(match.group(1)));
     assertThat(packages).as("packages in " + PAGE).hasSizeGreaterThan(5);
-    packages.add("io.picsou.testcontainers");
     return packages;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Testcontainers for tests of applications that use a replicated etcd. docs/testing.md has a
+ * Testcontainers for tests of applications that use a replicated etcd. docs/testcontainers.md has a
  * complete example.
  *
  * <p>{@link io.picsou.testcontainers.EtcdSites} starts the servers of two sides, and cuts and heals

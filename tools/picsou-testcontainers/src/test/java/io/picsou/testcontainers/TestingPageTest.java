@@ -15,10 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that the example project in docs/testing.md matches this library. */
+/** Checks that the example project in docs/testcontainers.md matches this library. */
 class TestingPageTest {
   private static final Path ROOT = Path.of("..", "..");
-  private static final Path PAGE = ROOT.resolve("docs/testing.md");
+  private static final Path PAGE = ROOT.resolve("docs/testcontainers.md");
 
   @Test
   void theExampleTestCompiles(@TempDir Path directory) throws IOException {
