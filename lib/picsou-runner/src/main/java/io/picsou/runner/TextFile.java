@@ -85,7 +85,7 @@ public final class TextFile {
   }
 
   private static Charset charset(byte[] bytes) {
-    int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xFF) << 8 | bytes[1] & 0xFF;
+    int mark = bytes.length < 2 ? 0 : ((bytes[0] & 0xFF) << 8) | (bytes[1] & 0xFF);
     return switch (mark) {
       case 0xFEFF -> UTF_16BE;
       case 0xFFFE -> UTF_16LE;

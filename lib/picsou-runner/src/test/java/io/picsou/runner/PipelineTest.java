@@ -292,7 +292,7 @@ class PipelineTest {
     probe("sink").offsets.clear();
     probe("sink").context.offset(new TopicPartition("t", 0), offset);
     await().until(() -> probe("sink").offsets.size() == 5_000 - offset);
-    assertThat(probe("sink").offsets).isEqualTo(range((int) offset, 4_999));
+    assertThat(probe("sink").offsets).isEqualTo(range(offset, 4_999));
   }
 
   @Test

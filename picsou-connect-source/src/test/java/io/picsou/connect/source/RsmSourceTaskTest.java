@@ -8,6 +8,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.LogPosition;
 import io.picsou.rsm.LogReaderFactory;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ class RsmSourceTaskTest {
         @Override
         public Frame read(int maxBytes, Duration timeout) {
           String text = settings.get("word") + after.marks() + settings.containsKey("class");
-          return Frame.of(List.of(Entry.of(next++, text.getBytes())));
+          return Frame.of(List.of(Entry.of(next++, text.getBytes(StandardCharsets.UTF_8))));
         }
 
         @Override

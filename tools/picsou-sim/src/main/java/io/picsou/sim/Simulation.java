@@ -148,7 +148,7 @@ public final class Simulation {
     for (Side side : Side.values()) {
       for (int id = 0; id < scenario.size(side); id++) {
         Peer peer = new Peer(side, id);
-        long seed = scenario.seed() * 1_000_003 + 2L * id + side.ordinal();
+        long seed = scenario.seed() * 1_000_003 + 2L * id + (side == Side.SENDING ? 0 : 1);
         if (side == Side.SENDING) {
           history.senders().add(factory.sender(context, peer, seed));
         } else {

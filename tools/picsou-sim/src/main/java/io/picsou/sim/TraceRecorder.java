@@ -82,6 +82,7 @@ final class TraceRecorder implements Observer {
   }
 
   @Override
+  @SuppressWarnings("EnumOrdinal") // Any number that distinguishes the rules will do.
   public void accused(Node<?> by, Evidence evidence) {
     add(4, by.peer());
     hash.add(code(evidence.peer()) * 31 + evidence.rule().ordinal());

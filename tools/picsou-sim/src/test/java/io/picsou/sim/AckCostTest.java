@@ -50,7 +50,7 @@ class AckCostTest {
   private static Scenario steadyLoad(int n) {
     List<Workload.Burst> bursts =
         IntStream.range(0, 100)
-            .mapToObj(i -> new Workload.Burst(i * 10 * MILLIS, ENTRIES / 100))
+            .mapToObj(i -> new Workload.Burst(i * 10L * MILLIS, ENTRIES / 100))
             .toList();
     Setup setup =
         new Setup(

@@ -64,6 +64,7 @@ public final class PicsouContainer extends RestartableContainer<PicsouContainer>
             .withAttachStderr(true)
             .exec()
             .getId();
+    @SuppressWarnings("JdkObsolete") // Another thread appends to it.
     StringBuffer output = new StringBuffer();
     Consumer<OutputFrame> lines =
         frame -> {

@@ -9,6 +9,8 @@ final class ReadinessMain {
   private ReadinessMain() {}
 
   /**
+   * Waits for the brokers.
+   *
    * @param args the bootstrap servers, and the number of brokers
    */
   public static void main(String[] args) throws IOException, InterruptedException {

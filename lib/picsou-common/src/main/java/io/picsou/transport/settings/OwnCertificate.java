@@ -11,6 +11,7 @@ import java.security.interfaces.RSAKey;
  * The certificate chain that this process presents to its peers, and the private key of its first
  * certificate.
  */
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals.
 public record OwnCertificate(X509Certificate[] chain, PrivateKey key) {
   /**
    * The message that is signed to check a key pair. It is not empty, because Java's EdDSA fails to

@@ -59,7 +59,7 @@ final class PrivateKeyParser {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
       } catch (GeneralSecurityException e) {
-        continue; // the key is for another algorithm
+        // The key is for another algorithm.
       }
     }
     throw new IllegalArgumentException(
@@ -104,7 +104,7 @@ final class PrivateKeyParser {
       int bytes = length - 0x80;
       length = 0;
       for (int i = 0; i < bytes; i++) {
-        length = length << 8 | from.get() & 0xff;
+        length = (length << 8) | (from.get() & 0xff);
       }
     }
     ByteBuffer content = from.slice(from.position(), length);

@@ -32,6 +32,7 @@ class WorkerMetricsTest {
   public static class Metrics {
     final Map<MetricName, MetricValueProvider<?>> all = new LinkedHashMap<>();
 
+    @SuppressWarnings("NonApiType") // This is the signature in Kafka's interface.
     public MetricName metricName(String name, String text, LinkedHashMap<String, String> tags) {
       assertThat(tags).doesNotContainKeys("connector", "task");
       return new MetricName(name, "plugins", text, tags);

@@ -197,6 +197,8 @@ public final class Frame {
   @FunctionalInterface
   public interface OfEntry {
     /**
+     * Returns the value for one entry.
+     *
      * @param bytes the encoded size of the entry
      */
     long of(long sequence, int bytes);
@@ -206,6 +208,8 @@ public final class Frame {
   @FunctionalInterface
   public interface Pieces {
     /**
+     * Receives the next piece.
+     *
      * @param key the key of every entry of the piece
      */
     void take(Frame piece, long key);

@@ -9,6 +9,7 @@ package io.picsou.core.protocol;
  * @param phi the φ-list: bit i (in word i/64) is set if entry {@code held + 1 + i} has arrived too.
  *     It is never null, is not copied, and must not be modified.
  */
+@SuppressWarnings("ArrayRecordComponent") // The array is shared, because copies would be expensive.
 public record Ack(long durable, long held, long[] phi) {
   public Ack {
     if (durable < 0 || held < durable) {

@@ -24,6 +24,8 @@ public sealed interface Message {
    * @param starts the snapshot starts after the receiver's first missing entry that the sender can
    *     supply, in order; must not be modified
    */
+  // The array is shared, because copies would be expensive.
+  @SuppressWarnings("ArrayRecordComponent")
   record Probe(long quacked, long offered, long gone, long[] starts) implements Message {
     private static final long[] NONE = {};
 
@@ -42,6 +44,8 @@ public sealed interface Message {
    *     is set if that sender has recently sent entries to this receiver. The array may be too
    *     short for all senders, or too long if the receiver is Byzantine. It must not be modified.
    */
+  // The array is shared, because copies would be expensive.
+  @SuppressWarnings("ArrayRecordComponent")
   record Acknowledge(Ack ack, long needless, long[] heard) implements Message {
     private static final long[] NOBODY = {};
 

@@ -51,7 +51,7 @@ final class SharewiseDispatch {
     int number = position / block;
     int start = number * block;
     int size = Math.min(block, length - start);
-    long shift = (number * GOLDEN_RATIO >>> Integer.SIZE) % size;
+    long shift = ((number * GOLDEN_RATIO) >>> Integer.SIZE) % size;
     return receivers.owner(start + (int) ((position - start + shift) % size));
   }
 

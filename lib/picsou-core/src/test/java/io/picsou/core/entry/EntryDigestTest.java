@@ -16,7 +16,7 @@ class EntryDigestTest {
       @ForAll @Size(min = 2, max = 40) List<@Size(max = 9) byte[]> payloads,
       @ForAll @IntRange(max = 38) int place) {
     Frame whole = frame(payloads);
-    long cut = 1 + place % (payloads.size() - 1);
+    long cut = 1L + place % (payloads.size() - 1);
     EntryDigest digest = new EntryDigest();
     digest.add(whole.slice(1, cut));
     digest.add(Frame.verified(whole.slice(cut + 1, whole.last()).bytes()));

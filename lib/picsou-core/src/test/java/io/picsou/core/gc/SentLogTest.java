@@ -56,7 +56,7 @@ class SentLogTest {
   @Test
   void afterALossItAdvancesAsFarAsOtherSenders() {
     int window = offerAll(LARGE / 8);
-    log.setOthersSentUpTo(2 * window);
+    log.setOthersSentUpTo(2L * window);
     assertThat(offer(LARGE / 8)).as("without a loss").isFalse();
     log.onLost(log.run(1));
     assertThat(offerAll(LARGE / 8)).isEqualTo(window);

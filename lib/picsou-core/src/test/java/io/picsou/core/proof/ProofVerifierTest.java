@@ -32,7 +32,7 @@ class ProofVerifierTest {
       @ForAll @IntRange(min = 0, max = 39) int from,
       @ForAll @IntRange(min = 1, max = 40) int length) {
     Frame block = Frame.of(prover().prove(Signers.entries(100, 99 + count)));
-    long first = 100 + from % count;
+    long first = 100L + from % count;
     Frame slice = block.slice(first, Math.min(block.last(), first + length - 1));
 
     assertThat(verifier.verify(slice).sound()).containsExactly(slice);
@@ -172,7 +172,7 @@ class ProofVerifierTest {
     for (long k = 1; k <= ProofVerifier.MAX_FORGERIES; k++) {
       entries.addAll(stranger.prove(Signers.entries(k, k)));
     }
-    long next = entries.size() + 1;
+    long next = entries.size() + 1L;
     entries.addAll(prover().prove(Signers.entries(next, next)));
     Frame frame = Frame.of(entries);
 

@@ -18,7 +18,7 @@ class AckTest {
     long[] phi = random.longs(words).map(word -> word | random.nextLong()).toArray();
     Ack ack = new Ack(held, held, phi);
 
-    for (long from = 1; from < held + 64 * words + 130; from++) {
+    for (long from = 1; from < held + 64L * words + 130; from++) {
       long word = ack.word(from);
       long end = from;
       while (ack.shows(end)) {

@@ -125,7 +125,7 @@ class SlowReceiverThrottleTest {
   @Test
   void aProvenByzantineReceiverCountsAsLagging() {
     for (int claims = 0; claims < 3; claims++) {
-      view.receivers[0].checkForImpossibleAck(0, START + claims * 10 * MAX_PAUSE_NANOS);
+      view.receivers[0].checkForImpossibleAck(0, START + claims * 10L * MAX_PAUSE_NANOS);
     }
     assertThat(pausedFor(10 * MAX_PAUSE_NANOS, 1, 2)).isEqualTo(10 * MAX_PAUSE_NANOS);
   }

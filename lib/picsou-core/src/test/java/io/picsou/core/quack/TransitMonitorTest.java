@@ -95,7 +95,7 @@ class TransitMonitorTest {
   void theTimeAfterEarlierRunsDoesNotCount() {
     arrive(0, 0);
     for (int i = 1; i <= 4; i++) {
-      arrive(i, 3 * i * SECOND);
+      arrive(i, 3L * i * SECOND);
     }
 
     assertThat(monitor.isUnderWay(view.log.run(5), 0, 0, 12 * SECOND)).isTrue();

@@ -27,6 +27,7 @@ public final class CuttingProxy implements AutoCloseable {
   private volatile int cutAfterBytes;
 
   /** A client's connection, and the matching connection to the target. */
+  @SuppressWarnings("ArrayRecordComponent") // The arrays are mutable cells.
   private record Pair(Socket client, Socket target, long[] budget, boolean[] frozen) {
     void cut() {
       try (client;
@@ -89,7 +90,7 @@ public final class CuttingProxy implements AutoCloseable {
         Socket client = server.accept();
         connect(client);
       } catch (IOException closed) {
-        continue;
+        // The loop ends if the server is closed.
       }
     }
   }

@@ -33,6 +33,7 @@ public final class DelayingProxy implements AutoCloseable {
   private final Set<Direction> requestStreams = ConcurrentHashMap.newKeySet();
 
   /** Empty data stands for the end of the stream. */
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals.
   private record Chunk(long dueNanos, byte[] data) {}
 
   /**

@@ -31,7 +31,7 @@ import org.awaitility.Awaitility;
 public final class EtcdCluster implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-  /** Real servers on a busy machine need more than Awaitility's default timeout of ten seconds. */
+  // Real servers on a busy machine need more than Awaitility's default timeout of ten seconds.
   static {
     Awaitility.setDefaultTimeout(START_TIMEOUT);
   }

@@ -30,7 +30,7 @@ class TwoWayModelTest {
   private long written;
 
   /** One direction of the replication. */
-  private final class Way {
+  private static final class Way {
     private final String id;
     private final ModelSource from;
     private final ModelSource to;

@@ -138,6 +138,8 @@ final class AlgodClient {
    *
    * @param wait the maximum time that the node waits before it responds
    */
+  // The caller sees failures in the returned future, and futures are compared by identity.
+  @SuppressWarnings({"FutureReturnValueIgnored", "CollectionUndefinedEquality"})
   CompletableFuture<Response> get(String path, Duration wait) {
     HttpRequest.Builder request = HttpRequest.newBuilder(endpoint.resolve(path)).GET();
     if (!token.isEmpty()) {

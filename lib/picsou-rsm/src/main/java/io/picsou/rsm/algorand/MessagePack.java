@@ -159,7 +159,7 @@ final class MessagePack {
       return 2L * (type - 0x80);
     }
     if (type < 0xa0) {
-      return type - 0x90;
+      return type - 0x90L;
     }
     if (type < 0xc0) {
       advance(type - 0xa0);
@@ -198,7 +198,7 @@ final class MessagePack {
     advance(length);
     long value = 0;
     for (int i = at - length; i < at; i++) {
-      value = value << Byte.SIZE | bytes[i] & 0xff;
+      value = (value << Byte.SIZE) | (bytes[i] & 0xff);
     }
     return value;
   }

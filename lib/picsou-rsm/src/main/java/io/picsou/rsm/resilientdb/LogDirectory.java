@@ -42,7 +42,7 @@ final class LogDirectory {
     later.addAll(LogFile.in(path));
     while (!later.isEmpty()) {
       LogFile file = later.remove();
-      if (file.last() >= sequence || later.isEmpty() && file.last() < 0) {
+      if (file.last() >= sequence || (later.isEmpty() && file.last() < 0)) {
         return file;
       }
     }

@@ -68,7 +68,9 @@ class AlgorandLogReaderIT {
         .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(1))
         .pollInSameThread()
-        .until(() -> position.sequence() >= last || readOnce() != null && false);
+        .until(
+            () ->
+                position.sequence() >= last || (readOnce() != null && position.sequence() >= last));
   }
 
   private void assertRead(int first, int last) {

@@ -42,7 +42,7 @@ public final class FakeAlgod implements AutoCloseable {
   private String genesis = GENESIS;
   private boolean follower;
   private long waitMillis = 200;
-  private volatile int cuts;
+  private final AtomicInteger cuts = new AtomicInteger();
 
   private FakeAlgod(HttpServer server, List<byte[]> answers, int last) {
     this.server = server;
@@ -116,7 +116,7 @@ public final class FakeAlgod implements AutoCloseable {
 
   /** Truncates the next responses with blocks. */
   public void cutShort(int times) {
-    cuts = times;
+    cuts.set(times);
   }
 
   /** Returns the highest number of concurrent block requests. */
@@ -162,8 +162,7 @@ public final class FakeAlgod implements AutoCloseable {
       send(exchange, 503, "{\"message\":\"operation not available during catchup\"}\n");
     } else if (block == null) {
       send(exchange, 404, "{\"message\":\"failed to retrieve information from the ledger\"}\n");
-    } else if (cuts > 0) {
-      cuts--;
+    } else if (cuts.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
       exchange.sendResponseHeaders(200, block.length);
       exchange.getResponseBody().write(block, 0, block.length / 2);
     } else {

@@ -58,7 +58,7 @@ class ResilientDbQueryIT {
         .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(1))
         .pollInSameThread()
-        .until(() -> read.size() >= last || readOnce() && read.size() >= last);
+        .until(() -> read.size() >= last || (readOnce() && read.size() >= last));
   }
 
   private boolean readOnce() throws InterruptedException {

@@ -108,7 +108,7 @@ class BaselineLinkTest {
       @ForAll @IntRange(min = 1, max = 7) int senders,
       @ForAll @IntRange(min = 1, max = 7) int receivers) {
     ScriptedLink link = finished(Strategy.OTU, seed, senders, receivers);
-    long copies = (receivers - 1) / 2 + 1;
+    long copies = (receivers - 1) / 2 + 1L;
     assertThat(link.sent).as(link::toString).isEqualTo(5_000 * copies);
     assertThat(link.forwarded)
         .isBetween(5_000L * (receivers - 1), 5_000 * copies * (receivers - 1));
@@ -228,7 +228,7 @@ class BaselineLinkTest {
     assertThat(link.run(60 * SECOND, link::complete)).as(link::toString).isTrue();
     link.crash(Peer.sender(0));
     for (int i = 0; i < 300; i++) {
-      link.at(10 * i * ScriptedLink.MILLIS, () -> link.commit(50));
+      link.at(10L * i * ScriptedLink.MILLIS, () -> link.commit(50));
     }
     link.run(3 * SECOND, () -> false);
 

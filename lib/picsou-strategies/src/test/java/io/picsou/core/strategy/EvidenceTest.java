@@ -217,7 +217,7 @@ class EvidenceTest {
     Message lie = new Message.Acknowledge(upTo(Long.MAX_VALUE));
     receiver.handle(envelope(Peer.receiver(1), lie), 1);
     for (int i = 0; i <= 10; i++) {
-      receiver.tick(1 + i * 500 * ScriptedLink.MILLIS);
+      receiver.tick(1 + i * 500L * ScriptedLink.MILLIS);
     }
     assertThat(receiver.counters().fetches()).isZero();
   }

@@ -143,7 +143,7 @@ class PicsouLinkTest {
     for (int round = 0; round < times; round++) {
       link.pause(Peer.sender(2), 300 * ScriptedLink.MILLIS);
       for (int i = 0; i < 20; i++) {
-        link.at(20 * i * ScriptedLink.MILLIS, () -> link.commit(20));
+        link.at(20L * i * ScriptedLink.MILLIS, () -> link.commit(20));
       }
       link.run(600 * ScriptedLink.MILLIS, () -> false);
     }
@@ -160,7 +160,7 @@ class PicsouLinkTest {
     link.crash(Peer.sender(2));
     link.crash(Peer.receiver(1));
     for (int i = 0; i < 100; i++) {
-      link.at(10 * i * ScriptedLink.MILLIS, () -> link.commit(400));
+      link.at(10L * i * ScriptedLink.MILLIS, () -> link.commit(400));
     }
     link.run(SECOND, () -> false);
 
@@ -182,7 +182,7 @@ class PicsouLinkTest {
     link.crash(Peer.sender(2));
     link.crash(Peer.receiver(1));
     for (int i = 0; i < 100; i++) {
-      link.at(10 * i * ScriptedLink.MILLIS, () -> link.commit(2_000));
+      link.at(10L * i * ScriptedLink.MILLIS, () -> link.commit(2_000));
     }
     link.run(SECOND, () -> false);
 
@@ -243,7 +243,7 @@ class PicsouLinkTest {
     long before = 0;
     for (int i = 0; i < 3; i++) {
       // A bypass that the outage has caused ends by a timer.
-      link.run(i * 16 * SECOND, () -> false);
+      link.run(i * 16L * SECOND, () -> false);
       before = link.resentByLiving();
       link.commit(20_000);
       assertThat(link.run(60 * SECOND, link::complete)).as(link::toString).isTrue();

@@ -35,7 +35,7 @@ final class ScriptedLink {
   static final long MILLIS = 1_000_000;
 
   /** A replica's process: its protocol while it is up, and what survives when it goes down. */
-  private final class Node {
+  private static final class Node {
     final Peer peer;
     Protocol protocol;
     Link link;

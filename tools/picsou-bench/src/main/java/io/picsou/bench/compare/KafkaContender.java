@@ -65,9 +65,9 @@ record KafkaContender() implements Contender {
   /** Returns true if users may set this setting for the Kafka baseline. */
   static boolean takes(String setting) {
     return setting.startsWith(CLIENT_PREFIX)
-        || !RESERVED.contains(setting)
+        || (!RESERVED.contains(setting)
             && (ProducerSettings.names().contains(setting)
-                || ConsumerSettings.names().contains(setting));
+                || ConsumerSettings.names().contains(setting)));
   }
 
   @Override

@@ -57,7 +57,7 @@ final class WarmUp {
       slide(earlierHalf, old, half);
     }
     return seconds >= MAX_EXTENSION * minSeconds
-        || seconds >= minSeconds && quiet(now) && steady(now) && caughtUp(now);
+        || (seconds >= minSeconds && quiet(now) && steady(now) && caughtUp(now));
   }
 
   private boolean caughtUp(FleetSample now) {

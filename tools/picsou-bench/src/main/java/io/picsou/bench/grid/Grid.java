@@ -204,7 +204,7 @@ public final class Grid {
             (system, bytes) ->
                 Point.of(system, ETCD_REPLICAS, bytes)
                     .withPhi(ETCD_PHI)
-                    .withLoad(Math.round(SCALED_BYTES_PER_SECOND / bytes))
+                    .withLoad((double) Math.round(SCALED_BYTES_PER_SECOND / bytes))
                     .withLimits(SCALED_REGIONS)),
         Map.of());
   }

@@ -27,6 +27,8 @@ import java.util.concurrent.Future;
  *   <li>{@code rtt COUNT ADDRESS} answers with the median round trip in ms.
  * </ul>
  */
+// The peer of a failed connection reports the failure.
+@SuppressWarnings("FutureReturnValueIgnored")
 final class Probe {
   static final int PORT = 7011;
   static final String READY = "ready";

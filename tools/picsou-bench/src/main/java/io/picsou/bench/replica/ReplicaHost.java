@@ -119,25 +119,25 @@ public final class ReplicaHost {
       return open(command.substring(OPEN.length()));
     }
     String[] words = command.split(" ");
-    switch (words[0]) {
-      case "sample":
-        return sample();
-      case "report":
-        return replicas.stream().map(Replica::report).toList();
-      case "start":
+    return switch (words[0]) {
+      case "sample" -> sample();
+      case "report" -> replicas.stream().map(Replica::report).toList();
+      case "start" -> {
         replicas.forEach(replica -> replica.start(Long.parseLong(words[1])));
-        return Done.OK;
-      case "pause":
+        yield Done.OK;
+      }
+      case "pause" -> {
         replicas.forEach(Replica::pause);
-        return Done.OK;
-      case "finish":
+        yield Done.OK;
+      }
+      case "finish" -> {
         for (int i = 0; i < replicas.size(); i++) {
           replicas.get(i).finish(Long.parseLong(words[1 + roles.get(i).link()]));
         }
-        return Done.OK;
-      default:
-        throw new IllegalArgumentException("unknown command " + words[0]);
-    }
+        yield Done.OK;
+      }
+      default -> throw new IllegalArgumentException("unknown command " + words[0]);
+    };
   }
 
   private HostSample sample() {

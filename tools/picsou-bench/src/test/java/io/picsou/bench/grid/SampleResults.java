@@ -35,7 +35,7 @@ public final class SampleResults {
             * 4e9
             / (point.bytes() + 400)
             / (point.replicas() * Math.sqrt(copies))
-            / Math.log(3 + point.stake())
+            / Math.log(3.0 + point.stake())
             * (point.phi() == null ? 1 : (40 + point.phi()) / 400.0);
     return of(point, kind, kind == Kind.MEASURED ? rate : rate * 1.6);
   }

@@ -134,6 +134,7 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   @SafeVarargs
+  @SuppressWarnings("varargs") // The stream only reads the array.
   private static <T> List<T> distinct(T... values) {
     return Arrays.stream(values).distinct().toList();
   }

@@ -74,7 +74,7 @@ final class WorkerJmx {
         try {
           beans.add(bean(server, name));
         } catch (InstanceNotFoundException e) {
-          continue; // its task has just ended
+          // Its task has just ended.
         }
       }
       for (ObjectName name : server.queryNames(new ObjectName(TASKS), null)) {

@@ -25,6 +25,7 @@ final class AckChecker extends Checker {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // This only avoids checking one instance repeatedly.
   public void sent(Node<?> from, Envelope out) {
     Ack ack = ack(out.message());
     if (ack != null && ack != checked && from instanceof ReceiverNode receiver && from.correct()) {

@@ -56,7 +56,7 @@ final class LoadChecker extends Checker {
     boolean mixed =
         stripes.stripe(probe, overhead + workload.minBytes())
             != stripes.stripe(probe, (int) history.log().longestBytes());
-    return mixed ? 2 * Math.sqrt(entries) : 0;
+    return mixed ? 2 * Math.sqrt((double) entries) : 0;
   }
 
   private void check(Side side, long[] loads) {

@@ -25,6 +25,8 @@ public final class ExperimentRun {
   /** Receives progress reports, and can cancel the run. */
   public interface Watch {
     /**
+     * Reports the progress of the run.
+     *
      * @param done from 0 to 1
      * @throws InterruptedException to cancel the run
      */

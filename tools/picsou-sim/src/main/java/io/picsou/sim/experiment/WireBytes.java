@@ -53,6 +53,8 @@ final class WireBytes {
     return message instanceof Message.Fetch fetch ? of(fetch.ack()) : 0;
   }
 
+  // This is a cache of the last instance, so identity is enough.
+  @SuppressWarnings("ReferenceEquality")
   private int of(Ack ack) {
     if (ack != last) {
       last = ack;
@@ -66,7 +68,7 @@ final class WireBytes {
     long before = 0;
     for (long word : words) {
       runs += Long.bitCount(word ^ (word << 1 | before));
-      before = word >>> Long.SIZE - 1;
+      before = word >>> (Long.SIZE - 1);
     }
     return runs + 1;
   }

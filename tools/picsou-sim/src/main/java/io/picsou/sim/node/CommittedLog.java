@@ -85,7 +85,7 @@ public final class CommittedLog {
 
   /** The highest sequence that will ever be committed. */
   public long end() {
-    return ends.length - 1;
+    return ends.length - 1L;
   }
 
   /** The encoded size of everything that will ever be committed. */

@@ -13,6 +13,8 @@ public final class ReceiverNode extends Node<ReceiverProtocol> {
   @FunctionalInterface
   public interface Factory {
     /**
+     * Creates the receiver.
+     *
      * @param after what was delivered durably
      */
     ReceiverProtocol create(Link link, long after);

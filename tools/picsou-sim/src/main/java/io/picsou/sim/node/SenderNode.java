@@ -17,6 +17,8 @@ public final class SenderNode extends Node<SenderProtocol> {
   @FunctionalInterface
   public interface Factory {
     /**
+     * Creates the sender.
+     *
      * @param after what is QUACKed already
      */
     SenderProtocol create(Link link, long after);

@@ -33,7 +33,7 @@ final class MinimumBandwidth {
   static long bitsPerSecond(Workload workload, LinkOptions options, int copies) {
     long window = options.minReorderWindow().toNanos();
     long entryBytes =
-        EntryCodec.OVERHEAD_BYTES + workload.maxBytes() + ENVELOPE_BYTES + options.phi() / 8;
+        (long) EntryCodec.OVERHEAD_BYTES + workload.maxBytes() + ENVELOPE_BYTES + options.phi() / 8;
     double bits = 8.0 * copies * entryBytes * maxEntriesWithin(workload.bursts(), window);
     return Math.max(MIN_BITS, (long) (bits * WINDOW_DIVISOR * 1e9 / window));
   }

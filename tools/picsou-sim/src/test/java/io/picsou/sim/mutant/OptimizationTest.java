@@ -51,6 +51,7 @@ class OptimizationTest {
   }
 
   /** No pause. */
+  @SuppressWarnings("UnusedVariable") // Byte Buddy returns the value that the advice assigns.
   static final class Never {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) long nanos) {
@@ -59,6 +60,7 @@ class OptimizationTest {
   }
 
   /** Returns the requested attempt, even if its path is dead. */
+  @SuppressWarnings("UnusedVariable") // Byte Buddy returns the value that the advice assigns.
   static final class Next {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) int attempt, @Advice.Argument(1) int from) {

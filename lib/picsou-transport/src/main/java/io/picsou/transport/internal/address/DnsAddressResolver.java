@@ -29,6 +29,7 @@ public final class DnsAddressResolver implements PeerAddressResolver {
 
   /** Resolves all hosts on another thread, because lookups block. Unknown hosts are skipped. */
   @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // The lookup skips hosts that it cannot resolve.
   public void find(Result result) {
     CompletableFuture.supplyAsync(this::addresses)
         .thenAccept(addresses -> driver.post(now -> result.found(addresses, now)));

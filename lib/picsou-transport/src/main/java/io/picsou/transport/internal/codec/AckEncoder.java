@@ -12,6 +12,8 @@ public final class AckEncoder {
   private Ack latest;
   private Wire.Ack encoded;
 
+  // This is a cache of the last instance, so identity is enough.
+  @SuppressWarnings("ReferenceEquality")
   Wire.Ack encode(Ack ack) {
     if (ack != latest) {
       Wire.Ack.Builder out = Wire.Ack.newBuilder().setDurable(ack.durable()).setHeld(ack.held());

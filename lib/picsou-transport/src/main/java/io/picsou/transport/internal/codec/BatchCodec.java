@@ -159,7 +159,7 @@ public final class BatchCodec {
               .setQuacked(probe.quacked())
               .setOffered(probe.offered())
               .setGone(probe.gone())
-              .addAllStarts(LongStream.of(probe.starts()).boxed()::iterator));
+              .addAllStarts(LongStream.of(probe.starts()).boxed().toList()));
     } else if (message instanceof Message.Fetch fetch) {
       out.setFetch(
           Wire.Fetch.newBuilder()

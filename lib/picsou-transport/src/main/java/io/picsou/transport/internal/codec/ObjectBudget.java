@@ -33,7 +33,7 @@ final class ObjectBudget {
    * @param bytes the size of the batch
    */
   ObjectBudget(int bytes) {
-    remaining = BASE + bytes / BYTES_PER_OBJECT;
+    remaining = BASE + (long) bytes / BYTES_PER_OBJECT;
   }
 
   void spend(long objects) throws InvalidProtocolBufferException {

@@ -86,6 +86,8 @@ public final class GrpcFactory {
    * The allocator of network buffers. gRPC's own pool has chunks of 2 MB. A batch above 1 MB fills
    * such a chunk, so chunks would be allocated and freed with every batch.
    */
+  // The longer constructors would replace Netty's defaults for the caches.
+  @SuppressWarnings("deprecation")
   private static final ByteBufAllocator POOL =
       new PooledByteBufAllocator(
           true,

@@ -55,6 +55,7 @@ final class LargeHttp2Frames extends ChannelInboundHandlerAdapter {
   }
 
   @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // Netty closes the connection if a write fails.
   public void channelRead(ChannelHandlerContext context, Object message) {
     context.fireChannelRead(message);
     Http2ConnectionHandler http = context.pipeline().get(Http2ConnectionHandler.class);

@@ -28,6 +28,6 @@ public final class LingerTime {
   public static long nanos(Duration configured, int peers, double endpointsPerCpu) {
     double factor =
         Math.max(1, Math.max((double) peers / PEERS, endpointsPerCpu / ENDPOINTS_PER_CPU));
-    return (long) Math.min(MAX.toNanos(), configured.toNanos() * factor);
+    return (long) Math.min((double) MAX.toNanos(), configured.toNanos() * factor);
   }
 }

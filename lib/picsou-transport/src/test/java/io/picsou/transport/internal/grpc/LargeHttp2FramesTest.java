@@ -44,6 +44,7 @@ class LargeHttp2FramesTest {
   }
 
   /** Sends one message, checks the received bytes, and returns the sizes of its frames. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The test checks the bytes that arrive.
   private List<Integer> framesOfOneMessage() {
     exchange();
     Http2ConnectionHandler http = client.pipeline().get(Http2ConnectionHandler.class);
@@ -77,6 +78,7 @@ class LargeHttp2FramesTest {
   }
 
   /** Passes bytes in both directions until neither end has more to send. */
+  @SuppressWarnings("ShortCircuitBoolean") // Each round serves both directions.
   private void exchange() {
     while (carry(client, server) | carry(server, client)) {
       client.runPendingTasks();

@@ -81,6 +81,8 @@ public final class RecordFilter {
   }
 
   /** Connect logs the record or writes it to a dead letter queue, if it is configured to. */
+  // Connect waits for reports before it commits offsets.
+  @SuppressWarnings("FutureReturnValueIgnored")
   private void report(SinkRecord stray) {
     if (stray.kafkaOffset() <= lastReportedOffset) {
       return;

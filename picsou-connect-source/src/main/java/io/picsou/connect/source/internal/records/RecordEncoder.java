@@ -113,6 +113,8 @@ public final class RecordEncoder {
   /**
    * Connect accepts only whole arrays. A frame from a link fills its array unless it was sliced.
    */
+  // The array is used only if the buffer covers all of it.
+  @SuppressWarnings("ByteBufferBackingArray")
   private static byte[] value(Frame entries) {
     ByteBuffer bytes = entries.sharedBytes();
     if (bytes.hasArray() && bytes.array().length == bytes.remaining()) {

@@ -29,7 +29,7 @@ public final class LeaseChanges {
 
   /** Returns an estimate of the bytes that the lease of one key adds to a request. */
   public static long bytes(ByteString key) {
-    return key.size() + RECORD_BYTES;
+    return (long) key.size() + RECORD_BYTES;
   }
 
   /** Returns the leases that were {@link #set}, by key. */
