@@ -28,8 +28,9 @@ public final class Etcdctl {
   private Etcdctl() {}
 
   /** Takes a backup of a member that runs. */
-  public static void save(EtcdCluster cluster, Path backup) {
-    ctl(cluster, "snapshot", "save", backup.toString());
+  public static void save(EtcdCluster cluster, Path backup, String... flags) {
+    Stream<String> words = Stream.of("snapshot", "save", backup.toString());
+    ctl(cluster, Stream.concat(words, Stream.of(flags)).toArray(String[]::new));
   }
 
   /**

@@ -19,6 +19,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -73,6 +74,16 @@ public final class MirrorCommand implements Callable<Integer> {
       paramLabel = "EPOCH",
       description = "Overwrite TO although it was promoted in this epoch, as after a split brain.")
   private long discardedEpoch;
+
+  @Option(
+      names = "--on-restore",
+      paramLabel = "follow|fail",
+      defaultValue = "follow",
+      description =
+          "What to do when FROM was restored from a backup or wiped. follow: save what TO loses to a"
+              + " rescue file, and make it equal to FROM. fail: stop, so that TO keeps its data,"
+              + " until the mirror is started with --replace. Default: follow")
+  private String onRestore;
 
   @Mixin private RescueOptions rescue;
 
@@ -173,7 +184,11 @@ public final class MirrorCommand implements Callable<Integer> {
   }
 
   private MirrorOptions options() {
-    return new MirrorOptions(rescue.directory(), discardedEpoch, false);
+    if (!List.of("follow", "fail").contains(onRestore)) {
+      throw new ParameterException(
+          spec.commandLine(), "--on-restore must be follow or fail, not '%s'".formatted(onRestore));
+    }
+    return new MirrorOptions(rescue.directory(), discardedEpoch, false, onRestore.equals("fail"));
   }
 
   private MirrorSettings settings() {

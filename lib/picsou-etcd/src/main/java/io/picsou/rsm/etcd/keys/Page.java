@@ -17,7 +17,7 @@ public record Page(List<Item> items, boolean last) {
    * @param revision the key's mod revision
    * @param lease the ID of its lease; 0 if it has none. If only keys were requested, etcd 3.7
    *     always reports 0.
-   * @param created its create revision if it has a lease, otherwise 0
+   * @param created its create revision, or 0 if that is not known
    */
   public record Item(ByteString rest, ByteString value, long revision, long lease, long created) {
     /** A key whose lease, if it has one, is unknown. */

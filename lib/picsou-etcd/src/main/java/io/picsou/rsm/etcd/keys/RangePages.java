@@ -74,10 +74,13 @@ public final class RangePages implements Page.Reader {
     for (KeyValue each : response.getKvsList()) {
       ByteString suffix = each.getKey().substring(prefixBytes);
       if (filter.test(suffix)) {
-        long created = each.getLease() == 0 ? 0 : each.getCreateRevision();
         items.add(
             new Page.Item(
-                suffix, each.getValue(), each.getModRevision(), each.getLease(), created));
+                suffix,
+                each.getValue(),
+                each.getModRevision(),
+                each.getLease(),
+                each.getCreateRevision()));
       }
     }
     ByteString requestedEnd = KeyInterval.endOf(lastRequest);

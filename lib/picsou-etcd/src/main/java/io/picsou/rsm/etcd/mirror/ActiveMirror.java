@@ -2,7 +2,7 @@ package io.picsou.rsm.etcd.mirror;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.ClusterWatch;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -12,6 +12,12 @@ import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RangeWatch;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
+import io.picsou.rsm.etcd.internal.history.MirrorHistory;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
+import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
@@ -55,6 +61,11 @@ final class ActiveMirror implements AutoCloseable {
     }
   }
 
+  /** The source is a standby, and has begun to copy all keys from its own source. */
+  static final class SourceIncompleteException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
   private final MirrorSettings settings;
   private final KeyRange range;
   private final MirrorContext context;
@@ -63,6 +74,11 @@ final class ActiveMirror implements AutoCloseable {
   private final LeaderLease leaderLease;
   private final RangeSynchronizer synchronizer;
   private final MirrorReadiness readiness;
+  private final MirrorGate gate;
+
+  /** The source's own replication, as of the checkpoint's revision. */
+  private final ChainState chain;
+
   private final IdlePace idlePace = new IdlePace(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /**
@@ -86,6 +102,12 @@ final class ActiveMirror implements AutoCloseable {
    */
   private boolean sourceVerified = true;
 
+  /** A sample that becomes evidence once the watch has shown the history to be the same. */
+  private RaftSample unverifiedSample;
+
+  /** Whether the first Raft position is still to be stored, which an idle mirror must do too. */
+  private boolean firstEvidence;
+
   private boolean comparedAllKeys;
   private boolean recordsLeases;
 
@@ -101,6 +123,7 @@ final class ActiveMirror implements AutoCloseable {
       MirrorContext context,
       ClusterClient source,
       MirrorWriter target,
+      MirrorGate gate,
       LeaderLease leaderLease) {
     this.settings = settings;
     this.range = settings.range();
@@ -109,16 +132,22 @@ final class ActiveMirror implements AutoCloseable {
     this.target = target;
     this.leaderLease = leaderLease;
     this.synchronizer = new RangeSynchronizer(settings, context, target);
+    this.gate = gate;
+    this.chain = new ChainState(source, range);
     this.readiness = new MirrorReadiness(settings, context);
   }
 
   /**
    * Replicates until the mirror is stopped, or until the target has reached this source revision.
+   *
+   * @param newCopy whether the planner has just saved the target's keys and reset the checkpoint
    */
-  void run(long goal) throws InterruptedException {
-    chooseStart();
+  void run(long goal, boolean newCopy) throws InterruptedException {
+    chooseStart(newCopy);
     while (true) {
+      String rewritten = null;
       try {
+        chain.load(checkpoint.revision().revision());
         if (!beginLeaseRecords()) {
           write(new ChangeSet());
         }
@@ -129,9 +158,7 @@ final class ActiveMirror implements AutoCloseable {
           throw otherSource(e.reason());
         }
         TopologyChecks.checkOneCluster(settings.source());
-        if (e.isHistoryRewritten() || isSourceReplaced()) {
-          throw new SourceRestoredException(e.reason());
-        }
+        rewritten = e.isHistoryRewritten() ? e.reason() : null;
         context.log("source: " + e.reason() + "; comparing all keys");
       } catch (RsmException e) {
         if (source.isLimited() || !Requests.isDenied(e) || !source.checkLimited()) {
@@ -139,15 +166,64 @@ final class ActiveMirror implements AutoCloseable {
         }
         context.log(LIMITED_USER_MESSAGE);
       }
-      checkpoint = emptyCheckpoint();
+      resynchronize(rewritten, false);
     }
   }
 
-  /** Returns whether the source has another cluster ID than the checkpoint, or a lower revision. */
-  private boolean isSourceReplaced() throws InterruptedException {
-    ResponseHeader header = source.header();
-    return !Long.toHexString(header.getClusterId()).equals(checkpoint.cluster())
-        || header.getRevision() < checkpoint.revision().revision();
+  /**
+   * Starts a comparison of all keys, if the gate permits it. Apart from the planner's new copy,
+   * this is the only way in which the checkpoint skips revisions.
+   *
+   * @param rewritten why the source is known to have another history, or null
+   * @param mayResume whether to keep the checkpoint instead, if the source continues it
+   */
+  private void resynchronize(String rewritten, boolean mayResume) throws InterruptedException {
+    while (true) {
+      failIfSourceIncomplete();
+      RaftSample sample = source.raftSample();
+      String replacement = gate.replacement();
+      Judgment judgment = gate.judge(replacement == null ? rewritten : replacement, sample);
+      // Foreign writes would be mistaken for writes that the source has lost.
+      target.check();
+      MirrorCheckpoint stored = target.checkpoint().heldBy(leaderLease.id());
+      boolean continues = judgment.verdict() == Verdict.CONTINUES;
+      if (!sourceVerified && !continues) {
+        throw otherSource(judgment.reason());
+      }
+      if (judgment.verdict() == Verdict.OTHER) {
+        target.write(stored.asRestored(), new ChangeSet());
+        throw new SourceRestoredException(judgment.reason());
+      }
+      if (replacement != null) {
+        // The target loses nothing, but only the planner may accept another cluster.
+        throw new SourceRestoredException(replacement);
+      }
+      if (!continues) {
+        gate.save(judgment);
+      }
+      MirrorCheckpoint empty = emptyCheckpoint();
+      RaftSample later = source.raftSample();
+      // The verdict is void if the source was restored during the comparison.
+      if (sample == null || later == null || later.continues(sample.position())) {
+        boolean resumes = mayResume && continues && gate.raft(sample) != Raft.RESTARTED;
+        checkpoint = resumes ? stored : empty;
+        long newestCreated = resumes ? target.history().newestCreated() : 0;
+        target.setHistory(new MirrorHistory(newestCreated, position(sample)));
+        markSourceVerified();
+        return;
+      }
+    }
+  }
+
+  private static RaftPosition position(RaftSample sample) {
+    return sample == null ? null : sample.position();
+  }
+
+  /** Keeps the target as it is while the source has a mixture of old and new keys. */
+  private void failIfSourceIncomplete() throws InterruptedException {
+    if (new ChainState(source, range).load(0).incomplete() != null) {
+      throw new SourceIncompleteException();
+    }
   }
 
   /**
@@ -169,27 +245,38 @@ final class ActiveMirror implements AutoCloseable {
       checkpoint = checkpoint.copiedBelow(ByteString.EMPTY);
     }
     ChangeSet changes = new ChangeSet();
-    changes.setSourceRevision(checkpoint.revision().revision());
+    changes.setSourceRevision(
+        Math.max(checkpoint.revision().revision(), chain.summary().firstRevision()));
     write(changes);
     recordsLeases = true;
     return true;
   }
 
   /** Decides whether to read the source's history from the checkpoint, or to compare all keys. */
-  private void chooseStart() throws InterruptedException {
+  private void chooseStart(boolean newCopy) throws InterruptedException {
     MirrorCheckpoint stored = target.checkpoint();
-    checkpoint = emptyCheckpoint();
+    checkpoint = stored.heldBy(leaderLease.id());
+    RaftSample sample = source.raftSample();
+    long lag = source.header().getRevision() - stored.revision().revision();
     if (source.isLimited()) {
       context.log(LIMITED_USER_MESSAGE);
+    }
+    if (newCopy) {
+      target.setHistory(new MirrorHistory(0, position(sample)));
       return;
     }
     sourceVerified = !Collections.disjoint(stored.from(), settings.source().addresses());
-    long lag = checkpoint.revision().revision() - stored.revision().revision();
-    if (sourceVerified && lag > ClusterWatch.LONG_WAY) {
+    if (source.isLimited()) {
+      resynchronize(null, false);
+    } else if (sourceVerified && lag > ClusterWatch.LONG_WAY) {
       context.log("source: the target is " + lag + " revisions behind; comparing all keys instead");
-      return;
+      resynchronize(null, false);
+    } else if (stored.revision().digest() == 0 || gate.raft(sample) == Raft.RESTARTED) {
+      // The watch cannot verify a revision without a digest, and it verifies only that one.
+      resynchronize(null, true);
+    } else {
+      unverifiedSample = sample;
     }
-    checkpoint = stored.heldBy(leaderLease.id());
   }
 
   /** Returns whether this instance has started a comparison from the first key. */
@@ -211,16 +298,19 @@ final class ActiveMirror implements AutoCloseable {
   private void follow(long goal) throws InterruptedException {
     context.setAppliedRevision(checkpoint.revision().revision());
     try (RevisionPrefetcher prefetcher =
-        new RevisionPrefetcher(settings, context, watch(), checkpoint.revision())) {
+            new RevisionPrefetcher(settings, context, watch(), checkpoint.revision());
+        RaftMonitor raft = new RaftMonitor(settings)) {
       while (true) {
         context.checkStopped();
+        trackRaft(raft.poll());
         beginLeaseRecords();
         readiness.update(new RevisionGap(sourceRevision(), target.revision()));
         context.setPhase(checkpoint.complete() ? Phase.FOLLOWING : Phase.COPYING);
         applyPrefetched(prefetcher);
         if (!checkpoint.complete()) {
+          recordDigest(prefetcher);
           copySlice(prefetcher);
-        } else if (checkpoint.revision().revision() >= goal) {
+        } else if (checkpoint.revision().revision() >= goal && !isSourceIncomplete()) {
           write(new ChangeSet());
           return;
         } else if (!prefetcher.await(POLL)) {
@@ -231,8 +321,27 @@ final class ActiveMirror implements AutoCloseable {
     }
   }
 
+  /** Updates the evidence. It also detects a restore that a proxy hides from the watch. */
+  private void trackRaft(RaftSample sample) {
+    RaftPosition recorded = target.history().raft();
+    if (sample == null || recorded == null) {
+      return;
+    }
+    if (!sample.continues(recorded)) {
+      throw new LostPlaceException("its Raft log has started again", "the source was restored");
+    }
+    target.setHistory(target.history().at(sample.position()));
+  }
+
+  /** Returns whether the source was an incomplete copy at the checkpoint's revision. */
+  private boolean isSourceIncomplete() {
+    return chain.summary().incomplete() != null;
+  }
+
+  /** Returns the highest revision that clients may have seen, also earlier in a chain. */
   private long sourceRevision() {
-    return Math.max(context.sourceRevision(), checkpoint.revision().revision());
+    long own = Math.max(context.sourceRevision(), checkpoint.revision().revision());
+    return Math.max(own, chain.summary().firstRevision());
   }
 
   private RevisionWatch watch() {
@@ -256,15 +365,34 @@ final class ActiveMirror implements AutoCloseable {
           break;
         }
         changes.addAll(more);
+        recordEvidence(next);
         last = next;
         prefetcher.take();
       }
       markSourceVerified();
       checkpoint = checkpoint.at(LastRevision.of(last));
+      if (source.isLimited() && chain.isChain()) {
+        // The watch of such a user does not show the source's checkpoints.
+        chain.load(last.revision());
+      }
       if (!changes.isEmpty()) {
         write(changes);
       }
       context.setAppliedRevision(checkpoint.revision().revision());
+    }
+  }
+
+  /** Notes what a revision shows about the source, apart from its changes. */
+  private void recordEvidence(RevisionEvents revision) {
+    for (Event event : revision.events()) {
+      KeyValue key = event.getKv();
+      if (KeyRange.isReserved(key.getKey())) {
+        chain.apply(event);
+      } else if (key.getVersion() == 1
+          && key.getLease() == 0
+          && range.containsSourceKey(key.getKey())) {
+        target.setHistory(target.history().afterCreation(revision.revision()));
+      }
     }
   }
 
@@ -316,7 +444,7 @@ final class ActiveMirror implements AutoCloseable {
         checkpointDirty = true;
         onlyReservedKeysChanged = false;
         if (!changes.isEmpty() || next == null || idlePace.due(System.nanoTime())) {
-          if (!target.write(advanced, changes, checkpoint.copied(), next, revision)) {
+          if (!target.write(toStore(advanced), changes, checkpoint.copied(), next, revision)) {
             return;
           }
           onWritten(changes);
@@ -332,6 +460,11 @@ final class ActiveMirror implements AutoCloseable {
 
   /** Records that the source continues the checkpoint's history, and adopts its new addresses. */
   private void markSourceVerified() {
+    if (unverifiedSample != null) {
+      firstEvidence = target.history().raft() == null;
+      target.setHistory(target.history().at(unverifiedSample.position()));
+      unverifiedSample = null;
+    }
     if (!sourceVerified) {
       sourceVerified = true;
       checkpoint = checkpoint.withAddresses(settings.source().addresses());
@@ -340,13 +473,26 @@ final class ActiveMirror implements AutoCloseable {
 
   private void write(ChangeSet changes) throws InterruptedException {
     checkpoint = checkpoint.heldBy(leaderLease.id());
-    long recorded = target.sourceRevision();
-    if (recorded > 0
-        && sourceRevision() - Math.max(recorded, checkpoint.revision().revision()) > RECORDED_LAG) {
+    if (isRecordedRevisionBehind(sourceRevision())) {
       changes.setSourceRevision(sourceRevision());
     }
-    target.write(checkpoint, changes);
+    target.write(toStore(checkpoint), changes);
     onWritten(changes);
+  }
+
+  private boolean isRecordedRevisionBehind(long revision) throws InterruptedException {
+    long recorded = target.sourceRevision();
+    return recorded > 0
+        && revision - Math.max(recorded, checkpoint.revision().revision()) > RECORDED_LAG;
+  }
+
+  /** Flags a checkpoint while the mirror replays a copy that the source has completed since. */
+  private MirrorCheckpoint toStore(MirrorCheckpoint next) throws InterruptedException {
+    if (!isSourceIncomplete()) {
+      return next;
+    }
+    failIfSourceIncomplete();
+    return next.asPartial();
   }
 
   private void onWritten(ChangeSet changes) {
@@ -356,6 +502,7 @@ final class ActiveMirror implements AutoCloseable {
       idlePace.wroteChange();
     }
     checkpointDirty = false;
+    firstEvidence = false;
     lastTargetCheckNanos = System.nanoTime();
     context.recordWritten(changes.size());
   }
@@ -363,7 +510,10 @@ final class ActiveMirror implements AutoCloseable {
   /** Writes the checkpoint if it is due. Otherwise it periodically checks for other writers. */
   private void maintainTarget() throws InterruptedException {
     if (leaderLease.id() != checkpoint.lease()
+        || firstEvidence
         || target.hasStaleLeases()
+        || target.checkpoint().partial() != (checkpoint.partial() || isSourceIncomplete())
+        || isRecordedRevisionBehind(chain.summary().firstRevision())
         || (checkpointDirty && idlePace.due(System.nanoTime()))) {
       write(new ChangeSet());
     } else if (System.nanoTime() - lastTargetCheckNanos >= TARGET_CHECK_NANOS) {
@@ -381,7 +531,8 @@ final class ActiveMirror implements AutoCloseable {
     if (joined != null && joined.revision() == checkpoint.revision().revision()) {
       markSourceVerified();
       if (!joined.equals(checkpoint.revision())) {
-        checkpoint = checkpoint.at(joined);
+        checkpoint =
+            checkpoint.partial() ? checkpoint.at(joined).asPartial() : checkpoint.at(joined);
         write(new ChangeSet());
       }
     }

@@ -12,6 +12,8 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdLease;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.history.RaftProbe;
+import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
@@ -141,10 +143,20 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
     if (!checked) {
       checkLimited();
     }
-    // Every user of a mirror may read this key, whatever else it may read.
-    ByteString key = prefix.isEmpty() ? ReservedKeys.MIRRORS : prefix;
-    RangeRequest request = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
+    RangeRequest request =
+        RangeRequest.newBuilder().setKey(readableKey(prefix)).setCountOnly(true).build();
     return range("reading the current revision", request).getHeader();
+  }
+
+  /** Returns a key that every user of a mirror may read, whatever else it may read. */
+  static ByteString readableKey(ByteString prefix) {
+    return prefix.isEmpty() ? ReservedKeys.MIRRORS : prefix;
+  }
+
+  /** Returns a sample of the cluster's Raft log, or null if the user may not read the status. */
+  RaftSample raftSample() throws InterruptedException {
+    RaftProbe probe = new RaftProbe(requests, readableKey(prefix));
+    return await(() -> probe, RaftProbe::sample);
   }
 
   /** Warns of a prefix that matches no key, which is usually mistyped. */

@@ -29,6 +29,11 @@ record KeyRange(ByteString prefix, ByteString toPrefix) {
     return ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/begun/")).concat(toPrefix);
   }
 
+  /** Returns the key that holds the evidence of the source's history. */
+  ByteString historyKey() {
+    return ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/history/")).concat(toPrefix);
+  }
+
   boolean containsSourceKey(ByteString key) {
     return key.startsWith(prefix) && containsSuffix(key.substring(prefix.size()));
   }

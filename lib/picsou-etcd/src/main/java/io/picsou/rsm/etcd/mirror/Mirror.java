@@ -1,9 +1,19 @@
 package io.picsou.rsm.etcd.mirror;
 
+import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
+import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.write.ChangeSet;
+import io.picsou.rsm.etcd.keys.KeyText;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,11 +32,15 @@ public final class Mirror implements AutoCloseable {
   private static final String STANDBY =
       "another instance is active, or ended a moment ago; waiting to take over";
 
+  /** How long a mirror that must finish waits for a copy into its source that does not advance. */
+  private static final long STALLED_COPY_NANOS = Duration.ofSeconds(10).toNanos();
+
   static final String REPLACE_ADVICE =
       ". The mirror has stopped without changing these keys. To save them to a rescue file and make"
           + " the target equal to the source, add --replace";
 
   private final MirrorSettings settings;
+  private final MirrorOptions options;
   private final MirrorContext context;
   private final ClusterClient source;
   private final ClusterClient target;
@@ -37,6 +51,9 @@ public final class Mirror implements AutoCloseable {
 
   /** The reason that is given to the planner when the mirror next starts replicating. */
   private Trigger trigger = Trigger.START;
+
+  /** Whether the mirror has replicated before. {@code --replace} consents to no later restore. */
+  private boolean hasStarted;
 
   /**
    * Creates a mirror.
@@ -54,6 +71,7 @@ public final class Mirror implements AutoCloseable {
       MirrorSettings settings, MirrorOptions options, BooleanSupplier stop, Consumer<String> log) {
     settings.check();
     this.settings = settings;
+    this.options = options;
     this.context = new MirrorContext(stop, log);
     this.source = new ClusterClient(settings.source(), context, settings.range().prefix());
     this.target = new ClusterClient(settings.target(), context, settings.range().toPrefix());
@@ -124,8 +142,20 @@ public final class Mirror implements AutoCloseable {
       Thread.sleep(STANDBY_MILLIS / 10);
     }
     TopologyChecks.checkNoLoop(settings, source, target, leaderLease);
-    if (!roles.dryRun()) {
-      context.log("Would resume from the checkpoint.");
+    try (MirrorWriter writer =
+        new MirrorWriter(target, settings.target(), settings.range(), context)) {
+      writer.readCheckpoint();
+      String restore = findRestore(writer, gate(writer), false);
+      if (restore != null && stopsOnRestore()) {
+        throw stoppedByRestore(restore);
+      }
+      ByteString copy = new ChainState(source, settings.range()).load(0).incomplete();
+      if (copy != null) {
+        context.log("Would wait, because " + incompleteSource(copy) + ".");
+      }
+      if (!roles.dryRun(restore == null ? Trigger.START : Trigger.SOURCE_RESTORED)) {
+        context.log("Would resume from the checkpoint.");
+      }
     }
   }
 
@@ -137,13 +167,26 @@ public final class Mirror implements AutoCloseable {
         return isSynced(goal, false);
       }
       TopologyChecks.checkNoLoop(settings, source, target, leaderLease);
-      roles.prepare(trigger);
-      trigger = Trigger.START;
-      MirrorCheckpoint checkpoint = writer.readCheckpoint();
-      if (checkpoint == null || isHeldByAnotherInstance(checkpoint)) {
+      if (!awaitCompleteSource(writer, goal)) {
         return false;
       }
-      return replicate(writer, goal);
+      MirrorGate gate = gate(writer);
+      String restore = findRestore(writer, gate, true);
+      if (restore != null && stopsOnRestore()) {
+        throw stoppedByRestore(restore);
+      }
+      long writtenAt = writer.checkpointWrittenAt();
+      roles.prepare(restore == null ? trigger : Trigger.SOURCE_RESTORED);
+      trigger = Trigger.START;
+      hasStarted = true;
+      MirrorCheckpoint checkpoint = writer.readCheckpoint();
+      if (checkpoint == null || checkpoint.restored() || isHeldByAnotherInstance(checkpoint)) {
+        return false;
+      }
+      writer.readHistory();
+      boolean newCopy =
+          writer.checkpointWrittenAt() != writtenAt && checkpoint.lease() == leaderLease.id();
+      return replicate(writer, gate, goal, newCopy);
     } catch (MirrorWriter.TakenOverException e) {
       context.log(
           "the checkpoint has changed: another instance is active, or the target was promoted or restored");
@@ -151,15 +194,129 @@ public final class Mirror implements AutoCloseable {
     }
   }
 
-  private boolean replicate(MirrorWriter writer, long goal) throws InterruptedException {
-    try (ActiveMirror active = new ActiveMirror(settings, context, source, writer, leaderLease)) {
-      active.run(goal);
+  private MirrorGate gate(MirrorWriter writer) {
+    return new MirrorGate(settings.range(), context, source, writer, options.rescueDirectory());
+  }
+
+  private boolean stopsOnRestore() {
+    return options.catchUpOnly()
+        || (options.failsOnRestore() && (hasStarted || !settings.replace()));
+  }
+
+  /**
+   * Returns how the source is known to be restored, or null. The planner follows a restore that it
+   * recognizes itself, so a mirror that must stop looks for one first.
+   *
+   * @param stores whether to store a new verdict in the checkpoint
+   */
+  private String findRestore(MirrorWriter writer, MirrorGate gate, boolean stores)
+      throws InterruptedException {
+    MirrorCheckpoint checkpoint = writer.checkpoint();
+    if (checkpoint == null) {
+      return null;
+    }
+    if (checkpoint.restored()) {
+      return "the checkpoint records that";
+    }
+    if (!stopsOnRestore()) {
+      return null;
+    }
+    writer.readHistory();
+    RaftSample sample = source.raftSample();
+    String replacement = gate.replacement();
+    if (replacement == null && gate.raft(sample) != Raft.RESTARTED) {
+      return null;
+    }
+    // The command may name the wrong cluster, which must not leave a verdict behind.
+    roles.check(trigger);
+    Judgment judgment = gate.judge(replacement, sample);
+    if (judgment.verdict() != Verdict.OTHER) {
+      return null;
+    }
+    if (stores && !Collections.disjoint(checkpoint.from(), settings.source().addresses())) {
+      try {
+        writer.write(checkpoint.asRestored(), new ChangeSet());
+      } catch (ForeignKeysException e) {
+        context.log(e.getMessage()); // These keys stop every later start as well.
+      }
+    }
+    return judgment.reason();
+  }
+
+  private RsmException stoppedByRestore(String reason) throws InterruptedException {
+    roles.check(trigger);
+    String from = settings.source().settings().get(EtcdConfig.ENDPOINTS);
+    String to = settings.target().settings().get(EtcdConfig.ENDPOINTS);
+    return RsmException.fatal(
+        ("%s was restored from a backup or wiped (%s). Replication has stopped, so that %s keeps the"
+                + " data that its source has lost. To keep that data, run: picsou promote --lost %s%s"
+                + "%nTo save it to a rescue file and overwrite it instead, run the mirror once with"
+                + " --replace")
+            .formatted(
+                from,
+                reason,
+                to,
+                to,
+                settings.toPrefix().isEmpty() ? "" : " --prefix " + settings.toPrefix()));
+  }
+
+  /**
+   * Waits while the source is an incomplete copy of its own source, so that the target keeps what
+   * it has. Returns false if the target's checkpoint has changed meanwhile.
+   */
+  private boolean awaitCompleteSource(MirrorWriter writer, long goal) throws InterruptedException {
+    ChainState chain = new ChainState(source, settings.range());
+    ByteString copy = chain.load(0).incomplete();
+    if (copy == null) {
+      return true;
+    }
+    roles.check(trigger);
+    String why = incompleteSource(copy);
+    context.log(why + "; waiting for it");
+    context.setOutage(chain, why);
+    long writtenAt = writer.checkpointWrittenAt();
+    ByteString position = null;
+    long movedNanos = 0;
+    try {
+      while (copy != null && writer.checkpointWrittenAt() == writtenAt) {
+        if (!chain.position(copy).equals(position)) {
+          position = chain.position(copy);
+          movedNanos = System.nanoTime();
+        } else if (goal != Long.MAX_VALUE && System.nanoTime() - movedNanos > STALLED_COPY_NANOS) {
+          throw RsmException.fatal(
+              why
+                  + ", and that copy does not advance. Let it finish, or promote the source with"
+                  + " picsou promote --lost --allow-incomplete");
+        }
+        context.checkStopped();
+        Thread.sleep(STANDBY_MILLIS);
+        copy = chain.load(0).incomplete();
+        writer.readCheckpoint();
+      }
+    } finally {
+      context.clearOutage(chain);
+    }
+    return writer.checkpointWrittenAt() == writtenAt;
+  }
+
+  private static String incompleteSource(ByteString checkpoint) {
+    return "the source is a standby whose own copy is incomplete (see its key %s)"
+        .formatted(KeyText.of(checkpoint));
+  }
+
+  private boolean replicate(MirrorWriter writer, MirrorGate gate, long goal, boolean newCopy)
+      throws InterruptedException {
+    try (ActiveMirror active =
+        new ActiveMirror(settings, context, source, writer, gate, leaderLease)) {
+      active.run(goal, newCopy);
       if (active.hasComparedAllKeys()) {
         return true;
       }
     } catch (ActiveMirror.SourceRestoredException e) {
-      context.log("source: " + e.getMessage() + "; comparing all keys");
+      context.log("the source was restored from a backup or wiped: " + e.getMessage());
       trigger = Trigger.SOURCE_RESTORED;
+      return false;
+    } catch (ActiveMirror.SourceIncompleteException e) {
       return false;
     } catch (ForeignKeysException e) {
       if (!settings.replace()) {

@@ -77,8 +77,13 @@ final class MirrorRoles implements Replication {
   }
 
   /** Prints what {@link #prepare} would do. Returns false if that is nothing. */
-  boolean dryRun() throws InterruptedException {
-    return executor.dryRun(request(Trigger.START));
+  boolean dryRun(Trigger trigger) throws InterruptedException {
+    return executor.dryRun(request(trigger));
+  }
+
+  /** Throws if the planner would refuse {@link #prepare}, and changes nothing. */
+  void check(Trigger trigger) throws InterruptedException {
+    executor.check(request(trigger));
   }
 
   private Request request(Trigger trigger) {

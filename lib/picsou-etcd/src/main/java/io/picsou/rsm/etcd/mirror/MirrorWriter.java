@@ -3,10 +3,13 @@ package io.picsou.rsm.etcd.mirror;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.internal.history.MirrorHistory;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
@@ -35,15 +38,22 @@ final class MirrorWriter implements AutoCloseable {
    */
   private static final int MAX_REQUEST_BYTES = (1536 << 10) - (8 << 10);
 
+  /** A single value of this size may leave no room in its request for the evidence. */
+  private static final int LARGE_VALUE_BYTES = 64 << 10;
+
   private static final Duration HISTORY_TIMEOUT = Duration.ofMillis(500);
 
+  private final ClusterClient cluster;
   private final MirrorContext context;
   private final KeyRange range;
   private final KeyIntervals scope;
   private final CheckpointedWriter writer;
   private MirrorCheckpoint checkpoint;
+  private MirrorHistory history = MirrorHistory.NONE;
+  private String storedHistory = "";
 
   MirrorWriter(ClusterClient cluster, MirrorEnd end, KeyRange range, MirrorContext context) {
+    this.cluster = cluster;
     this.context = context;
     this.range = range;
     this.scope = range.targetKeys();
@@ -69,6 +79,31 @@ final class MirrorWriter implements AutoCloseable {
     return checkpoint;
   }
 
+  /** Returns the target's revision in which the checkpoint was last written. */
+  long checkpointWrittenAt() {
+    return writer.checkpoint().getModRevision();
+  }
+
+  /** Reads the evidence that belongs to the checkpoint, which must exist. */
+  void readHistory() throws InterruptedException {
+    storedHistory =
+        cluster
+            .get("reading the source's history", range.historyKey(), 0)
+            .getValue()
+            .toStringUtf8();
+    history = MirrorHistory.parse(storedHistory, checkpoint.lease());
+  }
+
+  /** Returns the evidence as last read or set. */
+  MirrorHistory history() {
+    return history;
+  }
+
+  /** Sets the evidence, which the next transaction stores. */
+  void setHistory(MirrorHistory next) {
+    history = next;
+  }
+
   /** Parses a stored checkpoint. Returns null if the key is absent or fenced. */
   static MirrorCheckpoint parse(KeyValue found, KeyRange range) {
     if (found.getVersion() == 0 || Fence.isFence(found.getValue())) {
@@ -85,13 +120,13 @@ final class MirrorWriter implements AutoCloseable {
     }
   }
 
-  /** Reads the mirrored keys from a key suffix onwards, at the last seen revision of the target. */
-  Page.Reader pages(ByteString fromSuffix) {
+  /** Reads the mirrored keys from a key suffix onwards, at a revision of the target. */
+  Page.Reader pages(ByteString fromSuffix, long revision) {
     KeyInterval remaining = new KeyInterval(range.targetKey(fromSuffix), ByteString.EMPTY);
     int prefix = range.toPrefix().size();
     return writer
         .pages()
-        .at(writer.revision(), scope.within(remaining), false, prefix, range::containsSuffix);
+        .at(revision, scope.within(remaining), false, prefix, range::containsSuffix);
   }
 
   /**
@@ -212,14 +247,26 @@ final class MirrorWriter implements AutoCloseable {
 
   private Outcome commit(MirrorCheckpoint next, ChangeSet changes, List<Compare> conditions)
       throws InterruptedException {
+    String evidence = history.format(next.lease());
+    if (!evidence.equals(storedHistory)
+        && changes.size() == 1
+        && changes.bytes() > LARGE_VALUE_BYTES) {
+      // Evidence that is ahead of the checkpoint can only fail to prove the history.
+      commit(checkpoint.heldBy(next.lease()), new ChangeSet(), List.of());
+    }
+    List<RequestOp> bookkeeping =
+        evidence.equals(storedHistory)
+            ? List.of()
+            : List.of(Requests.put(range.historyKey(), ByteString.copyFromUtf8(evidence)));
     ByteString text = ByteString.copyFromUtf8(next.toString());
     Outcome outcome =
-        writer.write("a transaction of the mirror", text, changes, conditions, List.of());
+        writer.write("a transaction of the mirror", text, changes, conditions, bookkeeping);
     if (outcome == Outcome.MOVED) {
       throw new TakenOverException();
     }
     if (outcome == Outcome.WRITTEN) {
       checkpoint = next;
+      storedHistory = evidence;
     }
     return outcome;
   }

@@ -107,7 +107,8 @@ final class RangeSynchronizer implements AutoCloseable {
     Pass(MirrorCheckpoint checkpoint) {
       this.pages = sourceAt(checkpoint.revision().revision(), checkpoint.copied());
       this.prefetched = sourceThread.submit(() -> read(pages));
-      this.keys = new SideBySide(this::nextPage, target.pages(checkpoint.copied()));
+      this.keys =
+          new SideBySide(this::nextPage, target.pages(checkpoint.copied(), target.revision()));
     }
 
     private Page nextPage() throws InterruptedException {
@@ -115,6 +116,11 @@ final class RangeSynchronizer implements AutoCloseable {
         SourcePage next = prefetched.get();
         prefetched = next.page().last() ? null : sourceThread.submit(() -> read(pages));
         ttls = next.ttls();
+        next.page().items().stream()
+            .filter(each -> !each.leased())
+            .mapToLong(Page.Item::created)
+            .max()
+            .ifPresent(created -> target.setHistory(target.history().afterCopy(created)));
         return next.page();
       } catch (ExecutionException e) {
         if (e.getCause() instanceof RuntimeException cause) {

@@ -65,6 +65,11 @@ final class RevisionPrefetcher implements AutoCloseable {
     try {
       while (!closed) {
         List<RevisionEvents> revisions = watch.next(last, POLL);
+        LastRevision joined = watch.joinedAt();
+        if (last.digest() == 0 && joined != null && joined.revision() == last.revision()) {
+          // Without a digest, the next watch would accept any history.
+          last = joined;
+        }
         if (revisions != null && !revisions.isEmpty()) {
           if (!leasesIn(revisions).isEmpty()) {
             revisions = withArrived(revisions);

@@ -20,8 +20,8 @@ final class MirrorRun implements AutoCloseable {
   private final FutureTask<Void> run;
   private volatile boolean stop;
 
-  private MirrorRun(MirrorSettings settings, boolean untilSynced) {
-    this.mirror = new Mirror(settings, OPTIONS, () -> stop, messages::add);
+  private MirrorRun(MirrorSettings settings, MirrorOptions options, boolean untilSynced) {
+    this.mirror = new Mirror(settings, options, () -> stop, messages::add);
     this.run =
         new FutureTask<>(
             () -> {
@@ -51,12 +51,20 @@ final class MirrorRun implements AutoCloseable {
 
   /** Starts a mirror that runs until it is closed. */
   static MirrorRun start(MirrorSettings settings) {
-    return new MirrorRun(settings, false);
+    return start(settings, OPTIONS);
+  }
+
+  static MirrorRun start(MirrorSettings settings, MirrorOptions options) {
+    return new MirrorRun(settings, options, false);
   }
 
   /** Runs a mirror until the target has what the source has now, and returns its messages. */
   static List<String> sync(MirrorSettings settings) throws Exception {
-    MirrorRun mirror = new MirrorRun(settings, true);
+    return sync(settings, OPTIONS);
+  }
+
+  static List<String> sync(MirrorSettings settings, MirrorOptions options) throws Exception {
+    MirrorRun mirror = new MirrorRun(settings, options, true);
     mirror.await();
     return mirror.messages;
   }

@@ -25,7 +25,8 @@ import java.util.regex.Pattern;
  * @param lease the ID of the leader lease of the active mirror instance
  * @param from the addresses of the source
  * @param partial whether the target also has some of the next changes, which were too large for one
- *     transaction
+ *     transaction, or reflects a state in which the source was an incomplete copy itself
+ * @param restored whether the source was found to be restored or wiped. Only a new copy clears it
  */
 public record MirrorCheckpoint(
     LastRevision revision,
@@ -34,15 +35,29 @@ public record MirrorCheckpoint(
     ByteString prefix,
     long lease,
     List<String> from,
-    boolean partial) {
+    boolean partial,
+    boolean restored) {
   private static final Pattern FORMAT =
       Pattern.compile(
           "v1 revision=(?<revision>([0-9]{1,19}):[0-9a-f]{16}) copied=(?<copied>all|<[!-~]*)"
               + " cluster=(?<cluster>[0-9a-f]{1,16}) prefix=(?<prefix>[!-~]*)"
-              + " lease=(?<lease>[0-9a-f]{1,16}) from=(?<from>[!-~]+)(?<partial> partial)?");
+              + " lease=(?<lease>[0-9a-f]{1,16}) from=(?<from>[!-~]+)(?<partial> partial)?"
+              + "(?<restored> restored)?");
 
   public MirrorCheckpoint {
     from = List.copyOf(from);
+  }
+
+  /** Creates the checkpoint of a source that is not known to be restored. */
+  public MirrorCheckpoint(
+      LastRevision revision,
+      ByteString copied,
+      String cluster,
+      ByteString prefix,
+      long lease,
+      List<String> from,
+      boolean partial) {
+    this(revision, copied, cluster, prefix, lease, from, partial, false);
   }
 
   /**
@@ -64,7 +79,8 @@ public record MirrorCheckpoint(
         KeyText.parse(matcher.group("prefix")),
         Long.parseUnsignedLong(matcher.group("lease"), 16),
         List.of(matcher.group("from").split(",")),
-        matcher.group("partial") != null);
+        matcher.group("partial") != null,
+        matcher.group("restored") != null);
   }
 
   /** Returns whether all keys have been copied. */
@@ -74,34 +90,41 @@ public record MirrorCheckpoint(
 
   /** Returns this checkpoint advanced to another revision. */
   public MirrorCheckpoint at(LastRevision next) {
-    return new MirrorCheckpoint(next, copied, cluster, prefix, lease, from, false);
+    return new MirrorCheckpoint(next, copied, cluster, prefix, lease, from, false, restored);
   }
 
   /**
    * Returns this checkpoint with the copy advanced to a key suffix, or completed if that is null.
    */
   public MirrorCheckpoint copiedBelow(ByteString next) {
-    return new MirrorCheckpoint(revision, next, cluster, prefix, lease, from, false);
+    return new MirrorCheckpoint(revision, next, cluster, prefix, lease, from, false, restored);
   }
 
   /** Returns this checkpoint with the lease of another instance. */
   public MirrorCheckpoint heldBy(long otherLease) {
-    return new MirrorCheckpoint(revision, copied, cluster, prefix, otherLease, from, partial);
+    return new MirrorCheckpoint(
+        revision, copied, cluster, prefix, otherLease, from, partial, restored);
   }
 
   /** Returns this checkpoint with other source addresses. */
   public MirrorCheckpoint withAddresses(List<String> addresses) {
-    return new MirrorCheckpoint(revision, copied, cluster, prefix, lease, addresses, partial);
+    return new MirrorCheckpoint(
+        revision, copied, cluster, prefix, lease, addresses, partial, restored);
   }
 
   /** Returns this checkpoint flagged as partial. */
   public MirrorCheckpoint asPartial() {
-    return new MirrorCheckpoint(revision, copied, cluster, prefix, lease, from, true);
+    return new MirrorCheckpoint(revision, copied, cluster, prefix, lease, from, true, restored);
+  }
+
+  /** Returns this checkpoint flagged as restored. Older releases cannot parse it, and stop. */
+  public MirrorCheckpoint asRestored() {
+    return new MirrorCheckpoint(revision, copied, cluster, prefix, lease, from, partial, true);
   }
 
   @Override
   public String toString() {
-    return "v1 revision=%s copied=%s cluster=%s prefix=%s lease=%x from=%s%s"
+    return "v1 revision=%s copied=%s cluster=%s prefix=%s lease=%x from=%s%s%s"
         .formatted(
             revision,
             copied == null ? "all" : "<" + KeyText.of(copied),
@@ -109,6 +132,7 @@ public record MirrorCheckpoint(
             KeyText.of(prefix),
             lease,
             String.join(",", from),
-            partial ? " partial" : "");
+            partial ? " partial" : "",
+            restored ? " restored" : "");
   }
 }

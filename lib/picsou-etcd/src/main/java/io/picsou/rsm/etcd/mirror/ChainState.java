@@ -1,0 +1,205 @@
+package io.picsou.rsm.etcd.mirror;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Event;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * What a mirror's source has recorded about its own source, if it is a standby itself. In a chain,
+ * the mirror must pass on whether the copy is complete, and which revision the clients of the first
+ * cluster have seen. Keys that the etcd user may not read count as absent. Not thread-safe.
+ */
+final class ChainState {
+  private static final String SINKS = EtcdConfig.DEFAULT_APPLIED_PREFIX;
+  private static final KeyIntervals MIRROR_CHECKPOINTS =
+      KeyIntervals.ofPrefixes(List.of(ReservedKeys.MIRRORS))
+          .without(ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/")));
+  private static final KeyInterval SINK_KEYS = LeaseKeys.checkpoints(SINKS);
+  private static final KeyIntervals SINK_RANGE = KeyIntervals.ALL.within(SINK_KEYS);
+  private static final List<ByteString> FACT_NAMES =
+      List.of(
+          new LeaseKeys(ByteString.EMPTY).fact(SourceFact.REVISION),
+          new LeaseKeys(ByteString.EMPTY).fact(SourceFact.SHIFT));
+
+  private final ClusterClient source;
+  private final Scope scope;
+  private final Map<ByteString, ByteString> stored = new HashMap<>();
+  private final Set<KeyInterval> denied = new HashSet<>();
+
+  /** Null if {@link #stored} has changed since it was computed. */
+  private Summary summary;
+
+  /**
+   * The state of the replication into the mirrored keys of the source.
+   *
+   * @param incomplete the checkpoint key of a copy that is in progress, or null
+   * @param firstRevision the highest known revision of any earlier cluster in the chain, or 0
+   */
+  record Summary(ByteString incomplete, long firstRevision) {}
+
+  ChainState(ClusterClient source, KeyRange range) {
+    this.source = source;
+    this.scope = Scope.ofPrefix(range.prefix());
+  }
+
+  /** Reads the source at a revision. For 0 and for a revision that is gone, the current one. */
+  Summary load(long revision) throws InterruptedException {
+    stored.clear();
+    try {
+      for (KeyInterval each : MIRROR_CHECKPOINTS.intervals()) {
+        read(each, revision);
+      }
+      read(SINK_KEYS, revision);
+      for (ByteString checkpoint : checkpoints()) {
+        ByteString key = factKey(checkpoint);
+        read(new KeyInterval(key, KeyInterval.after(key)), revision);
+      }
+    } catch (LostPlaceException e) {
+      return load(0);
+    }
+    summary = null;
+    return summary();
+  }
+
+  private void read(KeyInterval keys, long revision) throws InterruptedException {
+    try {
+      if (!denied.contains(keys)) {
+        source
+            .range("reading checkpoints", keys.request().setRevision(revision).build())
+            .getKvsList()
+            .forEach(each -> stored.put(each.getKey(), each.getValue()));
+      }
+    } catch (RsmException e) {
+      if (!Requests.isDenied(e)) {
+        throw e;
+      }
+      denied.add(keys);
+    }
+  }
+
+  /** Applies a change that follows the loaded revision. */
+  void apply(Event event) {
+    ByteString key = event.getKv().getKey();
+    if (MIRROR_CHECKPOINTS.contains(key) || SINK_RANGE.contains(key) || isFact(key)) {
+      if (event.getType() == Event.EventType.DELETE) {
+        stored.remove(key);
+      } else {
+        stored.put(key, event.getKv().getValue());
+      }
+      summary = null;
+    }
+  }
+
+  private static boolean isFact(ByteString key) {
+    return FACT_NAMES.stream().anyMatch(key::endsWith);
+  }
+
+  /** Returns the keys of the checkpoints of all mirrors and sinks. */
+  private List<ByteString> checkpoints() {
+    return stored.keySet().stream()
+        .filter(
+            key ->
+                MIRROR_CHECKPOINTS.contains(key)
+                    || (SINK_RANGE.contains(key) && ReservedKeys.isSequence(value(key))))
+        .toList();
+  }
+
+  private static ByteString factKey(ByteString checkpoint) {
+    return LeaseKeys.of(checkpoint, SINKS)
+        .fact(LeaseKeys.isMirror(checkpoint) ? SourceFact.REVISION : SourceFact.SHIFT);
+  }
+
+  private Long fact(ByteString checkpoint) {
+    return SourceFact.decode(value(factKey(checkpoint)));
+  }
+
+  private ByteString value(ByteString key) {
+    return stored.getOrDefault(key, ByteString.EMPTY);
+  }
+
+  /** Returns whether a mirror or a sink writes to the source. */
+  boolean isChain() {
+    return !checkpoints().isEmpty();
+  }
+
+  /** Returns the stored checkpoint of a {@link Summary#incomplete} copy. */
+  ByteString position(ByteString checkpoint) {
+    return value(checkpoint);
+  }
+
+  Summary summary() {
+    if (summary == null) {
+      List<Summary> writers = new ArrayList<>();
+      for (ByteString key : checkpoints()) {
+        if (LeaseKeys.isMirror(key)) {
+          addMirror(key, value(key), writers);
+        } else {
+          addSink(key, value(key), writers);
+        }
+      }
+      summary =
+          new Summary(
+              writers.stream()
+                  .map(Summary::incomplete)
+                  .filter(Objects::nonNull)
+                  .min(KeyInterval.ORDER)
+                  .orElse(null),
+              writers.stream().mapToLong(Summary::firstRevision).max().orElse(0));
+    }
+    return summary;
+  }
+
+  private void addMirror(ByteString key, ByteString value, List<Summary> writers) {
+    MirrorCheckpoint checkpoint;
+    try {
+      checkpoint = MirrorCheckpoint.parse(value.toStringUtf8());
+    } catch (IllegalArgumentException e) {
+      return; // It is fenced: the source was promoted, and has raised its own revision.
+    }
+    if (Scope.ofPrefix(key.substring(ReservedKeys.MIRRORS.size())).overlaps(scope)) {
+      writers.add(
+          new Summary(
+              checkpoint.complete() && !checkpoint.partial() ? null : key,
+              Math.max(
+                  checkpoint.revision().revision(), Objects.requireNonNullElse(fact(key), 0L))));
+    }
+  }
+
+  private void addSink(ByteString key, ByteString value, List<Summary> writers) {
+    String log = key.toStringUtf8().substring(SINKS.length());
+    if (writesMirroredKeys(log)) {
+      boolean incomplete = value(new SinkKeys(SINKS, log).state()).equals(SinkKeys.INCOMPLETE);
+      long sequence = Long.parseUnsignedLong(value.toStringUtf8());
+      writers.add(new Summary(incomplete ? key : null, SourceFact.revisionOf(sequence, fact(key))));
+    }
+  }
+
+  /** A sink without a role record may write any key. */
+  private boolean writesMirroredKeys(String log) {
+    ByteString record = value(ByteString.copyFromUtf8(SINKS + "role/" + log));
+    try {
+      return RoleRecord.parse(record.toStringUtf8()).scope().overlaps(scope);
+    } catch (IllegalArgumentException e) {
+      return true;
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.picsou.rsm.etcd.mirror;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.ResponseHeader;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.failover.RescueFile;
+import io.picsou.rsm.etcd.internal.history.HistoryGate;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
+import io.picsou.rsm.etcd.internal.history.KeyEvidence;
+import io.picsou.rsm.etcd.internal.history.MirrorHistory;
+import io.picsou.rsm.etcd.internal.history.RaftSample;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.keys.Page;
+import io.picsou.rsm.etcd.keys.SideBySide;
+import java.nio.file.Path;
+import java.util.function.BiConsumer;
+
+/**
+ * Gathers the evidence for the {@link HistoryGate} from a mirror's two clusters, and saves what a
+ * resynchronization would discard. It changes neither cluster. Not thread-safe.
+ */
+final class MirrorGate {
+  /** Reads each page at the then current revision, which no compaction can remove. */
+  private static final long CURRENT_REVISION = 0;
+
+  private final KeyRange range;
+  private final MirrorContext context;
+  private final ClusterClient source;
+  private final MirrorWriter target;
+  private final Path rescueDirectory;
+
+  /**
+   * Creates the gate.
+   *
+   * @param target must have read a checkpoint and its evidence before each call
+   */
+  MirrorGate(
+      KeyRange range,
+      MirrorContext context,
+      ClusterClient source,
+      MirrorWriter target,
+      Path rescueDirectory) {
+    this.range = range;
+    this.context = context;
+    this.source = source;
+    this.target = target;
+    this.rescueDirectory = rescueDirectory;
+  }
+
+  /** Returns why the source's cluster ID or revision contradicts the checkpoint, or null. */
+  String replacement() throws InterruptedException {
+    ResponseHeader header = source.header();
+    MirrorCheckpoint checkpoint = target.checkpoint();
+    if (!Long.toHexString(header.getClusterId()).equals(checkpoint.cluster())) {
+      return "it has another cluster ID";
+    }
+    return header.getRevision() < checkpoint.revision().revision()
+        ? "it went back from revision %s to %s"
+            .formatted(checkpoint.revision().revision(), header.getRevision())
+        : null;
+  }
+
+  /** Compares a sample, which may be null, with the stored evidence. */
+  Raft raft(RaftSample sample) {
+    return Raft.of(target.history().raft(), sample, target.checkpoint().revision().revision());
+  }
+
+  /**
+   * Compares all keys, and judges the source.
+   *
+   * @param rewritten why the source is known to have another history, or null
+   */
+  Judgment judge(String rewritten, RaftSample sample) throws InterruptedException {
+    KeyEvidence keys;
+    try {
+      keys = compare(target.checkpoint().revision().revision(), (key, value) -> {});
+    } catch (LostPlaceException e) {
+      keys = compare(CURRENT_REVISION, (key, value) -> {});
+    }
+    return HistoryGate.judge(rewritten, raft(sample), keys);
+  }
+
+  /** Saves the values and deletions of the target that differ from the source to a rescue file. */
+  void save(Judgment judgment) throws InterruptedException {
+    boolean probable = judgment.verdict() == Verdict.PROBABLE;
+    RescueFile.Kind kind = probable ? RescueFile.Kind.SUPERSEDED : RescueFile.Kind.DIVERGED;
+    RescueFile rescue = new RescueFile(rescueDirectory);
+    Path file;
+    try {
+      try {
+        compare(
+            CURRENT_REVISION, (key, value) -> rescue.add(new RescueFile.Entry(kind, key, value)));
+      } finally {
+        file = rescue.commit();
+      }
+    } catch (RsmException e) {
+      if (!probable) {
+        throw e;
+      }
+      // The file is only a precaution here, and an ordinary outage must heal without it.
+      context.log("warning: continuing without a rescue file; check that --rescue-dir is writable");
+      return;
+    }
+    if (file != null) {
+      context.log(
+          "source: %s. As a precaution, saved the keys that will be overwritten to the rescue file %s"
+              .formatted(judgment.reason(), file));
+    }
+  }
+
+  /**
+   * Compares the source at a revision with the target.
+   *
+   * @param onLost receives each key of the target that would lose a write, with its value or null
+   */
+  private KeyEvidence compare(long revision, BiConsumer<ByteString, ByteString> onLost)
+      throws InterruptedException {
+    MirrorCheckpoint checkpoint = target.checkpoint();
+    // Until a copy is complete, the newest key may be among those that it has not reached.
+    long newest = checkpoint.complete() ? target.history().newestCreated() : MirrorHistory.UNKNOWN;
+    KeyEvidence evidence =
+        new KeyEvidence(checkpoint.revision().revision(), revision != CURRENT_REVISION, newest);
+    ByteString copied = checkpoint.partial() ? ByteString.EMPTY : checkpoint.copied();
+    Page.Reader sourcePages = source.pages(revision, ByteString.EMPTY, range::containsSuffix);
+    SideBySide keys = new SideBySide(sourcePages, target.pages(ByteString.EMPTY, CURRENT_REVISION));
+    boolean upToDate = true;
+    while ((upToDate || keys.targetHasMore()) && keys.advance()) {
+      context.checkStopped();
+      upToDate = KeyRange.isBelow(keys.rest(), copied);
+      if (evidence.add(keys.sourceItem(), keys.targetItem(), upToDate)) {
+        onLost.accept(range.targetKey(keys.rest()), keys.targetValue());
+      }
+    }
+    return evidence;
+  }
+}
