@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.types.Password;
@@ -139,6 +140,11 @@ public final class EtcdConfig {
   /** Returns the TLS context for https connections to a host. It picks up renewed files. */
   public SslContext sslContext(String host) {
     return tls.context(host);
+  }
+
+  /** Returns a factory for https connections to a host that do not use gRPC. */
+  public SSLSocketFactory sslSocketFactory(String host) {
+    return tls.socketFactory(host);
   }
 
   /** Returns the value of a setting in milliseconds. */

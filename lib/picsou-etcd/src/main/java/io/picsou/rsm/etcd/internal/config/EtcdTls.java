@@ -4,8 +4,10 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.grpc.util.AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier;
 import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.transport.settings.OwnCertificate;
 import io.picsou.transport.settings.PemFile;
@@ -22,7 +24,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -69,17 +73,24 @@ public final class EtcdTls {
 
   /** Returns a context for connections to this host, whose name must be in its certificate. */
   public SslContext context(String host) {
-    return new RenewedTls<>(files, content -> context(host, content));
+    return new RenewedTls<>(files, content -> context(host, content, GrpcSslContexts::configure));
   }
 
-  private static SslContext context(String host, Content content) {
+  /** Returns a factory for HTTPS connections to this host, with the current files. */
+  public SSLSocketFactory socketFactory(String host) {
+    SslContext context = context(host, files.get(), client -> client.sslProvider(SslProvider.JDK));
+    return ((JdkSslContext) context).context().getSocketFactory();
+  }
+
+  private static SslContext context(
+      String host, Content content, UnaryOperator<SslContextBuilder> protocol) {
     try {
       SslContextBuilder client =
           SslContextBuilder.forClient().trustManager(trustManager(host, content.authorities));
       if (content.own != null) {
         client.keyManager(content.own.key(), content.own.chain());
       }
-      return GrpcSslContexts.configure(client).build();
+      return protocol.apply(client).build();
     } catch (IOException | GeneralSecurityException e) {
       throw new ConfigException("the files of etcd.ssl.* cannot be used: " + e.getMessage());
     }
