@@ -25,6 +25,7 @@ final class MirrorReadiness implements AutoCloseable {
     long sourceBytes = sourceStatus.poll().getDbSize();
     long targetBytes = targetStatus.poll().getDbSizeInUse();
     context.monitor().update(gap, sourceBytes, targetBytes, System.nanoTime());
+    context.monitor().checkQuota(targetStatus.poll(), System.nanoTime());
   }
 
   @Override

@@ -47,6 +47,7 @@ public final class SinkReadiness implements AutoCloseable {
     // A log that has sent its shift also reports its size, unless the database is small.
     long unreported = shift == null ? 0 : StandbyHealth.MIN_SOURCE_BYTES;
     StatusResponse response = status.poll();
+    monitor.checkQuota(response, System.nanoTime());
     monitor.update(
         new RevisionGap(SourceFact.revisionOf(applied, shift), revision),
         size == null ? unreported : size,

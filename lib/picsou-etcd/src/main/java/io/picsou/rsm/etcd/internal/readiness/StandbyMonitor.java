@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.readiness;
 
+import io.etcd.jetcd.api.StatusResponse;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -18,12 +19,14 @@ public final class StandbyMonitor {
 
   private final Warning gapWarning;
   private final Warning sizeWarning;
+  private final Warning quotaWarning;
   private volatile StandbyHealth health = StandbyHealth.UNKNOWN;
 
   /** Creates a monitor that passes each kind of warning to the consumer at most once an hour. */
   public StandbyMonitor(Consumer<String> warn) {
     this.gapWarning = new Warning(warn, 0);
     this.sizeWarning = new Warning(warn, GRACE_NANOS);
+    this.quotaWarning = new Warning(warn, GRACE_NANOS);
   }
 
   /**
@@ -45,6 +48,18 @@ public final class StandbyMonitor {
               .formatted(
                   targetBytes >> 20,
                   source == 0 ? "" : ", the source's at most %d MiB".formatted(source >> 20)));
+    }
+  }
+
+  /** Warns if the standby has too little room for a promotion, as far as its status shows that. */
+  public void checkQuota(StatusResponse standby, long nowNanos) {
+    long quota = Quota.of(standby);
+    if (quotaWarning.isDue(quota > 0 && standby.getDbSizeInUse() > quota / 3, nowNanos)) {
+      quotaWarning.warn.accept(
+          ("the target's database uses %d MiB of its quota of %d MiB, and a promotion may need up"
+                  + " to twice as much again: check it with picsou promote --dry-run, or raise the"
+                  + " target's --quota-backend-bytes")
+              .formatted(standby.getDbSizeInUse() >> 20, quota >> 20));
     }
   }
 

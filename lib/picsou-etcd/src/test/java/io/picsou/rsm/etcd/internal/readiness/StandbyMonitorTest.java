@@ -2,6 +2,8 @@ package io.picsou.rsm.etcd.internal.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.UnknownFieldSet;
+import io.etcd.jetcd.api.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,28 @@ class StandbyMonitorTest {
         .asString()
         .contains("141 MiB", "--auto-compaction-retention");
     assertThat(monitor.health()).isEqualTo(new StandbyHealth(0, 150 << 20, 100 << 20));
+  }
+
+  private void quota(long usedMebibytes, long quotaMebibytes, int second) {
+    UnknownFieldSet.Field quota =
+        UnknownFieldSet.Field.newBuilder().addVarint(quotaMebibytes << 20).build();
+    monitor.checkQuota(
+        StatusResponse.newBuilder()
+            .setDbSizeInUse(usedMebibytes << 20)
+            .setUnknownFields(UnknownFieldSet.newBuilder().addField(12, quota).build())
+            .build(),
+        TimeUnit.SECONDS.toNanos(second));
+  }
+
+  @Test
+  void warnsWhenAPromotionMayExceedTheQuota() {
+    for (int second = 0; second < 30; second += 5) {
+      quota(100, second < 10 ? 300 : second < 20 ? 0 : -1, second);
+    }
+    assertThat(warnings).isEmpty();
+    quota(101, 300, 30);
+    quota(101, 300, 35);
+    assertThat(warnings).singleElement().asString().contains("101 MiB of its quota of 300 MiB");
   }
 
   @Test
