@@ -151,10 +151,14 @@ class PromoteCommandIT {
       Etcdctl.enableAuthentication(each);
     }
     String[] login = {"--user=mirror:secret", "--dest-user=mirror:secret"};
-    assertThat(picsou(0, "promote", b, "--source", a, login[0], login[1])).contains("epoch 1");
+    // Newer releases of etcd let only root compact.
+    String skip = "--skip=compaction";
+    assertThat(picsou(0, "promote", b, "--source", a, login[0], login[1], skip))
+        .contains("epoch 1");
     mirror(0, b, a, login);
     assertThat(mirror(1, a, b, login)).contains("is not the primary");
-    assertThat(picsou(0, "promote", a, "--source", b, login[0], login[1])).contains("epoch 2");
+    assertThat(picsou(0, "promote", a, "--source", b, login[0], login[1], skip))
+        .contains("epoch 2");
     mirror(0, a, b, login);
     assertThat(mirror(0, a, b, login[0], login[1], "--check")).contains("0 of 3 keys differ");
     assertThat(directory.resolve("rescue")).doesNotExist();
@@ -387,6 +391,33 @@ class PromoteCommandIT {
     assertThat(picsou(when("Stop all", overtake), 0, "promote", b, "--source", a))
         .contains("the primary already");
     assertThat(clientB.content(PREFIX)).containsEntry(PREFIX + "stock", "9");
+  }
+
+  @Tag("slow")
+  @Test
+  void aFailedCheckChangesNothingAndNamesAWayForward() {
+    try (EtcdCluster small =
+            EtcdCluster.start(directory.resolve("c"), 1, "--quota-backend-bytes=" + (6 << 20));
+        EtcdClient client = small.client(0)) {
+      String c = small.endpoints();
+      long lease = clientA.grant(600);
+      for (int i = 40; i > 0; i--) {
+        clientA.put(LEASED + i, "v".repeat(50_000), lease);
+      }
+      mirror(0, a, c);
+      long revision = client.revision();
+      assertChangesNothing(
+          () -> {
+            assertThat(picsou(1, "promote", "--lost", c, "--dry-run")).contains("--skip order");
+            assertThat(picsou(1, "promote", "--lost", c)).contains("--skip order");
+            assertThat(picsou(1, "promote", c, "--source", a)).doesNotContain("Stop all clients");
+            picsou(0, "promote", "--lost", c, "--dry-run", "--skip", "order");
+          });
+      assertThat(client.revision()).isEqualTo(revision);
+      assertThat(picsou(0, "promote", "--lost", c, "--skip", "order"))
+          .contains("verified: 42 keys");
+      assertThat(client.content(PREFIX)).isEqualTo(clientA.content(PREFIX));
+    }
   }
 
   private static Consumer<String> when(String prefix, Runnable action) {

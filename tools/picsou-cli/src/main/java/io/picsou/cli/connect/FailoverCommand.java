@@ -4,6 +4,7 @@ import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.failover.RescueOptions;
+import io.picsou.cli.failover.SkipOption;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
@@ -49,6 +50,7 @@ final class FailoverCommand implements Callable<Integer> {
               + " entries that it has received.")
   private boolean allowIncomplete;
 
+  @Mixin private SkipOption skip;
   @Mixin private RescueOptions rescue;
   @Mixin private ConnectOptions options;
 
@@ -61,6 +63,7 @@ final class FailoverCommand implements Callable<Integer> {
     ConnectMirror reverse = ConnectMirror.withNewId(pair, primary, old, false);
     checkUsage(forward, reverse);
     try (PairSession session = options.open(pair, lost ? old : null)) {
+      session.use(skip.promotion());
       Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();
       if (!run(session.executor(forward, rescue.directory(), allowIncomplete), promotion)) {
         session.say("%s is the primary already; clients may write to it.".formatted(to));

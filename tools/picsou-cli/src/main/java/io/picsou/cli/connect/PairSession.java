@@ -11,12 +11,14 @@ import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Operator;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.failover.Site;
+import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,7 @@ final class PairSession implements Operator, AutoCloseable {
   private final Side lost;
   private final Map<Side, EtcdRequests> clusters = new HashMap<>();
   private final Map<Side, String> outages = new HashMap<>();
+  private Promotion promotion = new Promotion(Set.of());
 
   /**
    * @param timeout the longest time to wait without progress
@@ -48,6 +51,16 @@ final class PairSession implements Operator, AutoCloseable {
     this.out = out;
     this.timeout = timeout;
     this.lost = lost;
+  }
+
+  /** Makes later executors promote with the operator's options. */
+  void use(Promotion chosen) {
+    promotion = chosen;
+  }
+
+  @Override
+  public Promotion promotion() {
+    return promotion;
   }
 
   PairWorkers workers() {

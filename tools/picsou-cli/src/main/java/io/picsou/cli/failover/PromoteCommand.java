@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.runner.InvalidConfigurationException;
@@ -99,6 +100,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
   @Option(names = "--dry-run", description = "Print what the command would do, and change nothing.")
   private boolean dryRun;
 
+  @Mixin private SkipOption skip;
   @Mixin private EtcdLogin.Source sourceLogin;
   @Mixin private EtcdLogin.Target targetLogin;
   @Spec private CommandSpec spec;
@@ -200,6 +202,11 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     PrintWriter out = spec.commandLine().getOut();
     out.println(line);
     out.flush();
+  }
+
+  @Override
+  public Promotion promotion() {
+    return skip.promotion();
   }
 
   @Override

@@ -43,8 +43,10 @@ class FailoverCommandIT {
       assertThat(operator.connect(0, "start", "a", "b")).contains("started", "b has all");
 
       assertThat(operator.connect(1, "start", "b", "a")).contains("picsou connect failover");
-      assertThat(operator.connect(0, "failover", "b")).contains("a has all");
-      assertThat(operator.connect(0, "failover", "a")).contains("b has all");
+      assertThat(operator.connect(0, "failover", "b")).contains("verified: ", "a has all");
+      assertThat(operator.connect(0, "failover", "a", "--skip=verification"))
+          .doesNotContain("verified: ")
+          .contains("b has all");
       assertThat(operator.connect(0, "failover", "a")).as("again").contains("b has all");
       clients.assertNothingIsLostOrOld(a, b);
 

@@ -4,7 +4,6 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
-import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
@@ -92,7 +91,7 @@ public final class Executor {
     boolean changed = false;
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       try {
-        for (Step step : plan(true)) {
+        for (Step step : checked(plan(true))) {
           changed = true;
           run(step);
         }
@@ -116,7 +115,19 @@ public final class Executor {
    */
   public void check(Request newRequest) throws InterruptedException {
     request = newRequest;
-    plan(false);
+    checked(plan(false));
+  }
+
+  /** Fails if the steps promote a target that does not allow it, and otherwise returns them. */
+  private List<Step> checked(List<Step> steps) throws InterruptedException {
+    if (promotes(steps)) {
+      promoter.check(request, observed.target().checkpoint());
+    }
+    return steps;
+  }
+
+  private static boolean promotes(List<Step> steps) {
+    return steps.stream().anyMatch(Step.FinishPromotion.class::isInstance);
   }
 
   /**
@@ -132,9 +143,8 @@ public final class Executor {
       operator.say(Explanations.state(source, observed.source()));
     }
     operator.say(Explanations.state(target, observed.target()));
-    Checkpoint checkpoint = observed.target().checkpoint();
-    if (checkpoint != null && !(request instanceof Request.Replicate)) {
-      promoter.reportReadiness(request, checkpoint);
+    if (promotes(steps)) {
+      promoter.reportReadiness(request, observed.target().checkpoint());
     }
     for (Step step : steps) {
       if (step instanceof Step.Validate validate) {

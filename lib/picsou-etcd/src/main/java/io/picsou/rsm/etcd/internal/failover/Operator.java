@@ -1,5 +1,8 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import io.picsou.rsm.etcd.internal.promotion.Promotion;
+import java.util.Set;
+
 /**
  * The interface to the person who runs a command. It prints progress, asks for confirmation, and
  * builds the command lines that messages recommend.
@@ -11,6 +14,11 @@ public interface Operator {
   /** Asks for confirmation. Without a terminal the answer is yes. */
   default boolean confirm(String question) {
     return true;
+  }
+
+  /** Returns the promotion with the operator's options. All ranges of a command must share it. */
+  default Promotion promotion() {
+    return new Promotion(Set.of());
   }
 
   /** Returns the command that replicates one site to another. */

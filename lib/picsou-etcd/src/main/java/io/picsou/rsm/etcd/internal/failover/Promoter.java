@@ -29,7 +29,13 @@ final class Promoter {
   private final RoleStore targetStore;
   private final Operator operator;
   private final Duration timeout;
+  private final Promotion promotion;
   private boolean confirmed;
+
+  /** The request that has passed {@link #check}, or null. */
+  private Request checkedRequest;
+
+  private long checkedPosition;
 
   /** This is null unless {@link #own} was called since the last {@link #release}. */
   private Ownership ownership;
@@ -49,12 +55,26 @@ final class Promoter {
     this.targetStore = targetStore;
     this.operator = operator;
     this.timeout = timeout;
+    this.promotion = operator.promotion();
   }
 
-  /** Prints how ready the target is for a promotion, for a dry run. */
+  /**
+   * Fails if the target does not allow the promotion, for example because of its quota. It changes
+   * nothing.
+   *
+   * @param checkpoint null if the target is fenced already, or has none
+   */
+  void check(Request request, Checkpoint checkpoint) throws InterruptedException {
+    if (checkedRequest == null || checkpoint == null || checkpoint.position() != checkedPosition) {
+      promotion.check(standby(request, checkpoint));
+      checkedRequest = request;
+      checkedPosition = checkpoint == null ? 0 : checkpoint.position();
+    }
+  }
+
+  /** Prints how ready the target is, for a dry run. It then fails if {@link #check} would. */
   void reportReadiness(Request request, Checkpoint checkpoint) throws InterruptedException {
-    Promotion.readiness(standby(request, checkpoint.key(), checkpoint.position()))
-        .forEach(operator::say);
+    promotion.report(standby(request, checkpoint), operator::say);
   }
 
   /** Asks the operator for confirmation, only once even if the request is planned again. */
@@ -82,6 +102,11 @@ final class Promoter {
    * @param reachableSource null if the source is down
    */
   void fence(Step.Fence step, Site reachableSource) throws InterruptedException {
+    // The last writes may have arrived since the first check.
+    Checkpoint latest = targetStore.read(null).state().checkpoint();
+    if (checkedRequest != null && latest != null) {
+      check(checkedRequest, latest);
+    }
     RoleRecord record = step.record();
     for (int attempt = 0; attempt < FENCE_ATTEMPTS; attempt++) {
       ClusterState state = targetStore.read(reachableSource).state();
@@ -149,7 +174,7 @@ final class Promoter {
     Branch branch = promoting.branch();
     Standby standby = standby(request, promoting.upstream().checkpoint(), branch.position());
     try {
-      Promotion.prepareClients(standby, ownership, operator::say);
+      promotion.prepareClients(standby, ownership, operator::say);
     } catch (OwnershipLostException e) {
       operator.say("This command no longer owns the promotion of %s.".formatted(target.name()));
       throw new StaleObservationException();
@@ -161,7 +186,8 @@ final class Promoter {
             .withBranch(
                 new Branch(branch.revision(), branch.position(), promotedAt, branch.incomplete()));
     StaleObservationException.throwUnless(
-        targetStore.write(target.etcd(), primary, ownership.conditions(), List.of()));
+        targetStore.write(
+            target.etcd(), primary, ownership.conditions(), Promotion.cleanup(standby)));
     announcePrimary(primary);
   }
 
@@ -169,6 +195,16 @@ final class Promoter {
     operator.say(
         "%s is the primary in epoch %d. Clients may write to %1$s now."
             .formatted(target.name(), record.epoch()));
+  }
+
+  private Standby standby(Request request, Checkpoint checkpoint) throws InterruptedException {
+    if (checkpoint != null) {
+      return standby(request, checkpoint.key(), checkpoint.position());
+    }
+    RoleRecord record = targetStore.read(null).state().record();
+    return record != null && record.role() == Role.PROMOTING
+        ? standby(request, record.upstream().checkpoint(), record.branch().position())
+        : standby(request, target.checkpointKey(), 0);
   }
 
   private Standby standby(Request request, ByteString checkpointKey, long position)

@@ -42,6 +42,16 @@ record CreationOrder(List<LeasedKey> recreated, List<List<LeasedKey>> rounds) {
     return order;
   }
 
+  /** Keeps the standby's order, and creates only what an interrupted promotion has deleted. */
+  static CreationOrder unchanged(List<LeasedKey> keys) {
+    return new CreationOrder(keys.stream().filter(LeasedKey::isDeleted).toList(), List.of(keys));
+  }
+
+  /** Returns the recreated keys that still have to be deleted. */
+  List<LeasedKey> toDelete() {
+    return recreated.stream().filter(key -> !key.isDeleted()).toList();
+  }
+
   /**
    * Assigns the keys of one directory, sorted by their create revision at the source, to rounds.
    */

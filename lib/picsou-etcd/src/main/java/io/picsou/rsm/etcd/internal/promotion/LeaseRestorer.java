@@ -1,14 +1,11 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import static io.picsou.rsm.etcd.internal.request.Requests.delete;
-import static io.picsou.rsm.etcd.internal.request.Requests.deletePrefix;
-import static io.picsou.rsm.etcd.internal.request.Requests.exists;
 import static io.picsou.rsm.etcd.internal.request.Requests.nested;
 import static io.picsou.rsm.etcd.internal.request.Requests.put;
 import static io.picsou.rsm.etcd.internal.request.Requests.writtenAt;
 
 import com.google.common.collect.Lists;
-import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RequestOp;
@@ -19,119 +16,71 @@ import io.picsou.rsm.etcd.EtcdLease;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 
 /**
  * Grants the recorded leases and attaches their keys. The process can be killed at any point and
- * run again, for two reasons. The transaction that attaches a key also deletes its lease record.
- * The transaction that deletes a key, to create it again, saves its value in that record. Only one
- * process may run at a time, so all transactions go through the {@link Ownership}. Not thread-safe.
- *
- * <p>Leases get new IDs. With the old ones a client's session would stay alive, although its lock
- * has another create revision and is no longer valid.
+ * run again, because the transaction that deletes a key, to create it again, saves its value in the
+ * key's lease record. The records stay until the promotion ends, for its {@link Verification}. Only
+ * one process may run at a time, so all transactions go through the {@link Ownership}. Not
+ * thread-safe.
  */
 final class LeaseRestorer {
-  private static final long BATCH_BYTES = 512 << 10;
   private static final int MAX_REGRANTS = 5;
-  private static final String SALT = "salt";
+
+  /** A bound for the bytes of one key's operations, without their keys and the value. */
+  private static final int OPERATION_BYTES = 160;
 
   private final EtcdRequests etcd;
   private final Ownership owner;
+  private final Standby standby;
   private final LeaseKeys layout;
+  private final PromotionPlan plan;
   private final RecordedLeases recorded;
-  private final int batchKeys;
+  private LeaseIds ids;
 
-  /**
-   * The salt from which new lease IDs are derived. It is stored in etcd, so that keys that shared a
-   * lease still share one if the promotion is interrupted and repeated.
-   */
-  private ByteString salt;
-
-  LeaseRestorer(EtcdRequests etcd, Ownership owner, Standby standby, RecordedLeases recorded) {
-    this.owner = owner;
+  LeaseRestorer(EtcdRequests etcd, Ownership owner, Standby standby, PromotionPlan plan) {
     this.etcd = etcd;
+    this.owner = owner;
+    this.standby = standby;
     this.layout = standby.leaseKeys();
-    this.recorded = recorded;
-    // Each key takes a nested transaction with two operations and two comparisons.
-    this.batchKeys = standby.config().maxTxnOps() - 2;
+    this.plan = plan;
+    this.recorded = plan.leases();
   }
 
-  /** Returns the revision of the standby after the last transaction. */
-  long run() throws InterruptedException {
-    if (!recorded.keys().isEmpty()) {
-      salt = readOrCreateSalt();
-      CreationOrder order = CreationOrder.of(recorded.keys());
-      Set<ByteString> recreated = new HashSet<>();
-      for (List<LeasedKey> batch : batches(order.recreated())) {
-        batch.forEach(key -> recreated.add(key.key()));
-        List<RequestOp> deletes =
-            batch.stream().filter(key -> !key.isDeleted()).map(this::saveAndDelete).toList();
-        owner.commit("deleting keys that are out of order", deletes);
-      }
-      grant(List.copyOf(recorded.ttls().keySet()));
-      for (List<LeasedKey> round : order.rounds()) {
-        for (List<LeasedKey> batch : batches(round)) {
-          attach(batch, recreated);
-        }
+  void run() throws InterruptedException {
+    if (recorded.keys().isEmpty()) {
+      return;
+    }
+    ids = LeaseIds.readOrCreate(etcd, owner, standby);
+    CreationOrder order = plan.order();
+    for (List<LeasedKey> batch : batches(order.toDelete())) {
+      owner.commit(
+          "deleting keys that are out of order", batch.stream().map(this::saveAndDelete).toList());
+    }
+    grant(List.copyOf(recorded.ttls().keySet()));
+    Set<ByteString> recreated = new HashSet<>();
+    order.recreated().forEach(key -> recreated.add(key.key()));
+    for (List<LeasedKey> round : order.rounds()) {
+      for (List<LeasedKey> batch : batches(round)) {
+        attach(batch, recreated);
       }
     }
-    return owner.commit(
-        "deleting the lease records",
-        List.of(
-            deletePrefix(layout.records()),
-            deletePrefix(layout.tables()),
-            delete(layout.promotion(SALT)),
-            delete(layout.promotion(Promotion.EMPTY_WRITE))));
   }
 
-  private ByteString readOrCreateSalt() throws InterruptedException {
-    ByteString key = layout.promotion(SALT);
-    ByteString value = ByteString.copyFromUtf8("v1 " + UUID.randomUUID());
-    owner.commit(
-        "beginning to restore leases",
-        List.of(
-            nested(
-                TxnRequest.newBuilder()
-                    .addCompare(writtenAt(key, 0))
-                    .addSuccess(put(key, value)))));
-    return etcd.get("beginning to restore leases", key, 0).getValue();
-  }
-
-  private long newId(long sourceId) {
-    long hash =
-        Hashing.sha256()
-            .newHasher()
-            .putBytes(salt.asReadOnlyByteBuffer())
-            .putLong(sourceId)
-            .hash()
-            .asLong();
-    return Math.max(1, hash >>> 1);
+  /** Returns a bound for the size of the operations that delete or attach a key. */
+  static int size(Standby standby, LeasedKey key) {
+    int record = standby.leaseKeys().record(key.key()).size();
+    return OPERATION_BYTES + record + 2 * key.key().size() + key.value().size();
   }
 
   private List<List<LeasedKey>> batches(List<LeasedKey> keys) {
-    List<List<LeasedKey>> batches = new ArrayList<>();
-    int from = 0;
-    long bytes = 0;
-    for (int i = 0; i < keys.size(); i++) {
-      long size = 5L * keys.get(i).key().size() + keys.get(i).value().size();
-      if (i > from && (i - from == batchKeys || bytes + size > BATCH_BYTES)) {
-        batches.add(keys.subList(from, i));
-        from = i;
-        bytes = 0;
-      }
-      bytes += size;
-    }
-    if (from < keys.size()) {
-      batches.add(keys.subList(from, keys.size()));
-    }
-    return batches;
+    return plan.limits().batches(keys, key -> size(standby, key));
   }
 
   private RequestOp saveAndDelete(LeasedKey key) {
@@ -151,7 +100,7 @@ final class LeaseRestorer {
             .toList();
     for (List<Long> window : Lists.partition(sorted, EtcdRequests.MAX_IN_FLIGHT)) {
       Map<Long, Long> ttls = new LinkedHashMap<>();
-      window.forEach(id -> ttls.put(newId(id), recorded.ttls().get(id)));
+      window.forEach(id -> ttls.put(ids.newId(id), recorded.ttls().get(id)));
       new EtcdLease(etcd).grant(ttls);
     }
   }
@@ -181,17 +130,17 @@ final class LeaseRestorer {
 
   /**
    * Returns the operation that attaches a key to its new lease. It does nothing if a client has
-   * written the key in the meantime, or if the key is already attached.
+   * written the key in the meantime, or if the key is already attached. It writes the record again,
+   * so that this stays valid and no longer holds a saved value.
    */
   private RequestOp attach(LeasedKey key, boolean recreated) {
     PutRequest.Builder put =
-        PutRequest.newBuilder().setKey(key.key()).setLease(newId(key.lease().id()));
-    ByteString record = layout.record(key.key());
+        PutRequest.newBuilder().setKey(key.key()).setLease(ids.newId(key.lease().id()));
+    ByteString record = new LeaseRecord(key.lease(), null).encode();
     return nested(
         TxnRequest.newBuilder()
             .addCompare(writtenAt(key.key(), recreated ? 0 : key.modRevision()))
-            .addCompare(exists(record))
             .addSuccess(put(recreated ? put.setValue(key.value()) : put.setIgnoreValue(true)))
-            .addSuccess(delete(record)));
+            .addSuccess(put(layout.record(key.key()), record)));
   }
 }

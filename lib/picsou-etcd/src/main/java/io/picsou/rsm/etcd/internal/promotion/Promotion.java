@@ -4,60 +4,138 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdRequests;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
-/** Prepares a fenced standby for clients, which is the last step of a promotion. Stateless. */
+/**
+ * Checks the ranges of one standby before their fences, and prepares them for clients afterwards.
+ * One instance serves all ranges of a command, because they share the quota. Not thread-safe.
+ */
 public final class Promotion {
   /** How long one request may be retried. */
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** The name of the temporary key that is written to raise the revision. */
-  static final String EMPTY_WRITE = "write";
-
   private static final long PROGRESS_NANOS = Duration.ofSeconds(5).toNanos();
 
-  // These rates are used to estimate the duration. They are the lowest that were measured, with
-  // three members on two CPUs.
-  private static final double EMPTY_WRITES_PER_SECOND = 2_500;
-  private static final double GRANTS_PER_SECOND = 1_600;
-  private static final double ATTACHED_KEYS_PER_SECOND = 2_000;
-  private static final double SEQUENTIAL_WRITES_PER_SECOND = 300;
+  private final Set<Skip> skipped;
 
-  private Promotion() {}
+  /** The bytes that the checked ranges need for their leases, by their checkpoint keys. */
+  private final Map<ByteString, Long> leaseBytes = new HashMap<>();
+
+  /** The bytes with which the ranges of a dry run would write their keys again. */
+  private final Map<ByteString, Long> rewriteBytes = new HashMap<>();
+
+  /** Creates a promotion that leaves out the given parts. */
+  public Promotion(Set<Skip> skipped) {
+    this.skipped = Set.copyOf(skipped);
+  }
 
   /**
-   * Raises the revision, restores the leases and compacts. The leases come after the revision, so
-   * that their TTLs do not run out meanwhile. It may be repeated after a failure at any point.
+   * Checks that the standby allows the promotion of a range. It changes nothing.
+   *
+   * @throws RsmException if it does not, with a message that names the ways forward
+   */
+  public void check(Standby standby) throws InterruptedException {
+    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
+      check(standby, new PromotionPlan(etcd, standby, skipped));
+    }
+  }
+
+  private void check(Standby standby, PromotionPlan plan) throws InterruptedException {
+    plan.check(ofOthers(leaseBytes, standby));
+    leaseBytes.put(standby.checkpointKey(), plan.leaseGrowth());
+  }
+
+  private static long ofOthers(Map<ByteString, Long> bytes, Standby standby) {
+    return bytes.values().stream().mapToLong(Long::longValue).sum()
+        - bytes.getOrDefault(standby.checkpointKey(), 0L);
+  }
+
+  /**
+   * Describes for the operator what a promotion would find and do now, and then fails if {@link
+   * #check} would. It changes nothing.
+   */
+  public void report(Standby standby, Consumer<String> out) throws InterruptedException {
+    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
+      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped);
+      boolean compacts = !skipped.contains(Skip.COMPACTION) && plan.compaction().isAllowed();
+      out.accept(Readiness.lag(standby, plan.revision()));
+      out.accept(Readiness.gap(plan.revision(), compacts));
+      out.accept(Readiness.leases(plan.leases(), plan.revision(), "to restore"));
+      PlainKeys plain = plan.readPlainKeys(0);
+      long reserved = ofOthers(leaseBytes, standby) + ofOthers(rewriteBytes, standby);
+      String obstacle = plan.rewriteObstacle(plain, reserved);
+      long rewritten = obstacle == null ? plain.outdated().size() : 0;
+      long growth = obstacle == null ? plain.growth() : 0;
+      rewriteBytes.put(standby.checkpointKey(), growth);
+      out.accept(
+          obstacle == null
+              ? String.format(
+                  Locale.ROOT,
+                  "mod revisions: promotion writes %,d keys again, so that comparisons with older ones fail",
+                  rewritten)
+              : Readiness.staleComparisons(obstacle));
+      out.accept(
+          Readiness.space(plan.storage(), plan.revisionGrowth() + plan.leaseGrowth() + growth));
+      out.accept(Readiness.duration(plan, plain.checksum().keys(), rewritten));
+      check(standby, plan);
+    }
+  }
+
+  /**
+   * Raises the revision, writes the keys again, restores the leases, verifies the result and
+   * compacts. The leases come late, so that their TTLs do not run out meanwhile. It may be repeated
+   * after a failure at any point, until {@link #cleanup} is committed.
    *
    * @param standby the standby, whose checkpoint must already be fenced
    * @param owner the acquired ownership of the standby's range
    * @return false if clients that watch have to be restarted; the output says why
-   * @throws RsmException if the standby refuses a request or does not answer
+   * @throws RsmException if a check or the verification fails, or if the standby refuses a request
+   *     or does not answer
    * @throws OwnershipLostException if the ownership ends before the last transaction
    */
-  public static boolean prepareClients(Standby standby, Ownership owner, Consumer<String> out)
+  public boolean prepareClients(Standby standby, Ownership owner, Consumer<String> out)
       throws InterruptedException {
     try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
-      RevisionPlan plan = RevisionPlan.read(etcd, standby);
-      if (plan.writes() > 0) {
-        raiseRevision(owner, standby, plan, out);
+      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped);
+      check(standby, plan);
+      Verification verification = new Verification(etcd, standby);
+      PlainKeys plain = verification.begin(owner, plan);
+      RevisionPlan revision = plan.revision();
+      if (revision.writes() > 0) {
+        raiseRevision(owner, standby, revision, out);
+      } else if (!revision.isReachable()) {
+        out.accept("warning: the revision was not raised: " + revision.obstacle());
       }
-      RecordedLeases leases = RecordedLeases.read(etcd, standby);
-      long revision = new LeaseRestorer(etcd, owner, standby, leases).run();
-      out.accept(describe(leases, plan, "restored"));
-      if (!plan.isReachable()) {
-        out.accept("warning: the revision was not raised: " + plan.obstacle());
+      out.accept(rewrite(owner, standby, plan, plain));
+      new LeaseRestorer(etcd, owner, standby, plan).run();
+      leaseBytes.remove(standby.checkpointKey());
+      out.accept(Readiness.leases(plan.leases(), revision, "restored"));
+      if (!skipped.contains(Skip.VERIFICATION)) {
+        out.accept(verification.finish(owner));
       }
-      // If the source's revision is unknown, the standby may have been bumped above it.
-      return compact(etcd, revision, out) && plan.isReachable();
+      return compact(owner, standby, plan.compaction(), out) && revision.isReachable();
     }
+  }
+
+  /**
+   * Returns the operations that delete the lease records and the temporary keys, including the
+   * owner's. Commit them with the role record that ends the promotion, so that a repeated attempt
+   * always finds what it needs for the verification.
+   */
+  public static List<RequestOp> cleanup(Standby standby) {
+    LeaseKeys layout = standby.leaseKeys();
+    return List.of(
+        Requests.deletePrefix(layout.records()),
+        Requests.deletePrefix(layout.tables()),
+        Requests.deletePrefix(layout.promotion("")));
   }
 
   /**
@@ -73,8 +151,7 @@ public final class Promotion {
             "raising the revision from %,d to %,d",
             plan.gap().standby(),
             plan.goal()));
-    List<RequestOp> write =
-        List.of(Requests.put(standby.leaseKeys().promotion(EMPTY_WRITE), ByteString.EMPTY));
+    List<RequestOp> write = emptyWrite(standby);
     long reportedNanos = System.nanoTime();
     long left = plan.writes();
     while (left > 0) {
@@ -92,137 +169,49 @@ public final class Promotion {
     }
   }
 
-  /**
-   * Compacts the standby. A watch from an earlier revision then fails, so its client lists the keys
-   * again and notices any lost writes. Returns false if etcd refuses the compaction.
-   *
-   * @param revision the revision of the owner's last transaction. A compaction cannot be
-   *     conditional, but with this revision a former owner cannot discard anything that clients
-   *     have written
-   */
-  private static boolean compact(EtcdRequests etcd, long revision, Consumer<String> out)
+  private String rewrite(Ownership owner, Standby standby, PromotionPlan plan, PlainKeys plain)
       throws InterruptedException {
-    try {
-      etcd.compact(revision);
-    } catch (LostPlaceException e) {
-      // It is compacted already, by an earlier attempt or by etcd itself.
-    } catch (RsmException e) {
-      if (e.retriable()) {
-        throw e;
-      }
-      out.accept(
-          "warning: this user may not compact. Before clients connect, run `etcdctl compact %d` as root, so that they list again"
-              .formatted(revision));
-      return false;
+    String obstacle = plan.rewriteObstacle(plain, ofOthers(leaseBytes, standby));
+    if (obstacle == null && !KeyRewriter.run(owner, plan.limits(), plain.outdated())) {
+      obstacle = KeyRewriter.DENIED;
     }
-    out.accept(
-        String.format(
-            Locale.ROOT,
-            "compacted at revision %,d: clients that watch from an earlier revision have to list again",
-            revision));
-    return true;
+    return obstacle == null
+        ? String.format(Locale.ROOT, "mod revisions: wrote %,d keys again", plain.outdated().size())
+        : Readiness.staleComparisons(obstacle);
   }
 
-  /**
-   * Describes for the operator what a promotion would find and do now. It changes nothing.
-   *
-   * @throws RsmException if the standby refuses a request or does not answer
-   */
-  public static List<String> readiness(Standby standby) throws InterruptedException {
-    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
-      RevisionPlan plan = RevisionPlan.read(etcd, standby);
-      RecordedLeases leases = RecordedLeases.read(etcd, standby);
-      List<String> lines = new ArrayList<>();
-      lines.add("lag: " + lag(standby, plan));
-      lines.add("revision gap: " + gap(plan));
-      lines.add(describe(leases, plan, "to restore"));
-      lines.add(
-          String.format(Locale.ROOT, "estimated duration: %,d s", estimateSeconds(plan, leases)));
-      return lines;
+  /** Returns false if a compaction is needed, but the operator has to make it. */
+  private boolean compact(
+      Ownership owner, Standby standby, Compaction compaction, Consumer<String> out)
+      throws InterruptedException {
+    // A watch from the compacted revision itself still works, so that must be above the goal.
+    long revision = owner.commit("ending the promotion", emptyWrite(standby));
+    if (!skipped.contains(Skip.COMPACTION) && compaction.tryAt(revision)) {
+      out.accept(
+          String.format(
+              Locale.ROOT,
+              "compacted at revision %,d: clients that watch from an earlier revision have to list again",
+              revision));
+      return true;
     }
+    if (compaction.isUnnecessary()) {
+      out.accept("compacted already: clients that watch have to list again");
+      return true;
+    }
+    out.accept(
+        "warning: the standby was not compacted. Before clients connect, run `etcdctl compact %d` as root, so that they list again"
+            .formatted(revision));
+    return false;
+  }
+
+  private static List<RequestOp> emptyWrite(Standby standby) {
+    return List.of(Requests.put(standby.emptyWriteKey(), ByteString.EMPTY));
   }
 
   /** Returns the source revision of a standby's checkpoint, or 0 if it is unknown. */
   public static long appliedRevision(Standby standby) throws InterruptedException {
     try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
-      return RevisionPlan.read(etcd, standby).applied();
+      return RevisionPlan.read(etcd, standby, /* isSkipped= */ false).applied();
     }
-  }
-
-  private static String lag(Standby standby, RevisionPlan plan) {
-    if (plan.applied() == 0) {
-      return "unknown";
-    }
-    return standby.isSourceLost()
-        ? String.format(
-            Locale.ROOT,
-            "unknown without the source; the checkpoint is at its revision %,d",
-            plan.applied())
-        : String.format(
-            Locale.ROOT,
-            "%,d revisions; the checkpoint is at revision %,d of the source",
-            Math.max(0, standby.sourceRevision() - plan.applied()),
-            plan.applied());
-  }
-
-  private static String gap(RevisionPlan plan) {
-    if (!plan.isReachable()) {
-      return plan.obstacle();
-    }
-    return String.format(
-        Locale.ROOT,
-        "%,d (source %,d, standby %,d); promotion makes %,d empty writes, and compacts",
-        plan.gap().size(),
-        plan.gap().source(),
-        plan.gap().standby(),
-        plan.writes());
-  }
-
-  private static String describe(RecordedLeases leases, RevisionPlan plan, String verb) {
-    if (!plan.hasLeases() && leases.keys().isEmpty()) {
-      return "leases: not replicated, so keys that had a lease at the source never expire. They need"
-          + " this release of picsou mirror, or etcd.leases=true at the source connectors";
-    }
-    StringBuilder text =
-        new StringBuilder(
-            String.format(
-                Locale.ROOT,
-                "leases: %,d with %,d keys %s",
-                leases.ttls().size(),
-                leases.keys().size(),
-                verb));
-    if (!leases.ttls().isEmpty()) {
-      text.append(
-          String.format(
-              Locale.ROOT,
-              ", TTLs from %,d s to %,d s",
-              Collections.min(leases.ttls().values()),
-              Collections.max(leases.ttls().values())));
-    }
-    if (leases.estimated() > 0) {
-      text.append(
-          String.format(
-              Locale.ROOT,
-              "; %,d of the TTLs were not recorded and are estimated",
-              leases.estimated()));
-    }
-    if (leases.stale() > 0) {
-      text.append(
-          String.format(
-              Locale.ROOT,
-              "; %,d more keys get no lease, because a client or an older release has written them since",
-              leases.stale()));
-    }
-    return text.toString();
-  }
-
-  private static long estimateSeconds(RevisionPlan plan, RecordedLeases leases) {
-    int rounds = CreationOrder.of(leases.keys()).rounds().size();
-    return 1
-        + Math.round(
-            plan.writes() / EMPTY_WRITES_PER_SECOND
-                + leases.ttls().size() / GRANTS_PER_SECOND
-                + leases.keys().size() / ATTACHED_KEYS_PER_SECOND
-                + rounds / SEQUENTIAL_WRITES_PER_SECOND);
   }
 }

@@ -17,12 +17,21 @@ import java.util.Map;
 /**
  * The leases that a promotion has to restore.
  *
- * @param keys the keys that have a valid lease record
+ * @param keys the keys that have a valid lease record, and are not attached yet
  * @param ttls the TTL in seconds of each of their leases, by the lease ID at the source
  * @param estimated how many of these TTLs are estimates, because they were not recorded
  * @param stale how many keys were written after their records, and get no lease
+ * @param attached the keys that a promotion has attached to their new leases
+ * @param missingTtls for each record whose key does not exist, the TTL of its lease, or 0 if that
+ *     was not recorded
  */
-record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated, int stale) {
+record RecordedLeases(
+    List<LeasedKey> keys,
+    Map<Long, Long> ttls,
+    int estimated,
+    int stale,
+    List<LeasedKey> attached,
+    List<Long> missingTtls) {
   /** The default TTL of etcd's client sessions. It is used if there is no better estimate. */
   static final long DEFAULT_TTL_SECONDS = 60;
 
@@ -32,7 +41,12 @@ record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated,
     StoredLeases stored = new StoredLeases(standby.leaseKeys(), pages).read();
     Iterable<ByteString> recorded =
         Iterables.filter(stored.records().keySet(), standby.scope()::contains);
+    Map<Long, Long> ttls = new HashMap<>();
+    stored.tables().values().forEach(ttls::putAll);
+    LeaseIds ids = LeaseIds.read(etcd, standby);
     List<LeasedKey> keys = new ArrayList<>();
+    List<LeasedKey> attached = new ArrayList<>();
+    List<Long> missingTtls = new ArrayList<>();
     int stale = 0;
     for (List<ByteString> window : Iterables.partition(recorded, EtcdRequests.MAX_IN_FLIGHT)) {
       List<RangeResponse> responses =
@@ -41,17 +55,24 @@ record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated,
               window.stream().map(key -> RangeRequest.newBuilder().setKey(key).build()).toList());
       for (int i = 0; i < window.size(); i++) {
         RangeResponse response = responses.get(i);
-        LeasedKey key = validate(window.get(i), stored.records().get(window.get(i)), response);
+        StoredLeases.Stored record = stored.records().get(window.get(i));
+        LeasedKey key = validate(window.get(i), record, response);
         if (key != null) {
-          keys.add(key);
+          long lease = key.isDeleted() ? 0 : response.getKvs(0).getLease();
+          (lease == ids.newId(key.lease().id()) ? attached : keys).add(key);
         } else if (response.getKvsCount() > 0) {
           stale++;
+        } else {
+          missingTtls.add(ttls.getOrDefault(record.record().lease().id(), 0L));
         }
       }
     }
-    Map<Long, Long> ttls = new HashMap<>();
-    stored.tables().values().forEach(ttls::putAll);
-    return of(keys, ttls, stale);
+    return of(keys, ttls, stale, attached, missingTtls);
+  }
+
+  /** Returns all keys that have a valid lease record, whether they are attached or not. */
+  Iterable<LeasedKey> all() {
+    return Iterables.concat(keys, attached);
   }
 
   /**
@@ -78,7 +99,12 @@ record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated,
    * was looked up, or if the source was lost just after the key was written. Then the longest TTL
    * in the key's directory is the best estimate.
    */
-  static RecordedLeases of(List<LeasedKey> keys, Map<Long, Long> recorded, int stale) {
+  static RecordedLeases of(
+      List<LeasedKey> keys,
+      Map<Long, Long> recorded,
+      int stale,
+      List<LeasedKey> attached,
+      List<Long> missingTtls) {
     Map<Long, Long> ttls = new HashMap<>();
     Map<ByteString, Long> longest = new HashMap<>();
     for (LeasedKey key : keys) {
@@ -97,6 +123,6 @@ record RecordedLeases(List<LeasedKey> keys, Map<Long, Long> ttls, int estimated,
             Math::max);
       }
     }
-    return new RecordedLeases(keys, ttls, ttls.size() - known, stale);
+    return new RecordedLeases(keys, ttls, ttls.size() - known, stale, attached, missingTtls);
   }
 }

@@ -13,11 +13,12 @@ import java.util.Locale;
  *
  * @param applied the source revision of the checkpoint, or 0 if it is unknown
  * @param gap the revisions of the source and the standby. The source's is 0 if it is unknown
- * @param margin how many revisions to add for those that clients saw but the standby never learned
- *     of
+ * @param isSourceLost whether clients may have seen revisions that the standby never learned of
  * @param hasLeases whether the mirror or log records leases
+ * @param isSkipped whether the operator has chosen not to raise the revision
  */
-record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLeases) {
+record RevisionPlan(
+    long applied, RevisionGap gap, boolean isSourceLost, boolean hasLeases, boolean isSkipped) {
   /**
    * The margin if the source is lost. Mirrors and sinks record the source's revision at least every
    * 1,000 revisions, and the remainder allows for replication lag. A larger margin would lengthen
@@ -27,7 +28,8 @@ record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLease
 
   private static final long PLANNED_MARGIN = 1_000;
 
-  static RevisionPlan read(EtcdRequests etcd, Standby standby) throws InterruptedException {
+  static RevisionPlan read(EtcdRequests etcd, Standby standby, boolean isSkipped)
+      throws InterruptedException {
     Long recorded =
         fact(etcd, standby, standby.isMirrored() ? SourceFact.REVISION : SourceFact.SHIFT);
     long applied =
@@ -35,13 +37,15 @@ record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLease
             ? standby.checkpoint()
             : SourceFact.revisionOf(standby.checkpoint(), recorded);
     long seenByMirror = standby.isMirrored() && recorded != null ? recorded : 0;
+    // If the source is itself a standby, the mirror records the revision of the first primary.
     long source =
-        standby.isSourceLost() ? Math.max(applied, seenByMirror) : standby.sourceRevision();
+        Math.max(seenByMirror, standby.isSourceLost() ? applied : standby.sourceRevision());
     return new RevisionPlan(
         applied,
         new RevisionGap(source, revision(etcd, standby)),
-        standby.isSourceLost() ? LOST_MARGIN : PLANNED_MARGIN,
-        recorded != null);
+        standby.isSourceLost(),
+        recorded != null,
+        isSkipped);
   }
 
   private static Long fact(EtcdRequests etcd, Standby standby, SourceFact fact)
@@ -62,11 +66,16 @@ record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLease
 
   /** Returns whether empty writes reach {@link #goal} in about a minute. */
   boolean isReachable() {
-    return isSourceKnown() && gap.isClosable();
+    return isSourceKnown() && gap.isClosable() && (!isSkipped || goal() <= gap.standby());
   }
 
   long goal() {
-    return gap.source() + margin;
+    return gap.source() + (isSourceLost ? LOST_MARGIN : PLANNED_MARGIN);
+  }
+
+  /** Returns the highest revision that a client may have seen at the source. */
+  long lastSeen() {
+    return isSourceLost ? goal() - 1 : gap.source();
   }
 
   /** Returns how many empty writes the promotion makes. */
@@ -81,7 +90,7 @@ record RevisionPlan(long applied, RevisionGap gap, long margin, boolean hasLease
             ? String.format(
                 Locale.ROOT, "a gap of %,d revisions is too large to close by writing", gap.size())
             : "the source's revision is unknown, because its log does not replicate leases";
-    return why
+    return (isSkipped ? "--skip has " + Skip.REVISION : why)
         + ". Unless you restart them, clients that resume a watch miss events without an"
         + " error; with Kubernetes these are all controllers, schedulers, kubelets and kube-proxies."
         + " To avoid the restarts, "

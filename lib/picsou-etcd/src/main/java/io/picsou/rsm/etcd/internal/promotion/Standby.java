@@ -24,6 +24,11 @@ public record Standby(
     return LeaseKeys.of(checkpointKey, config.appliedPrefix());
   }
 
+  /** Returns the temporary key that is written to raise the revision. */
+  ByteString emptyWriteKey() {
+    return leaseKeys().promotion("write");
+  }
+
   boolean isMirrored() {
     return LeaseKeys.isMirror(checkpointKey);
   }

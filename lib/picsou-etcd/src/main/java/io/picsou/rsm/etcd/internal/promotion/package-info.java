@@ -1,7 +1,10 @@
 /**
- * Prepares a fenced standby for the clients of its source. {@link Promotion} is the entry point. It
- * raises the revision as far as a {@link RevisionPlan} says, has {@link LeaseRestorer} grant the
- * {@link RecordedLeases} and attach their keys, and compacts. {@link CreationOrder} preserves the
- * order of locks and elections. {@link Ownership} lets only one command do this at a time.
+ * Prepares a standby for the clients of its source. {@link Promotion} is the entry point. A {@link
+ * PromotionPlan} checks before the fence that the standby's {@link Storage} and {@link
+ * RequestLimits} allow it. After the fence, the promotion raises the revision as far as a {@link
+ * RevisionPlan} says, and has {@link KeyRewriter} write the keys again. {@link LeaseRestorer}
+ * grants the {@link RecordedLeases} and attaches their keys in their {@link CreationOrder}. A
+ * {@link Verification} and a {@link Compaction} end it. {@link Ownership} lets only one command do
+ * this at a time.
  */
 package io.picsou.rsm.etcd.internal.promotion;

@@ -57,7 +57,8 @@ class CreationOrderTest {
   @Test
   void aMissingTtlIsThatOfTheDirectoryOrTheDefault() {
     List<LeasedKey> keys = List.of(key("a/1", 1, 1), key("a/2", 2, 1), key("b/1", 3, 1));
-    RecordedLeases leases = RecordedLeases.of(keys, Map.of(1L, 20L, 99L, 5L), 0);
+    RecordedLeases leases =
+        RecordedLeases.of(keys, Map.of(1L, 20L, 99L, 5L), 0, List.of(), List.of());
     assertThat(leases.ttls()).isEqualTo(Map.of(1L, 20L, 2L, 20L, 3L, 60L));
     assertThat(leases.estimated()).isEqualTo(2);
   }

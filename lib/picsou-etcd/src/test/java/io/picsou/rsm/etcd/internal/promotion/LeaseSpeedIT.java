@@ -98,14 +98,14 @@ class LeaseSpeedIT {
       pair.sync();
       pair.stop();
       Standby withoutGap = pair.standby(pair.target.revision());
-      List<String> readiness = Promotion.readiness(withoutGap);
+      List<String> readiness = Pair.readiness(withoutGap);
 
       long begin = System.nanoTime();
       Pair.prepareClients(withoutGap, pair.output::add);
 
       System.out.printf(
           "RESULT %s: %d keys and %d leases promoted in %.1f s; %s%n",
-          by, KEYS, LEASES, secondsSince(begin), readiness.get(3));
+          by, KEYS, LEASES, secondsSince(begin), readiness.get(readiness.size() - 1));
       assertThat(pair.target.count("hosts/")).isEqualTo(LEASES);
       assertThat(pair.target.grantedTtl(pair.target.get("hosts/0").getLease())).isEqualTo(TTL);
       assertThat(pair.output).anyMatch(line -> line.endsWith("TTLs from 3,600 s to 3,600 s"));

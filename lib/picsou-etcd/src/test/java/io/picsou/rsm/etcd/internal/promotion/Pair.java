@@ -17,8 +17,10 @@ import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -46,10 +48,14 @@ final class Pair implements AutoCloseable {
   private AutoCloseable running;
 
   Pair(Path directory, By by, String... flags) {
+    this(directory, by, flags, flags);
+  }
+
+  Pair(Path directory, By by, String[] sourceFlags, String[] targetFlags) {
     this.by = by;
     this.options = new MirrorOptions(directory, 0, false);
-    this.from = EtcdCluster.start(directory.resolve("from"), 1, flags);
-    this.to = EtcdCluster.start(directory.resolve("to"), 1, flags);
+    this.from = EtcdCluster.start(directory.resolve("from"), 1, sourceFlags);
+    this.to = EtcdCluster.start(directory.resolve("to"), 1, targetFlags);
     this.source = from.client(0);
     this.target = to.client(0);
   }
@@ -136,12 +142,22 @@ final class Pair implements AutoCloseable {
         sourceRevision);
   }
 
+  /** Returns what a dry run prints. */
+  static List<String> readiness(Standby standby, Skip... skipped) throws InterruptedException {
+    List<String> lines = new ArrayList<>();
+    new Promotion(Set.of(skipped)).report(standby, lines::add);
+    return lines;
+  }
+
   /** Prepares a standby for clients as the owner of its promotion. */
-  static boolean prepareClients(Standby standby, Consumer<String> out) throws InterruptedException {
+  static boolean prepareClients(Standby standby, Consumer<String> out, Skip... skipped)
+      throws InterruptedException {
     while (true) {
       try (Ownership owner = new Ownership(standby.config(), standby.checkpointKey())) {
         if (owner.tryAcquire(List.of())) {
-          return Promotion.prepareClients(standby, owner, out);
+          boolean ready = new Promotion(Set.of(skipped)).prepareClients(standby, owner, out);
+          owner.commit("ending the promotion", Promotion.cleanup(standby));
+          return ready;
         }
         assertThat(owner.awaitVacancy(Duration.ofSeconds(30))).isTrue();
       }

@@ -68,7 +68,7 @@ class PromotionIT {
       source.put("detached", "1");
       pair.sync();
       assertThat(ttlOf(pair.target, "copied")).as("no lease runs on a standby").isZero();
-      assertThat(Promotion.readiness(pair.standby(source.revision() + 7)))
+      assertThat(Pair.readiness(pair.standby(source.revision() + 7)))
           .anyMatch(line -> line.matches("lag: [78] revisions.*"))
           .contains("leases: 2 with 3 keys to restore, TTLs from 600 s to 700 s");
 
@@ -192,7 +192,7 @@ class PromotionIT {
       pair.sync();
       pair.stop();
       pair.target.deletePrefix(pair.records());
-      assertThat(Promotion.readiness(pair.standby(0)))
+      assertThat(Pair.readiness(pair.standby(0)))
           .anyMatch(line -> line.startsWith("leases: not replicated"));
       pair.start();
       pair.promote();
@@ -257,7 +257,7 @@ class PromotionIT {
       pair.sync();
       long revision = pair.source.revision();
       assertThat(Promotion.appliedRevision(pair.standby(0))).isBetween(revision - 3, revision);
-      assertThat(Promotion.readiness(pair.standby(0)))
+      assertThat(Pair.readiness(pair.standby(0)))
           .anyMatch(line -> line.matches("revision gap: .* makes 5,\\d{3} empty writes.*"));
     }
   }
@@ -300,7 +300,9 @@ class PromotionIT {
       KeyIntervals scope = KeyIntervals.ofPrefixes(List.of(ByteString.copyFromUtf8("copy/")));
       ByteString checkpoint = ByteString.copyFromUtf8("picsou/mirror/copy/");
       Pair.prepareClients(
-          new Standby(EtcdConfig.of(guest), checkpoint, scope, 3, 3), pair.output::add);
+          new Standby(EtcdConfig.of(guest), checkpoint, scope, 3, 3),
+          pair.output::add,
+          Skip.COMPACTION);
       try (EtcdClient target = new EtcdClient(pair.to.endpoint(0), guest)) {
         assertThat(ttlOf(target, "copy/lock/b")).isEqualTo(600);
         assertThat(target.get("copy/lock/b").getCreateRevision())

@@ -1,0 +1,39 @@
+package io.picsou.rsm.etcd.internal.promotion;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+
+/**
+ * A checksum of keys and their values, which does not depend on their order. Immutable.
+ *
+ * @param keys the number of keys
+ * @param sum the sum of their hashes
+ */
+record Checksum(long keys, long sum) {
+  static final Checksum EMPTY = new Checksum(0, 0);
+
+  static Checksum of(Iterable<LeasedKey> leased) {
+    Checksum checksum = EMPTY;
+    for (LeasedKey each : leased) {
+      checksum = checksum.plus(each.key(), each.value());
+    }
+    return checksum;
+  }
+
+  Checksum plus(ByteString key, ByteString value) {
+    long hash =
+        Hashing.murmur3_128()
+            .newHasher()
+            .putInt(key.size())
+            .putBytes(key.asReadOnlyByteBuffer())
+            .putBytes(value.asReadOnlyByteBuffer())
+            .hash()
+            .asLong();
+    return new Checksum(keys + 1, sum + hash);
+  }
+
+  @Override
+  public String toString() {
+    return keys + ":" + Long.toHexString(sum);
+  }
+}

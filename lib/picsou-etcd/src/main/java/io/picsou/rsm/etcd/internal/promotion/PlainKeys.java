@@ -1,0 +1,58 @@
+package io.picsou.rsm.etcd.internal.promotion;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.keys.KeyPages;
+import io.picsou.rsm.etcd.keys.Page;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A summary of the keys in a standby's range to which a promotion attaches no lease.
+ *
+ * @param checksum it leaves out keys that have a lease of the standby, because they may expire
+ * @param outdated the keys whose mod revision a client may have seen at the source. The list ends
+ *     when it is longer than {@link KeyRewriter#MAX_KEYS}
+ * @param growth how many bytes the database grows if the outdated keys are written again
+ */
+record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth) {
+  /** A key that has to be written again, with the size of its value. */
+  record Outdated(ByteString key, int valueBytes) {}
+
+  /**
+   * Reads all keys of the range.
+   *
+   * @param revision the revision to read, or 0 to read each page at the then current one
+   * @param leased the keys to leave out
+   * @param lastSeen the highest revision that a client may have seen at the source
+   */
+  static PlainKeys read(
+      EtcdRequests etcd, Standby standby, long revision, Set<ByteString> leased, long lastSeen)
+      throws InterruptedException {
+    Page.Reader reader =
+        new KeyPages(next -> etcd.range("reading the keys", next.get()))
+            .at(revision, standby.scope(), /* keysOnly= */ false);
+    Checksum checksum = Checksum.EMPTY;
+    List<Outdated> outdated = new ArrayList<>();
+    long growth = 0;
+    Page page;
+    do {
+      page = reader.next();
+      for (Page.Item item : page.items()) {
+        if (leased.contains(item.rest())) {
+          continue;
+        }
+        if (!item.leased()) {
+          checksum = checksum.plus(item.rest(), item.value());
+        }
+        if (item.revision() <= lastSeen && outdated.size() <= KeyRewriter.MAX_KEYS) {
+          outdated.add(new Outdated(item.rest(), item.value().size()));
+          growth += Storage.growth(1, (long) item.rest().size() + item.value().size());
+        }
+      }
+    } while (!page.last());
+    int largest = outdated.stream().mapToInt(Outdated::valueBytes).max().orElse(0);
+    return new PlainKeys(checksum, outdated, growth + Storage.copies(growth, largest));
+  }
+}

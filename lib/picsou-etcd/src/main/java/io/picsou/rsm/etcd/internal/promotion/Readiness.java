@@ -1,0 +1,121 @@
+package io.picsou.rsm.etcd.internal.promotion;
+
+import static io.picsou.rsm.etcd.internal.promotion.PromotionPlan.mebibytes;
+
+import java.util.Collections;
+import java.util.Locale;
+
+/** Describes the parts of a {@link PromotionPlan} for the operator, one line each. Stateless. */
+final class Readiness {
+  // These rates are used to estimate the duration. They are the lowest that were measured, with
+  // three members on two CPUs.
+  private static final double EMPTY_WRITES_PER_SECOND = 2_500;
+  private static final double GRANTS_PER_SECOND = 1_600;
+  private static final double ATTACHED_KEYS_PER_SECOND = 2_000;
+  private static final double SEQUENTIAL_WRITES_PER_SECOND = 300;
+
+  // These rates were measured with one member and small values.
+  private static final double REWRITTEN_KEYS_PER_SECOND = 4_000;
+  private static final double VERIFIED_KEYS_PER_SECOND = 20_000;
+
+  private Readiness() {}
+
+  static String lag(Standby standby, RevisionPlan plan) {
+    if (plan.applied() == 0) {
+      return "lag: unknown";
+    }
+    return standby.isSourceLost()
+        ? String.format(
+            Locale.ROOT,
+            "lag: unknown without the source; the checkpoint is at its revision %,d",
+            plan.applied())
+        : String.format(
+            Locale.ROOT,
+            "lag: %,d revisions; the checkpoint is at revision %,d of the source",
+            Math.max(0, standby.sourceRevision() - plan.applied()),
+            plan.applied());
+  }
+
+  static String gap(RevisionPlan plan, boolean compacts) {
+    if (!plan.isReachable()) {
+      return "revision gap: " + plan.obstacle();
+    }
+    return String.format(
+        Locale.ROOT,
+        "revision gap: %,d (source %,d, standby %,d); promotion makes %,d empty writes, and %s",
+        plan.gap().size(),
+        plan.gap().source(),
+        plan.gap().standby(),
+        plan.writes(),
+        compacts ? "compacts" : "does not compact");
+  }
+
+  static String leases(RecordedLeases leases, RevisionPlan plan, String verb) {
+    if (!plan.hasLeases() && leases.keys().isEmpty()) {
+      return "leases: not replicated, so keys that had a lease at the source never expire. They need"
+          + " this release of picsou mirror, or etcd.leases=true at the source connectors";
+    }
+    StringBuilder text =
+        new StringBuilder(
+            String.format(
+                Locale.ROOT,
+                "leases: %,d with %,d keys %s",
+                leases.ttls().size(),
+                leases.keys().size(),
+                verb));
+    if (!leases.ttls().isEmpty()) {
+      text.append(
+          String.format(
+              Locale.ROOT,
+              ", TTLs from %,d s to %,d s",
+              Collections.min(leases.ttls().values()),
+              Collections.max(leases.ttls().values())));
+    }
+    if (leases.estimated() > 0) {
+      text.append(
+          String.format(
+              Locale.ROOT,
+              "; %,d of the TTLs were not recorded and are estimated",
+              leases.estimated()));
+    }
+    if (leases.stale() > 0) {
+      text.append(
+          String.format(
+              Locale.ROOT,
+              "; %,d more keys get no lease, because a client or an older release has written them since",
+              leases.stale()));
+    }
+    return text.toString();
+  }
+
+  static String staleComparisons(String obstacle) {
+    return ("warning: a comparison with a mod revision of the old primary is not guaranteed to"
+            + " fail, because %s. Restart the clients that cache mod revisions. To avoid that, bump"
+            + " a standby's revision while it is empty")
+        .formatted(obstacle);
+  }
+
+  static String space(Storage storage, long needed) {
+    String text = "space: promotion needs about " + mebibytes(needed);
+    if (storage.quotaBytes() <= 0) {
+      return text
+          + (storage.isKnown()
+              ? "; the standby has no quota"
+              : "; the quota is unknown, because the standby does not serve /metrics");
+    }
+    return "%s; the standby uses %s of its quota of %s"
+        .formatted(text, mebibytes(storage.usedBytes()), mebibytes(storage.quotaBytes()));
+  }
+
+  static String duration(PromotionPlan plan, long plainKeys, long rewrittenKeys) {
+    RecordedLeases leases = plan.leases();
+    double seconds =
+        plan.revision().writes() / EMPTY_WRITES_PER_SECOND
+            + leases.ttls().size() / GRANTS_PER_SECOND
+            + leases.keys().size() / ATTACHED_KEYS_PER_SECOND
+            + plan.order().rounds().size() / SEQUENTIAL_WRITES_PER_SECOND
+            + rewrittenKeys / REWRITTEN_KEYS_PER_SECOND
+            + (plainKeys + leases.keys().size()) / VERIFIED_KEYS_PER_SECOND;
+    return String.format(Locale.ROOT, "estimated duration: %,d s", 1 + Math.round(seconds));
+  }
+}
