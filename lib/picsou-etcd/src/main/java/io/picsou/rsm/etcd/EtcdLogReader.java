@@ -83,8 +83,8 @@ public final class EtcdLogReader implements CommittedLogReader {
   /** Whether history was lost, so that the next entry must be the start of a snapshot. */
   private boolean needsSnapshotStart;
 
-  /** Whether the cluster has lost revisions that were read, as opposed to compacting them. */
-  private boolean historyRewritten;
+  /** How the cluster is known to have lost revisions that were read, or null. */
+  private String historyRewritten;
 
   /** Whether {@link SnapshotCoordinator#resume} has succeeded. */
   private boolean startupChecked;
@@ -244,6 +244,12 @@ public final class EtcdLogReader implements CommittedLogReader {
         }
         List<RevisionEvents> revisions = watch.next(sequencer.last(), timeout);
         if (revisions == null) {
+          recordRaftPosition();
+          return false;
+        }
+        if (snapshotsEnabled && failsOnRestore && !startupChecked) {
+          // The member has come up before the check has shown that it was not restored.
+          watch.reset();
           return false;
         }
         unread.addAll(revisions);
@@ -251,6 +257,7 @@ public final class EtcdLogReader implements CommittedLogReader {
         if (snapshotsEnabled) {
           snapshots.registration().write();
         }
+        recordRaftPosition();
       }
       while (!unread.isEmpty() && accept(unread.getFirst())) {
         unread.removeFirst();
@@ -262,6 +269,12 @@ public final class EtcdLogReader implements CommittedLogReader {
     } catch (RsmException e) {
       failure = e;
       return false;
+    }
+  }
+
+  private void recordRaftPosition() throws InterruptedException {
+    if (startupChecked) {
+      snapshots.raftRecorder().update(watch.verifiedStream());
     }
   }
 
@@ -296,7 +309,7 @@ public final class EtcdLogReader implements CommittedLogReader {
       LOG.warn("{}. The log resumes with a snapshot", e.reason());
     }
     needsSnapshotStart = true;
-    historyRewritten = e.isHistoryRewritten();
+    historyRewritten = e.isHistoryRewritten() ? e.reason() : null;
     snapshots.registration().onHistoryLost(leases.isOn());
     unread.clear();
     watch.reset();
@@ -309,12 +322,13 @@ public final class EtcdLogReader implements CommittedLogReader {
   private boolean seekToSnapshot(Duration timeout) throws InterruptedException {
     long revision = 0;
     try {
-      snapshots
-          .restoreGuard()
-          .checkBeforeSnapshot(
-              historyRewritten, sequencer.lastSequence() > 0, sequencer.last().revision());
+      boolean trusted =
+          snapshots
+              .restoreGuard()
+              .checkBeforeSnapshot(
+                  historyRewritten, sequencer.lastSequence() > 0, sequencer.last().revision());
       snapshots.registration().write();
-      revision = snapshots.findStart(sequencer.lastSequence());
+      revision = snapshots.findStart(sequencer.lastSequence(), trusted);
       snapshotOutage = revision == 0 ? snapshots.outage() : null;
     } catch (RsmException e) {
       if (!e.retriable()) {

@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd;
 import static io.picsou.rsm.etcd.SnapshotIT.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RestoredSourceIT {
   private static final String[] FAIL_ON_RESTORE = {EtcdConfig.ON_RESTORE, "fail"};
+
+  private static final String HISTORY = "picsou/applied/history/" + LogCopy.LOG;
 
   @TempDir Path directory;
   private EtcdCluster from;
@@ -45,7 +48,7 @@ class RestoredSourceIT {
     source.put("old", "1");
     copy = new LogCopy(from, 0, to, FAIL_ON_RESTORE).start();
     awaitEqual();
-    await().until(() -> copy.offset().sequence() > 0);
+    await().until(() -> copy.offset().sequence() > 0 && source.content().containsKey(HISTORY));
     lagging = copy.with(from, 0, null, FAIL_ON_RESTORE);
     Etcdctl.save(from, backup);
     write("lost", 5);
@@ -69,8 +72,8 @@ class RestoredSourceIT {
     }
   }
 
-  private void restore(Path file, boolean sameId) {
-    from.restore(file, sameId);
+  private void restore(Path file, boolean sameId, String... flags) {
+    from.restore(file, sameId, flags);
     source.close();
     source = from.client(0);
   }
@@ -145,6 +148,59 @@ class RestoredSourceIT {
     restore(empty, true);
     writeAndCompact();
     assertStops(copy.start());
+  }
+
+  @Test
+  void aBumpedRestoreStopsTheLog() {
+    assumeTrue(Etcdctl.canBumpRevision(), "needs etcd 3.4.27, 3.5.10 or later");
+    restore(backup, true, "--bump-revision=1000000000", "--mark-compacted");
+    assertStops(copy);
+  }
+
+  @Test
+  void aRestoreThatHasOvertakenTheOffsetAndCompactedItStopsTheLogUntilItIsAccepted() {
+    copy.close();
+    restore(backup, true);
+    for (int i = 0; i < 50; i++) {
+      source.grant(60); // Like a login, this advances the Raft index but not the revision.
+    }
+    writeAndCompact();
+    assertStops(copy.start());
+
+    String old = source.content().get(HISTORY);
+    copy = copy.with(from, 0, to, EtcdConfig.ON_RESTORE, "snapshot").start();
+    awaitEqual();
+    await().until(() -> !old.equals(source.content().get(HISTORY)));
+    copy.close();
+    writeAndCompact();
+    source.put("later", "1");
+    copy = copy.with(from, 0, to, FAIL_ON_RESTORE).start();
+    awaitEqual();
+  }
+
+  @Test
+  void aReplicaWhoseOffsetIsInTheBackupStopsToo() {
+    copy.close();
+    restore(backup, true);
+    write("new", 20);
+    assertStops(lagging.start());
+    assertStops(copy.start());
+  }
+
+  /** Older releases have recorded no position, so an earlier restore looks like a recent one. */
+  @Test
+  void withoutEvidenceAGapStopsTheLogButRecordsNoRestore() {
+    copy.close();
+    source.delete(HISTORY);
+    Path unrecorded = directory.resolve("unrecorded");
+    Etcdctl.save(from, unrecorded);
+    restore(unrecorded, true);
+    writeAndCompact();
+    copy =
+        copy.with(
+            from, 0, to, EtcdConfig.ON_RESTORE, "fail", EtcdConfig.UNREACHABLE_TIMEOUT, "3000");
+    assertStops(copy.start());
+    assertThat(source.content()).doesNotContainValue("restored");
   }
 
   @Test

@@ -4,16 +4,24 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.history.HistoryGate;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
+import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
+import io.picsou.rsm.etcd.internal.history.RaftProbe;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code etcd.on.restore=fail}. It stops a log whose cluster was restored from a backup
  * or wiped, because a snapshot of that cluster would delete the lost data from the target too.
  *
- * <p>A reader recognizes a restore by the last revision that it has read. Once etcd has compacted
- * that revision, a restore looks like any other gap. The guard therefore records the restore in the
- * cluster, by writing {@code restored} to the log's snapshot marker. This also stops the replicas
- * that had not read the lost revisions. A wiped cluster needs no record, because it lacks the log's
- * keys altogether.
+ * <p>The {@link HistoryGate} decides, from what the reader's watch has shown and from the position
+ * that the {@link RaftRecorder} has stored. The guard records a restore in the cluster, by writing
+ * {@code restored} to the log's snapshot marker. This also stops the other replicas, including
+ * those of older releases. A wiped cluster needs no record, because it lacks the log's keys
+ * altogether.
  *
  * <p>With {@code etcd.on.restore=snapshot}, no check fails, and {@code restored} requests a
  * snapshot like any other value that is not a marker. Not thread-safe.
@@ -22,11 +30,15 @@ public final class RestoreGuard {
   /** The value of the snapshot marker key that records a restore. */
   public static final ByteString RESTORED = ByteString.copyFromUtf8("restored");
 
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreGuard.class);
+
   private final SnapshotMarkerStore store;
+  private final RaftProbe probe;
   private final String rsmId;
   private final boolean enabled;
 
-  RestoreGuard(SnapshotMarkerStore store, String rsmId, boolean enabled) {
+  RestoreGuard(SnapshotMarkerStore store, RaftProbe probe, String rsmId, boolean enabled) {
+    this.probe = probe;
     this.store = store;
     this.rsmId = rsmId;
     this.enabled = enabled;
@@ -54,28 +66,78 @@ public final class RestoreGuard {
   }
 
   /**
-   * Fails unless a snapshot may replace the history that the reader has missed. After a retriable
-   * exception, repeat the call.
+   * Fails if the cluster was restored while the reader was stopped, even if it still has the
+   * revision of the reader's offset: the target may have later ones. After a retriable exception,
+   * repeat the call.
    *
-   * @param historyRewritten whether the reader has seen that revisions it had read are gone
+   * @return whether a snapshot may replace revisions that could still be read
+   */
+  boolean checkAtStart(SnapshotMarkerStore.State state, boolean hasEntries, long lastRevision)
+      throws InterruptedException {
+    checkMarker(state.markerValue());
+    return !enabled
+        || (!isWiped(state, hasEntries) && judge(state, null, hasEntries, lastRevision));
+  }
+
+  /**
+   * Fails if the history that the reader has missed is another one. After a retriable exception,
+   * repeat the call.
+   *
+   * @param rewritten how the reader has seen that revisions it had read are gone, or null
    * @param hasEntries whether entries of this log have been read before
    * @param lastRevision the revision of the last of those entries
+   * @return whether this replica may start a snapshot. If not, it may only join one that a replica
+   *     with better evidence has started
    */
-  public void checkBeforeSnapshot(boolean historyRewritten, boolean hasEntries, long lastRevision)
+  public boolean checkBeforeSnapshot(String rewritten, boolean hasEntries, long lastRevision)
       throws InterruptedException {
     if (!enabled) {
-      return;
+      return true;
     }
     SnapshotMarkerStore.State state = store.read();
     checkMarker(state.markerValue());
     if (isWiped(state, hasEntries)) {
       throw failure();
     }
-    if (historyRewritten || (hasEntries && state.revision() < lastRevision)) {
-      store.write(RESTORED, state.markerRevision());
-      // The write is conditional, so the next call reads whether it has succeeded.
-      throw store.isRefused() ? failure() : new UnansweredException("recording a restore");
+    boolean wentBack = hasEntries && state.revision() < lastRevision;
+    return judge(
+        state,
+        wentBack ? "its revision is lower than before" : rewritten,
+        hasEntries,
+        lastRevision);
+  }
+
+  /** Records a restore and fails, or returns whether there is evidence against one. */
+  private boolean judge(
+      SnapshotMarkerStore.State state, String rewritten, boolean hasEntries, long lastRevision)
+      throws InterruptedException {
+    RaftPosition recorded = state.raftPosition(hasEntries);
+    if (rewritten == null && !hasEntries && recorded == null) {
+      return true; // The log is new, so nothing has been replicated.
     }
+    Raft raft = rewritten == null ? Raft.of(recorded, probe.sample(), lastRevision) : Raft.UNKNOWN;
+    Judgment judgment = HistoryGate.judge(rewritten, raft, null);
+    if (judgment.verdict() != Verdict.OTHER) {
+      return judgment.verdict() != Verdict.UNKNOWN;
+    }
+    if (store.write(RESTORED, state.markerRevision()) || store.isRefused()) {
+      LOG.warn("The cluster of log {} was restored or wiped: {}", rsmId, judgment.reason());
+    }
+    // The write is conditional, so the next call reads whether it has succeeded.
+    throw store.isRefused() ? failure() : new UnansweredException("recording a restore");
+  }
+
+  /**
+   * Returns the failure of a replica that has no evidence, and has waited for the others in vain.
+   */
+  RsmException unknownHistory() {
+    return RsmException.fatal(
+        ("Log %s has missed revisions, and nothing shows whether its etcd cluster has compacted them"
+                + " or was restored from a backup. Replication has stopped, so that the target keeps"
+                + " its data. If the cluster was not restored, run picsou connect start --replace, or"
+                + " set %s=snapshot until the log has resumed. To avoid this, let the source's user"
+                + " read etcd's status and write the key %s")
+            .formatted(rsmId, EtcdConfig.ON_RESTORE, store.historyKey().toStringUtf8()));
   }
 
   private RsmException failure() {

@@ -7,6 +7,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.history.RaftProbe;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.snapshot.Marker;
@@ -69,7 +70,20 @@ public final class SnapshotCoordinator implements AutoCloseable {
 
   private final LogRegistration registration;
   private final RestoreGuard restoreGuard;
+  private final RaftRecorder raftRecorder;
   private final boolean resumes;
+
+  /** A request on these can stay pending while the marker is read. */
+  private final EtcdRequests raftRequests;
+
+  /** How long a replica that may not start a snapshot waits for one. */
+  private final long joinTimeoutMicros;
+
+  /** When that wait began, or 0. */
+  private long joinWaitMicros;
+
+  /** Whether the reader has given up a history that it has read without a gap. */
+  private boolean abandonedHistory;
 
   /** Whether a user or another replica has requested a snapshot. */
   private boolean snapshotRequested;
@@ -93,7 +107,15 @@ public final class SnapshotCoordinator implements AutoCloseable {
     this.requests = new EtcdRequests(config, REQUEST_TIMEOUT);
     this.store = new SnapshotMarkerStore(config, requests, rsmId);
     this.registration = new LogRegistration(store, rsmId, config.leases(), resumes);
-    this.restoreGuard = new RestoreGuard(store, rsmId, config.failsOnRestore());
+    this.raftRequests = new EtcdRequests(config, REQUEST_TIMEOUT);
+    RaftProbe probe =
+        new RaftProbe(raftRequests, SnapshotMarkerStore.registrationKey(config, rsmId));
+    this.restoreGuard = new RestoreGuard(store, probe, rsmId, config.failsOnRestore());
+    this.raftRecorder = new RaftRecorder(store, raftRequests, rsmId, config.failsOnRestore());
+    this.joinTimeoutMicros =
+        Math.max(
+            PEER_TIMEOUT_MICROS,
+            config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT).toNanos() / 1_000);
     this.resumes = resumes;
     this.chunks = new SnapshotChunkReader(requests, rsmId, keys);
     this.rounds = new Rounds(keysDigest, CHUNK_BYTES);
@@ -116,6 +138,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
       // The target may have changed since then, and the changes that came back from it would not be
       // sent again. Only a snapshot can make it equal.
       String why = "the keys of log " + rsmId + " were deleted in revision " + revision.revision();
+      abandonedHistory = true;
       throw new LostPlaceException(why, why);
     }
     ByteString written = store.writtenIn(revision);
@@ -147,6 +170,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
       return RsmException.fatal(why);
     }
     sawOtherKeys = true;
+    abandonedHistory = true;
     return new LostPlaceException("a snapshot was started with a different key filter", why);
   }
 
@@ -165,6 +189,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
     snapshotRequested = false;
     store.onMarkerRead();
     requestSentMicros = 0;
+    joinWaitMicros = 0;
+    abandonedHistory = false;
   }
 
   /**
@@ -182,9 +208,17 @@ public final class SnapshotCoordinator implements AutoCloseable {
     if (state == null) {
       return false;
     }
-    restoreGuard.checkMarker(state.markerValue());
+    boolean maySkip;
+    try {
+      maySkip = restoreGuard.checkAtStart(state, resumes, last);
+    } catch (RsmException e) {
+      if (e.retriable()) {
+        return false;
+      }
+      throw e;
+    }
     registration.onStateRead(state);
-    if (!restoreGuard.isWiped(state, resumes) && prefersSnapshot(last, state)) {
+    if (maySkip && prefersSnapshot(last, state)) {
       String reason = state.revision() - last + " revisions are still to be read";
       throw new LostPlaceException(reason, "log " + rsmId + ": " + reason);
     }
@@ -230,6 +264,10 @@ public final class SnapshotCoordinator implements AutoCloseable {
 
   public RestoreGuard restoreGuard() {
     return restoreGuard;
+  }
+
+  public RaftRecorder raftRecorder() {
+    return raftRecorder;
   }
 
   /** See {@link SnapshotMarkerStore#isControl}. */
@@ -311,9 +349,10 @@ public final class SnapshotCoordinator implements AutoCloseable {
    * one, up to a timeout.
    *
    * @param last the last sequence number that this replica has produced
+   * @param trusted the result of {@link RestoreGuard#checkBeforeSnapshot}
    * @return the revision of the snapshot's first marker, or 0 if there is none yet
    */
-  public long findStart(long last) throws InterruptedException {
+  public long findStart(long last, boolean trusted) throws InterruptedException {
     nextMarker = null;
     chunks.reset();
     SnapshotMarkerStore.State state = store.read();
@@ -322,6 +361,13 @@ public final class SnapshotCoordinator implements AutoCloseable {
     if (step.begin() != null) {
       store.failIfSinkWritesHere(state);
       if (isWaitingForPeers(state)) {
+        return 0;
+      }
+      if (!trusted && !abandonedHistory) {
+        joinWaitMicros = joinWaitMicros == 0 ? epochMicros() : joinWaitMicros;
+        if (epochMicros() - joinWaitMicros > joinTimeoutMicros) {
+          throw restoreGuard.unknownHistory();
+        }
         return 0;
       }
       if (store.write(step.begin().value(), state.markerRevision())) {
@@ -354,5 +400,6 @@ public final class SnapshotCoordinator implements AutoCloseable {
   @Override
   public void close() {
     requests.close();
+    raftRequests.close();
   }
 }

@@ -10,6 +10,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
@@ -32,6 +33,11 @@ public final class SnapshotMarkerStore {
   /** Follows {@code etcd.applied.prefix} in the key of a {@link LogRegistration}. */
   private static final String REGISTRATION_PREFIX = "sources/";
 
+  /** Follows {@code etcd.applied.prefix} in the key of a {@link RaftRecorder}. */
+  private static final String HISTORY_PREFIX = "history/";
+
+  private static final String HISTORY_FORMAT = "v1 raft=";
+
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotMarkerStore.class);
 
   /** The backoff after a marker could not be written. */
@@ -41,6 +47,7 @@ public final class SnapshotMarkerStore {
   private final String rsmId;
   private final ByteString markerKey;
   private final ByteString registrationKey;
+  private final ByteString historyKey;
   private final KeyInterval checkpoints;
   private final boolean refusesSinks;
   private final Duration refusalTimeout;
@@ -57,6 +64,7 @@ public final class SnapshotMarkerStore {
     this.rsmId = rsmId;
     this.markerKey = ByteString.copyFromUtf8(config.appliedPrefix() + ReservedKeys.MARKERS + rsmId);
     this.registrationKey = registrationKey(config, rsmId);
+    this.historyKey = ByteString.copyFromUtf8(config.appliedPrefix() + HISTORY_PREFIX + rsmId);
     this.checkpoints = LeaseKeys.checkpoints(config.appliedPrefix());
     this.refusesSinks = !config.forwardApplied() && config.includesAllKeys();
     this.refusalTimeout = config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT);
@@ -65,6 +73,14 @@ public final class SnapshotMarkerStore {
   /** Returns the key of the {@link LogRegistration}. Its value is the lease switch. */
   public static ByteString registrationKey(EtcdConfig config, String rsmId) {
     return ByteString.copyFromUtf8(config.appliedPrefix() + REGISTRATION_PREFIX + rsmId);
+  }
+
+  ByteString historyKey() {
+    return historyKey;
+  }
+
+  static ByteString historyValue(RaftPosition position) {
+    return ByteString.copyFromUtf8(HISTORY_FORMAT + position);
   }
 
   /**
@@ -77,6 +93,7 @@ public final class SnapshotMarkerStore {
    * @param sink the checkpoint key of a sink that writes to the source and thereby rules out
    *     snapshots, or null
    * @param registration the registration key, with version 0 if it is absent
+   * @param history the key of the {@link RaftRecorder}, with version 0 if it is absent
    */
   record State(
       Rounds.Found marker,
@@ -84,7 +101,25 @@ public final class SnapshotMarkerStore {
       long markerRevision,
       long revision,
       ByteString sink,
-      KeyValue registration) {
+      KeyValue registration,
+      KeyValue history) {
+    /**
+     * Returns the recorded position, or null if there is none. A position belongs to an earlier log
+     * of the same name if the registration key has been deleted since.
+     *
+     * @param hasEntries whether entries of this log have been read before
+     */
+    RaftPosition raftPosition(boolean hasEntries) {
+      String value = history.getValue().toStringUtf8();
+      boolean current =
+          registration.getVersion() == 0
+              ? hasEntries
+              : history.getModRevision() >= registration.getCreateRevision();
+      return current && value.startsWith(HISTORY_FORMAT)
+          ? RaftPosition.parse(value.substring(HISTORY_FORMAT.length()))
+          : null;
+    }
+
     /** Whether the log was read from this cluster before. */
     boolean known() {
       return markerRevision > 0 || registration.getVersion() > 0;
@@ -152,7 +187,8 @@ public final class SnapshotMarkerStore {
         written,
         response.getHeader().getRevision(),
         sink,
-        find(found, registrationKey));
+        find(found, registrationKey),
+        find(found, historyKey));
   }
 
   private static KeyValue find(List<KeyValue> keys, ByteString key) {

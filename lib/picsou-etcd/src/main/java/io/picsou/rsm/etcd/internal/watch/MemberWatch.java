@@ -55,6 +55,8 @@ public final class MemberWatch implements RevisionWatch {
   /** Whether that stream has been shown to continue the history. */
   private boolean historyVerified;
 
+  private long streamsUsed;
+
   private int suspectResponses;
 
   /**
@@ -88,6 +90,14 @@ public final class MemberWatch implements RevisionWatch {
   /** Returns the member's revision in its last response, or 0 before the first one. */
   public long newestRevision() {
     return newestRevision;
+  }
+
+  /**
+   * Returns a number that identifies the open stream, or 0 unless that stream has been shown to
+   * continue the history.
+   */
+  public long verifiedStream() {
+    return historyVerified && !streams.isEmpty() ? streamsUsed : 0;
   }
 
   @Override
@@ -158,6 +168,7 @@ public final class MemberWatch implements RevisionWatch {
   private void switchTo(WatchStream next) {
     if (next != head) {
       head = next;
+      streamsUsed++;
       historyVerified = false;
       stallDetector.reset();
     }

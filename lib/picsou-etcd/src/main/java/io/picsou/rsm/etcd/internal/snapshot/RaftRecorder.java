@@ -1,0 +1,135 @@
+package io.picsou.rsm.etcd.internal.snapshot;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
+import io.picsou.rsm.etcd.internal.history.RaftProbe;
+import io.picsou.rsm.etcd.internal.history.RaftSample;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import java.time.Duration;
+import java.util.Collections;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores a {@link RaftPosition} in the source cluster, once for each Raft log. A backup then
+ * contains the position, and a cluster that is restored from it falls short of it. The position is
+ * not in the offsets, because all replicas need it, and older releases reject unknown fields. Not
+ * thread-safe.
+ */
+public final class RaftRecorder {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftRecorder.class);
+  private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /**
+   * The Raft log of a young cluster is so short that a few logins after a restore would pass its
+   * position. The recorder first extends it by this many batches of transactions that write
+   * nothing.
+   */
+  private static final int PADDING_BATCHES = 2;
+
+  private final SnapshotMarkerStore store;
+  private final EtcdRequests requests;
+  private final RaftProbe probe;
+  private final String rsmId;
+  private final boolean required;
+
+  /** The last watch for which the stored position is known to be right. */
+  private long checkedWatch;
+
+  /** The sample that has shown the need for a new position, or null if none is being written. */
+  private RaftSample trusted;
+
+  private long expectedRevision;
+  private int paddedBatches;
+  private TxnRequest write;
+  private boolean refused;
+  private long retryAtNanos = System.nanoTime();
+
+  /**
+   * Creates the recorder without contacting etcd.
+   *
+   * @param required whether to store a position if there is none. An existing one is always kept up
+   *     to date, because {@code etcd.on.restore} may change back
+   */
+  RaftRecorder(SnapshotMarkerStore store, EtcdRequests requests, String rsmId, boolean required) {
+    this.store = store;
+    this.requests = requests;
+    this.probe = new RaftProbe(requests, store.historyKey());
+    this.rsmId = rsmId;
+    this.required = required;
+  }
+
+  /**
+   * Stores a position if that is due. A failure never stops the log.
+   *
+   * @param watch the number of the open watch that has been shown to continue the log, or 0 if
+   *     there is none. Only such a watch proves that the cluster has lost nothing that was read
+   */
+  public void update(long watch) throws InterruptedException {
+    if (watch == 0 || watch == checkedWatch || refused || System.nanoTime() - retryAtNanos < 0) {
+      return;
+    }
+    try {
+      if (trusted != null || isOutdated()) {
+        record();
+      }
+      checkedWatch = watch;
+    } catch (UnansweredException e) {
+      return; // The next call resumes the request.
+    } catch (RsmException e) {
+      retryAtNanos = System.nanoTime() + RETRY_NANOS;
+      refused = !e.retriable();
+      if (refused) {
+        LOG.warn(
+            "{}. Unless another source of log {} writes that key, a compaction may stop the log",
+            e.getMessage(),
+            rsmId);
+      }
+    }
+    trusted = null;
+    write = null;
+    paddedBatches = 0;
+  }
+
+  private boolean isOutdated() throws InterruptedException {
+    SnapshotMarkerStore.State state = store.read();
+    if (!state.known() || (!required && state.history().getVersion() == 0)) {
+      return false;
+    }
+    RaftSample sample = probe.sample();
+    RaftPosition recorded = state.raftPosition(true);
+    if (sample == null || (recorded != null && sample.continues(recorded))) {
+      return false;
+    }
+    trusted = sample;
+    expectedRevision = state.history().getModRevision();
+    return true;
+  }
+
+  private void record() throws InterruptedException {
+    String what = "writing the key " + store.historyKey().toStringUtf8();
+    for (; paddedBatches < PADDING_BATCHES; paddedBatches++) {
+      requests.calls(
+          what, Collections.nCopies(EtcdRequests.MAX_IN_FLIGHT, put(ByteString.EMPTY, -1)));
+    }
+    if (write == null) {
+      RaftSample padded = probe.sample();
+      if (padded == null || !padded.continues(trusted.position())) {
+        return;
+      }
+      write = put(SnapshotMarkerStore.historyValue(padded.position()), expectedRevision);
+    }
+    requests.call(what, write);
+  }
+
+  private TxnRequest put(ByteString value, long modRevision) {
+    return TxnRequest.newBuilder()
+        .addCompare(Requests.writtenAt(store.historyKey(), modRevision))
+        .addSuccess(Requests.put(store.historyKey(), value))
+        .build();
+  }
+}
