@@ -187,6 +187,19 @@ class RestoredSourceIT {
     assertStops(copy.start());
   }
 
+  @Test
+  void aRunningReplicaAcceptsARestoreThatLosesNothing() {
+    String old = source.content().get(HISTORY);
+    Path complete = directory.resolve("complete");
+    Etcdctl.save(from, complete);
+    restore(complete, true);
+    await().until(() -> !old.equals(source.content().get(HISTORY)));
+    copy.close();
+    writeAndCompact();
+    copy.start();
+    awaitEqual();
+  }
+
   /** Older releases have recorded no position, so an earlier restore looks like a recent one. */
   @Test
   void withoutEvidenceAGapStopsTheLogButRecordsNoRestore() {

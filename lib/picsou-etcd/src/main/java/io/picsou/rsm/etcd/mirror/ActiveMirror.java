@@ -486,8 +486,17 @@ final class ActiveMirror implements AutoCloseable {
         && revision - Math.max(recorded, checkpoint.revision().revision()) > RECORDED_LAG;
   }
 
-  /** Flags a checkpoint while the mirror replays a copy that the source has completed since. */
+  /**
+   * Adds the state of the chain to what is stored next. The checkpoint is partial while the mirror
+   * replays a copy that the source has completed since.
+   */
   private MirrorCheckpoint toStore(MirrorCheckpoint next) throws InterruptedException {
+    boolean wasStandby = target.history().standby();
+    // A source without any checkpoint may have been wiped, which the watch has yet to report.
+    target.setHistory(
+        target
+            .history()
+            .withStandby(chain.summary().firstRevision() > 0 || (wasStandby && !chain.isChain())));
     if (!isSourceIncomplete()) {
       return next;
     }

@@ -167,13 +167,19 @@ public final class Mirror implements AutoCloseable {
         return isSynced(goal, false);
       }
       TopologyChecks.checkNoLoop(settings, source, target, leaderLease);
-      if (!awaitCompleteSource(writer, goal)) {
+      if (waitedForSource(writer, goal, false)) {
         return false;
       }
       MirrorGate gate = gate(writer);
       String restore = findRestore(writer, gate, true);
       if (restore != null && stopsOnRestore()) {
         throw stoppedByRestore(restore);
+      }
+      if (restore != null
+          && writer.history().standby()
+          && !overridesRestore()
+          && waitedForSource(writer, goal, true)) {
+        return false;
       }
       long writtenAt = writer.checkpointWrittenAt();
       roles.prepare(restore == null ? trigger : Trigger.SOURCE_RESTORED);
@@ -199,13 +205,16 @@ public final class Mirror implements AutoCloseable {
   }
 
   private boolean stopsOnRestore() {
-    return options.catchUpOnly()
-        || (options.failsOnRestore() && (hasStarted || !settings.replace()));
+    return options.catchUpOnly() || (options.failsOnRestore() && !overridesRestore());
+  }
+
+  private boolean overridesRestore() {
+    return settings.replace() && !hasStarted;
   }
 
   /**
    * Returns how the source is known to be restored, or null. The planner follows a restore that it
-   * recognizes itself, so a mirror that must stop looks for one first.
+   * recognizes itself, so a mirror that may have to stop or wait looks for one first.
    *
    * @param stores whether to store a new verdict in the checkpoint
    */
@@ -215,13 +224,13 @@ public final class Mirror implements AutoCloseable {
     if (checkpoint == null) {
       return null;
     }
+    writer.readHistory();
     if (checkpoint.restored()) {
       return "the checkpoint records that";
     }
-    if (!stopsOnRestore()) {
+    if (!stopsOnRestore() && !writer.history().standby()) {
       return null;
     }
-    writer.readHistory();
     RaftSample sample = source.raftSample();
     String replacement = gate.replacement();
     if (replacement == null && gate.raft(sample) != Raft.RESTARTED) {
@@ -262,31 +271,41 @@ public final class Mirror implements AutoCloseable {
 
   /**
    * Waits while the source is an incomplete copy of its own source, so that the target keeps what
-   * it has. Returns false if the target's checkpoint has changed meanwhile.
+   * it has. It also returns when the target's checkpoint changes.
+   *
+   * @param expectsCopy whether the source is a standby that was wiped, so that a copy is incomplete
+   *     even before it has begun
+   * @return whether it has waited, so that the mirror must begin again
    */
-  private boolean awaitCompleteSource(MirrorWriter writer, long goal) throws InterruptedException {
+  private boolean waitedForSource(MirrorWriter writer, long goal, boolean expectsCopy)
+      throws InterruptedException {
     ChainState chain = new ChainState(source, settings.range());
     ByteString copy = chain.load(0).incomplete();
-    if (copy == null) {
-      return true;
+    boolean missing = expectsCopy && !chain.isChain();
+    if (copy == null && !missing) {
+      return false;
     }
     roles.check(trigger);
-    String why = incompleteSource(copy);
-    context.log(why + "; waiting for it");
+    String why =
+        missing ? "the source was a standby, and has lost its copy" : incompleteSource(copy);
+    String advice =
+        missing
+            ? "Copy it again, or add --replace to save the target's keys and overwrite them"
+            : "Let the copy finish, or promote the source with picsou promote --lost --allow-incomplete";
+    context.log("%s; waiting. %s".formatted(why, advice));
     context.setOutage(chain, why);
     long writtenAt = writer.checkpointWrittenAt();
     ByteString position = null;
     long movedNanos = 0;
     try {
-      while (copy != null && writer.checkpointWrittenAt() == writtenAt) {
-        if (!chain.position(copy).equals(position)) {
-          position = chain.position(copy);
+      while ((missing ? !chain.isChain() : copy != null)
+          && writer.checkpointWrittenAt() == writtenAt) {
+        ByteString current = missing ? ByteString.EMPTY : chain.position(copy);
+        if (!current.equals(position)) {
+          position = current;
           movedNanos = System.nanoTime();
         } else if (goal != Long.MAX_VALUE && System.nanoTime() - movedNanos > STALLED_COPY_NANOS) {
-          throw RsmException.fatal(
-              why
-                  + ", and that copy does not advance. Let it finish, or promote the source with"
-                  + " picsou promote --lost --allow-incomplete");
+          throw RsmException.fatal("%s, and no copy advances. %s".formatted(why, advice));
         }
         context.checkStopped();
         Thread.sleep(STANDBY_MILLIS);
@@ -296,7 +315,7 @@ public final class Mirror implements AutoCloseable {
     } finally {
       context.clearOutage(chain);
     }
-    return writer.checkpointWrittenAt() == writtenAt;
+    return true;
   }
 
   private static String incompleteSource(ByteString checkpoint) {

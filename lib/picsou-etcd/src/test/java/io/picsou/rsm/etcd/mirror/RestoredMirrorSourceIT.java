@@ -224,6 +224,21 @@ class RestoredMirrorSourceIT {
       source.put("picsou/mirror/", ahead.formatted("all"));
       both.awaitEqual("shop/");
       Awaitility.await().until(() -> !both.target.content().get(CHECKPOINT).endsWith("partial"));
+
+      source.put("shop/order/1", "paid");
+      both.awaitEqual("shop/");
+      both.from.wipe();
+      Awaitility.await()
+          .until(
+              () ->
+                  mirror.messages().stream().anyMatch(line -> line.contains("has lost its copy")));
+      assertThat(data(both.target, "")).containsOnlyKeys("shop/order/1");
+
+      source.close();
+      source = both.from.client(0);
+      source.put("shop/order/1", "shipped");
+      source.put("picsou/mirror/", ahead.formatted("all"));
+      Awaitility.await().untilAsserted(this::assertEqual);
     }
   }
 }

@@ -17,9 +17,10 @@ class HistoryFormatsTest {
       @ForAll @LongRange(min = -1, max = 1L << 59) long created,
       @ForAll @LongRange(min = 0) long index,
       @ForAll long surplus,
-      @ForAll boolean hasRaft) {
+      @ForAll boolean hasRaft,
+      @ForAll boolean standby) {
     MirrorHistory history =
-        new MirrorHistory(created, hasRaft ? new RaftPosition(2, index, surplus) : null);
+        new MirrorHistory(created, hasRaft ? new RaftPosition(2, index, surplus) : null, standby);
     assertThat(MirrorHistory.parse(history.format(lease), lease)).isEqualTo(history);
     assertThat(MirrorHistory.parse(history.format(lease), lease + 1)).isEqualTo(MirrorHistory.NONE);
   }
