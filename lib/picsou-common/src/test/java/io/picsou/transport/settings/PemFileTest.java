@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
+import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -82,12 +83,12 @@ class PemFileTest {
   @Test
   void saysWhatToDoAboutAPassword() throws Exception {
     String old = "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\nAAAA";
-    PemFile[] encrypted = {
-      file("-----BEGIN RSA PRIVATE KEY-----\n" + old + "\n-----END RSA PRIVATE KEY-----\n"),
-      file(LegacyKeyEncoder.pem("ENCRYPTED PRIVATE KEY", new byte[100]))
-    };
-    for (PemFile file : encrypted) {
-      assertWrong(file::privateKey, "openssl pkey -in x.pem");
+    List<String> encrypted =
+        List.of(
+            "-----BEGIN RSA PRIVATE KEY-----\n" + old + "\n-----END RSA PRIVATE KEY-----\n",
+            LegacyKeyEncoder.pem("ENCRYPTED PRIVATE KEY", new byte[100]));
+    for (String text : encrypted) {
+      assertWrong(file(text)::privateKey, "openssl pkey -in x.pem");
     }
   }
 

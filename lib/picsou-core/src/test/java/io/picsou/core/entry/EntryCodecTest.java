@@ -3,7 +3,10 @@ package io.picsou.core.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -87,13 +90,34 @@ class EntryCodecTest {
   }
 
   @Property
-  void forgedLengthsAllocateNothing(@ForAll int key, @ForAll int payload) {
+  void forgedLengthsAreCorrupt(@ForAll int key, @ForAll int payload) {
     ByteBuffer body = ByteBuffer.allocate(SEQUENCE_AND_LENGTHS);
     body.putLong(1).putInt(key).putInt(payload);
     if (Math.max(key, payload) > 0 || Math.min(key, payload) < -1) {
       assertThatExceptionOfType(CorruptEntryException.class)
           .isThrownBy(() -> EntryCodec.decodeAt(sealed(body.array()), 0))
           .withMessageContaining("malformed entry 1");
+    }
+  }
+
+  @Example
+  void aForgedLengthIsNotAllocated() {
+    int forged = EntryCodec.MAX_ENTRY_BYTES / 2;
+    ByteBuffer forgedKey = ByteBuffer.allocate(16).putLong(1).putInt(forged).putInt(-1);
+    ByteBuffer forgedPayload = ByteBuffer.allocate(16).putLong(1).putInt(-1).putInt(forged);
+    ByteBuffer forgedHeader = ByteBuffer.allocate(23).putLong(1).putInt(-1).putInt(-1);
+    forgedHeader.putShort((short) 1).put((byte) 'h').putInt(forged);
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    assertThat(threads.isThreadAllocatedMemoryEnabled()).isTrue();
+
+    for (ByteBuffer body : List.of(forgedKey, forgedPayload, forgedHeader)) {
+      ByteBuffer entry = sealed(body.array());
+      long before = threads.getCurrentThreadAllocatedBytes();
+      Throwable failure = catchThrowable(() -> EntryCodec.decodeAt(entry, 0));
+      long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+      assertThat(failure).isInstanceOf(CorruptEntryException.class);
+      assertThat(allocated).isLessThan(forged);
     }
   }
 

@@ -32,11 +32,8 @@ final class RawSender implements Replica {
 
   @Override
   public void start(long originNanos) {
-    // Creating the call connects at once, so it must wait until now, when the receiver is
-    // listening.
-    call =
-        channel.newCall(
-            RawStream.WRITE, CallOptions.DEFAULT.withOnReadyThreshold(Grpc.READY_BYTES));
+    CallOptions options = CallOptions.DEFAULT.withOnReadyThreshold(Grpc.READY_BYTES);
+    call = channel.newCall(RawStream.WRITE, options.withWaitForReady());
     call.start(
         new ClientCall.Listener<>() {
           @Override
