@@ -29,9 +29,6 @@ import org.testcontainers.images.builder.Transferable;
 public final class EtcdPair extends EtcdSites<EtcdPair> {
   private static final String PAIR_FILE = "/picsou/pair.properties";
 
-  /** All servers share one machine, so a step can take longer than the command's default allows. */
-  private static final String PROGRESS_TIMEOUT = "--give-up=300";
-
   private final Path commandArchive;
   private PicsouContainer picsou;
 
@@ -120,10 +117,6 @@ public final class EtcdPair extends EtcdSites<EtcdPair> {
   public Result connect(Consumer<String> listener, String subcommand, String... arguments) {
     List<String> all = new ArrayList<>(List.of("connect", subcommand, PAIR_FILE));
     all.addAll(List.of(arguments));
-    boolean waitsForReplication = subcommand.equals("start") || subcommand.equals("failover");
-    if (waitsForReplication && all.stream().noneMatch(each -> each.startsWith("--give-up"))) {
-      all.add(PROGRESS_TIMEOUT);
-    }
     return picsou.run(listener, all);
   }
 
