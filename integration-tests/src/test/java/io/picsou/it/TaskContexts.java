@@ -9,11 +9,16 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /** Minimal task contexts, for tests that call tasks directly instead of through a worker. */
-final class TaskContexts {
+public final class TaskContexts {
   private TaskContexts() {}
 
-  /** A source context without stored offsets. */
-  static final class Source implements SourceTaskContext, OffsetStorageReader {
+  /** A source context with the same stored offset for every partition, or null for none. */
+  public record Source(Map<String, Object> stored)
+      implements SourceTaskContext, OffsetStorageReader {
+    Source() {
+      this(null);
+    }
+
     @Override
     public Map<String, String> configs() {
       return Map.of();
@@ -26,7 +31,7 @@ final class TaskContexts {
 
     @Override
     public <T> Map<String, Object> offset(Map<String, T> partition) {
-      return null;
+      return stored;
     }
 
     @Override
@@ -37,7 +42,7 @@ final class TaskContexts {
   }
 
   /** A sink context with one partition. The test passes each record once, so no seek is needed. */
-  record Sink(TopicPartition partition) implements SinkTaskContext {
+  public record Sink(TopicPartition partition) implements SinkTaskContext {
     @Override
     public Map<String, String> configs() {
       return Map.of();

@@ -1,0 +1,28 @@
+package io.picsou.it.golden;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Locates the golden files. */
+final class Golden {
+  /** The argument source of a test that runs once for the directory of each release. */
+  static final String RELEASES = "io.picsou.it.golden.Golden#releases";
+
+  static final Path ROOT = Path.of("src", "test", "resources", "golden");
+
+  private Golden() {}
+
+  static List<Path> releases() throws IOException {
+    try (Stream<Path> files = Files.list(ROOT)) {
+      return files.filter(Files::isDirectory).sorted().toList();
+    }
+  }
+
+  /** Returns a file that not every release has, from those that have it. */
+  static List<Path> filesNamed(String name) throws IOException {
+    return releases().stream().map(each -> each.resolve(name)).filter(Files::exists).toList();
+  }
+}

@@ -1,0 +1,181 @@
+package io.picsou.it.golden;
+
+import static io.picsou.rsm.etcd.EtcdClient.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.picsou.rsm.etcd.internal.conflict.ForeignKeySet;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
+import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.lease.TtlTable;
+import io.picsou.rsm.etcd.internal.records.Fence;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
+import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
+import io.picsou.rsm.etcd.snapshot.Marker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The keys that all releases have stored in etcd. */
+class GoldenKeysTest {
+  private static final Path PAGE = Path.of("..", "docs", "stored-keys.md");
+  private static final String APPLIED = "picsou/applied/";
+  private static final SinkKeys LOG = new SinkKeys(APPLIED, "a");
+  private static final ByteString MIRROR_CHECKPOINT = bytes("picsou/mirror//shop/");
+  private static final ByteString MIRROR_ROLE = bytes("picsou/mirror/picsou/role//shop/");
+
+  private static final String LOG_SOURCE = "connectors-a";
+  private static final String LOG_TARGET = "connectors-b";
+  private static final String OLD_PRIMARY = "mirror-a";
+  private static final String NEW_PRIMARY = "mirror-b";
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theManualListsEveryKey(Path release) throws IOException {
+    List<String> documented =
+        Pattern.compile("(?m)^\\| `(picsou/[^`]*)`")
+            .matcher(Files.readString(PAGE))
+            .results()
+            .map(row -> row.group(1).replace("LOG", "a").replace("…", ".+"))
+            .map(key -> key.replace("PREFIX", "(/shop/|%2Fshop%2F)"))
+            .toList();
+
+    for (String cluster : List.of(LOG_SOURCE, LOG_TARGET, OLD_PRIMARY, NEW_PRIMARY)) {
+      assertThat(writes(release, cluster))
+          .map(write -> write.getKey().toStringUtf8())
+          .allMatch(key -> documented.stream().anyMatch(key::matches), "is listed in " + PAGE);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theKeysOfASinkAreRead(Path release) throws IOException {
+    List<StoredRecord> log = StoredRecord.read(release.resolve("etcd.jsonl"));
+    List<ByteString> checkpoints = values(release, LOG_TARGET, LOG.checkpoint());
+    KeyValue checkpoint = KeyValue.newBuilder().setVersion(1).setValue(checkpoints.get(0)).build();
+    String foreign = last(values(release, LOG_TARGET, LOG.foreignKeys())).toStringUtf8();
+
+    assertThat(log.get(log.size() - 1).offset())
+        .containsEntry("seq", SinkCheckpoint.sequence(checkpoint));
+    assertThat(Fence.isFence(last(checkpoints))).isTrue();
+    assertThat(last(values(release, LOG_TARGET, LOG.state()))).isEqualTo(SinkKeys.COMPLETE);
+    assertThat(SinkKeys.parseRevision(last(values(release, LOG_TARGET, LOG.scanned()))))
+        .isPositive();
+    assertThat(ForeignKeySet.parse(foreign).contains(bytes("/local/x"))).isTrue();
+    assertThat(ForeignKeySet.parse(foreign)).hasToString(foreign);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theKeysOfASourceAreRead(Path release) throws IOException {
+    List<ByteString> values = values(release, LOG_SOURCE, LOG.snapshotMarker());
+    List<ByteString> markers = values.stream().filter(Marker::isMarker).toList();
+
+    assertThat(values(release, LOG_SOURCE, LOG.sourceName())).containsExactly(LeaseSwitch.ON);
+    assertThat(markers).map(each -> Marker.parse(each).value()).isEqualTo(markers);
+    assertThat(Marker.parse(markers.get(0)).isFirst()).isTrue();
+    assertThat(Marker.parse(last(markers)).isEnd()).isTrue();
+    assertThat(last(values)).isEqualTo(RestoreGuard.RESTORED);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theCheckpointOfAMirrorIsRead(Path release) throws IOException {
+    List<ByteString> values = values(release, NEW_PRIMARY, MIRROR_CHECKPOINT);
+    List<String> texts =
+        values.subList(0, values.size() - 1).stream().map(ByteString::toStringUtf8).toList();
+
+    assertThat(Fence.isFence(last(values))).isTrue();
+    assertThat(texts).map(text -> MirrorCheckpoint.parse(text).toString()).isEqualTo(texts);
+    assertThat(MirrorCheckpoint.parse(texts.get(0)).complete()).isFalse();
+    assertThat(MirrorCheckpoint.parse(last(texts)).complete()).isTrue();
+    assertThat(MirrorCheckpoint.parse(last(texts)).prefix()).isEqualTo(bytes("/shop/"));
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void roleRecordsAreRead(Path release) throws IOException {
+    List<RoleRecord> a = roles(values(release, OLD_PRIMARY, MIRROR_ROLE));
+    List<RoleRecord> b = roles(values(release, NEW_PRIMARY, MIRROR_ROLE));
+    List<RoleRecord> sink = roles(values(release, LOG_TARGET, bytes(APPLIED + "role/a")));
+
+    assertThat(a)
+        .map(RoleRecord::role)
+        .containsSubsequence(Role.PRIMARY, Role.DEMOTED, Role.STANDBY);
+    assertThat(b)
+        .map(RoleRecord::role)
+        .containsSubsequence(Role.STANDBY, Role.PROMOTING, Role.PRIMARY);
+    assertThat(List.of(last(a), last(b), last(sink))).map(RoleRecord::epoch).containsOnly(1L);
+    assertThat(last(a).upstream().id()).isEqualTo(last(b).id());
+    assertThat(last(b).branch().promotedAt()).isGreaterThan(last(b).branch().revision());
+    assertThat(last(sink).upstream().checkpoint()).isEqualTo(LOG.checkpoint());
+  }
+
+  /** Parses role records, and asserts that storing them again would keep all of their fields. */
+  private static List<RoleRecord> roles(List<ByteString> values) {
+    List<RoleRecord> roles = new ArrayList<>();
+    for (ByteString value : values) {
+      roles.add(RoleRecord.parse(value.toStringUtf8()));
+      assertThat(last(roles).toString().split(" ")).contains(value.toStringUtf8().split(" "));
+    }
+    return roles;
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void leaseRecordsAreRead(Path release) throws IOException {
+    LeaseKeys ofSink = LeaseKeys.of(LOG.checkpoint(), APPLIED);
+    List<StoredRecord> log = StoredRecord.read(release.resolve("etcd.jsonl"));
+    ByteString shift = last(values(release, LOG_TARGET, ofSink.fact(SourceFact.SHIFT)));
+
+    assertThat(last(log).offset()).containsEntry("shift", SourceFact.decode(shift));
+    assertLeaseIsRecorded(release, LOG_TARGET, ofSink);
+    assertLeaseIsRecorded(release, NEW_PRIMARY, LeaseKeys.of(MIRROR_CHECKPOINT, APPLIED));
+  }
+
+  private static void assertLeaseIsRecorded(Path release, String cluster, LeaseKeys keys)
+      throws IOException {
+    ByteString stored = values(release, cluster, keys.record(bytes("/shop/leased"))).get(0);
+    LeaseRecord record = LeaseRecord.decode(stored);
+    String table = last(values(release, cluster, keys.table(0))).toStringUtf8();
+
+    assertThat(record.encode()).isEqualTo(stored);
+    assertThat(TtlTable.decode(table.substring("v1 ".length())))
+        .containsEntry(record.lease().id(), Samples.TTL_SECONDS);
+  }
+
+  /** Returns the values that a key has had in a cluster, of which there must be some. */
+  private static List<ByteString> values(Path release, String cluster, ByteString key)
+      throws IOException {
+    List<ByteString> values =
+        writes(release, cluster).stream()
+            .filter(write -> write.getKey().equals(key))
+            .map(KeyValue::getValue)
+            .toList();
+    assertThat(values).as("values of %s in %s", key.toStringUtf8(), cluster).isNotEmpty();
+    return values;
+  }
+
+  private static List<KeyValue> writes(Path release, String cluster) throws IOException {
+    return Files.readAllLines(release.resolve(cluster + ".keys")).stream()
+        .map(line -> line.split("\t", 2))
+        .map(each -> KeyValue.newBuilder().setKey(bytes(each[0])).setValue(bytes(each[1])).build())
+        .toList();
+  }
+
+  private static <T> T last(List<T> list) {
+    return list.get(list.size() - 1);
+  }
+}

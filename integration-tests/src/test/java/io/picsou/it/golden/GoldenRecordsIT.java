@@ -1,0 +1,127 @@
+package io.picsou.it.golden;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.connect.source.AlgorandSourceTask;
+import io.picsou.connect.source.EtcdSourceTask;
+import io.picsou.connect.source.FileSourceTask;
+import io.picsou.connect.source.ResilientDbSourceTask;
+import io.picsou.rsm.algorand.FakeAlgod;
+import io.picsou.rsm.algorand.RecordedData;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.source.SourceTask;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Sources resume from the offsets of all releases with the records that those wrote next, and the
+ * etcd sink applies their records.
+ */
+class GoldenRecordsIT {
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theFileSourceResumes(Path release) throws IOException {
+    Map<String, String> settings =
+        Map.of("file.path", release.resolve("version-2.log").toString(), "rsm.id", "007");
+
+    assertResumes(new FileSourceTask(), settings, records(release, "file"));
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theAlgorandSourceResumes(Path release) throws IOException {
+    try (FakeAlgod node = FakeAlgod.start(RecordedData.rounds(), 3)) {
+      Map<String, String> settings = Tasks.with(node.settings(), "rsm.id", "a");
+
+      assertResumes(new AlgorandSourceTask(), settings, records(release, "algorand"));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theResilientDbSourceResumes(Path release) throws IOException {
+    Map<String, String> settings = Tasks.with(Samples.RESILIENTDB, "rsm.id", "a");
+
+    assertResumes(new ResilientDbSourceTask(), settings, records(release, "resilientdb"));
+  }
+
+  /** The new cluster has another ID, so the source must recognize it by the offset's digest. */
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theEtcdSourceResumesWithAndWithoutAShift(Path release) throws IOException {
+    List<StoredRecord> log = records(release, "etcd");
+    List<StoredRecord> afterSnapshot = log.subList(log.size() - 2, log.size());
+    assertThat(afterSnapshot.get(0).offset()).containsKey("shift");
+    String digest = (String) afterSnapshot.get(0).offset().get("digest");
+    long revision = Long.parseLong(digest.substring(0, digest.indexOf(':')));
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
+        EtcdClient etcd = cluster.client(0)) {
+      Map<String, String> settings =
+          Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", cluster.endpoint(0));
+      Samples.writeFirstRevisions(etcd);
+      while (etcd.revision() < revision - 1) {
+        etcd.put("filler", "");
+      }
+      Samples.writeLastRevisions(etcd);
+
+      assertResumes(new EtcdSourceTask(), settings, log.subList(0, 3));
+      assertResumes(new EtcdSourceTask(), settings, afterSnapshot);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theEtcdSinkAppliesALogWithLeasesAndASnapshot(Path release) throws IOException {
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
+        EtcdClient etcd = cluster.client(0)) {
+      Tasks.applyToEtcd(
+          cluster.endpoint(0), records(release, "etcd"), () -> etcd.count("/shop/z") > 0);
+
+      Map<String, String> stored = etcd.content();
+      Map<String, String> leases = etcd.content("picsou/applied/!leases/a/");
+      stored.keySet().removeIf(key -> key.startsWith("picsou/"));
+      assertThat(stored)
+          .isEqualTo(
+              Map.of(
+                  "/shop/b", "two é",
+                  "/shop/c", "3",
+                  "/shop/d", "4",
+                  "/shop/leased", "held",
+                  "/shop/y", "25",
+                  "/shop/z", "26"));
+      assertThat(leases).containsKey("picsou/applied/!leases/a/key//shop/leased");
+      assertThat(leases.values()).anyMatch(value -> value.endsWith(":" + Samples.TTL_SECONDS));
+    }
+  }
+
+  private static List<StoredRecord> records(Path release, String source) throws IOException {
+    return StoredRecord.read(release.resolve(source + ".jsonl"));
+  }
+
+  /** Starts a task at the offset of the first record, and expects the others. */
+  private static void assertResumes(
+      SourceTask task, Map<String, String> settings, List<StoredRecord> recorded) {
+    List<StoredRecord> expected = recorded.subList(1, recorded.size());
+    try (Tasks.Source source = new Tasks.Source(task, settings, recorded.get(0).offset())) {
+      List<StoredRecord> actual = source.first(expected.size());
+
+      assertThat(actual)
+          .usingRecursiveFieldByFieldElementComparatorIgnoringFields("offset")
+          .isEqualTo(expected);
+      for (int i = 0; i < expected.size(); i++) {
+        Map<String, Object> fields = new HashMap<>(expected.get(i).offset());
+        fields.remove("cluster_id");
+        assertThat(actual.get(i).offset()).containsAllEntriesOf(fields);
+      }
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.picsou.it.golden;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.entry.Frame;
+import io.picsou.core.protocol.Peer;
+import io.picsou.transport.Wire;
+import io.picsou.transport.internal.codec.AckEncoder;
+import io.picsou.transport.internal.codec.BatchCodec;
+import io.picsou.transport.internal.codec.BatchDecompressor;
+import io.picsou.transport.internal.codec.BatchMarshaller;
+import io.picsou.transport.internal.handshake.HandshakeValidator;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The batches that the replicas of all releases send. */
+class GoldenWireTest {
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theHandshakeIsAccepted(Path release) throws IOException {
+    Wire.Hello hello = batch(release.resolve("hello.batch")).getHello();
+    HandshakeValidator receiver = new HandshakeValidator(Samples.endpoint(Peer.receiver(1)));
+
+    assertThat(receiver.refusal(hello, null)).isNull();
+    assertThat(receiver.isMisdirected(hello)).isFalse();
+    assertThat(HandshakeValidator.peer(hello)).isEqualTo(Peer.sender(2));
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void messagesAreRead(Path release) throws IOException {
+    assertHasTheSamples(batch(release.resolve("messages.batch")));
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.RELEASES)
+  void theSameMessagesMakeTheSameBytes(Path release) {
+    Wire.Batch batch = BatchCodec.encode(Samples.EPOCHS, Samples.messages(), new AckEncoder());
+
+    assertThat(release.resolve("messages.batch")).hasBinaryContent(batch.toByteArray());
+  }
+
+  static List<Path> compressedBatches() throws IOException {
+    return Golden.filesNamed("compressed.batch");
+  }
+
+  @ParameterizedTest
+  @MethodSource("compressedBatches")
+  void compressedMessagesAreRead(Path file) throws IOException {
+    try (BatchDecompressor decompressor = new BatchDecompressor(1 << 20)) {
+      assertThat(BatchDecompressor.isCompressed(batch(file))).isTrue();
+      assertHasTheSamples(decompressor.expand(batch(file)));
+    }
+  }
+
+  private static void assertHasTheSamples(Wire.Batch batch) {
+    BatchCodec.Decoded decoded = BatchCodec.decode(batch);
+
+    assertThat(decoded.epochs()).isEqualTo(Samples.EPOCHS);
+    assertThat(decoded.messages())
+        .usingRecursiveComparison()
+        .withEqualsForType((one, other) -> one.bytes().equals(other.bytes()), Frame.class)
+        .isEqualTo(Samples.messages());
+  }
+
+  private static Wire.Batch batch(Path file) throws IOException {
+    return new BatchMarshaller().parse(new ByteArrayInputStream(Files.readAllBytes(file)));
+  }
+}

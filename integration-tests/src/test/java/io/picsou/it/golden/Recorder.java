@@ -1,0 +1,224 @@
+package io.picsou.it.golden;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.picsou.cli.Picsou;
+import io.picsou.connect.source.AlgorandSourceTask;
+import io.picsou.connect.source.EtcdSourceTask;
+import io.picsou.connect.source.FileSourceTask;
+import io.picsou.connect.source.ResilientDbSourceTask;
+import io.picsou.core.protocol.Peer;
+import io.picsou.rsm.algorand.FakeAlgod;
+import io.picsou.rsm.algorand.RecordedData;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.transport.Wire;
+import io.picsou.transport.internal.codec.AckEncoder;
+import io.picsou.transport.internal.codec.BatchCodec;
+import io.picsou.transport.internal.codec.BatchCompressor;
+import io.picsou.transport.internal.codec.CompressionPolicy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.source.SourceTask;
+
+/**
+ * Records the golden files of the release that is on the class path. The only argument is the
+ * directory for them, which must not exist.
+ */
+public final class Recorder {
+  private static final String CDC_TASK = "io.picsou.connect.source.EtcdCdcSourceTask";
+
+  private final Path output;
+  private final Path work;
+
+  /** What is done with two new etcd clusters. */
+  private interface Scenario {
+    void run(Cluster a, Cluster b) throws Exception;
+  }
+
+  private record Cluster(String endpoint, EtcdClient etcd) {}
+
+  private Recorder(Path output, Path work) {
+    this.output = output;
+    this.work = work;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path output = Files.createDirectory(Path.of(arguments[0]));
+    Recorder recorder =
+        new Recorder(output, Files.createTempDirectory(Path.of("target"), "golden"));
+    recorder.logFiles();
+    recorder.chains();
+    recorder.wire();
+    recorder.withKeysOf("connectors", recorder::connectors);
+    recorder.withKeysOf("mirror", recorder::mirror);
+    boolean since110 = ClassLoader.getSystemResource(CDC_TASK.replace('.', '/') + ".class") != null;
+    if (since110) {
+      recorder.compressedWire();
+      recorder.changeDataCapture();
+    }
+  }
+
+  private void logFiles() throws IOException {
+    for (int version = 1; version <= 2; version++) {
+      String name = "version-" + version + ".log";
+      Samples.writeLogFile(work.resolve(name), version);
+      Files.copy(work.resolve(name), output.resolve(name));
+      Files.copy(work.resolve(name + ".checkpoint"), output.resolve(name + ".checkpoint"));
+    }
+    String file = work.resolve("version-2.log").toString();
+    // Header converters could mistake this name for a number, so records also have it encoded.
+    source("file", new FileSourceTask(), Map.of("file.path", file, "rsm.id", "007"), 4);
+  }
+
+  private void chains() throws IOException {
+    try (FakeAlgod node = FakeAlgod.start(RecordedData.rounds(), 3)) {
+      source("algorand", new AlgorandSourceTask(), Tasks.with(node.settings(), "rsm.id", "a"), 3);
+    }
+    Map<String, String> settings = Tasks.with(Samples.RESILIENTDB, "rsm.id", "a");
+    source("resilientdb", new ResilientDbSourceTask(), settings, 3);
+  }
+
+  private void source(String name, SourceTask task, Map<String, String> settings, int records)
+      throws IOException {
+    try (Tasks.Source source = new Tasks.Source(task, settings, null)) {
+      StoredRecord.write(output.resolve(name + ".jsonl"), source.first(records));
+    }
+  }
+
+  private void wire() throws IOException {
+    Wire.Batch hello = Samples.endpoint(Peer.sender(2)).helloBatch(1);
+    Files.write(output.resolve("hello.batch"), hello.toByteArray());
+    Files.write(output.resolve("messages.batch"), messages().toByteArray());
+  }
+
+  private void compressedWire() throws IOException {
+    try (BatchCompressor compressor = new BatchCompressor(new CompressionPolicy(0))) {
+      Wire.Batch batch = compressor.compress(messages(), 0);
+      Files.write(output.resolve("compressed.batch"), batch.toByteArray());
+    }
+  }
+
+  private static Wire.Batch messages() {
+    return BatchCodec.encode(Samples.EPOCHS, Samples.messages(), new AckEncoder());
+  }
+
+  /** Runs a scenario, and saves the values of Picsou's keys in both clusters. */
+  private void withKeysOf(String name, Scenario scenario) throws Exception {
+    try (EtcdCluster a = EtcdCluster.start(work.resolve(name + "-a"), 1);
+        EtcdCluster b = EtcdCluster.start(work.resolve(name + "-b"), 1);
+        EtcdClient inA = a.client(0);
+        EtcdClient inB = b.client(0)) {
+      StoredKeyWatch keysOfA = StoredKeyWatch.start(inA);
+      StoredKeyWatch keysOfB = StoredKeyWatch.start(inB);
+      scenario.run(new Cluster(a.endpoint(0), inA), new Cluster(b.endpoint(0), inB));
+      Files.write(output.resolve(name + "-a.keys"), keysOfA.lines());
+      Files.write(output.resolve(name + "-b.keys"), keysOfB.lines());
+    }
+  }
+
+  /** A log with a lease and a gap is applied to a target with a foreign key, which is promoted. */
+  private void connectors(Cluster a, Cluster b) throws IOException {
+    Map<String, String> settings = Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", a.endpoint);
+    Samples.writeFirstRevisions(a.etcd);
+    List<StoredRecord> log = new ArrayList<>();
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, null)) {
+      source.pollUntil(withHeader("picsou.source.revision"));
+      a.etcd.put("/shop/leased", "held", a.etcd.grant(Samples.TTL_SECONDS));
+      log.addAll(source.pollUntil(withHeader("picsou.lease.ttls")));
+    }
+    source("etcd-packed", new EtcdSourceTask(), Tasks.with(settings, "records.packed", "true"), 1);
+    a.etcd.delete("/shop/a");
+    a.etcd.compact(a.etcd.put("/shop/d", "4"));
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, lastOffset(log))) {
+      source.first(2);
+      Samples.writeLastRevisions(a.etcd);
+      String digest = a.etcd.revision() + ":";
+      log.addAll(
+          source.pollUntil(each -> each.offset().get("digest").toString().startsWith(digest)));
+    }
+    StoredRecord.write(output.resolve("etcd.jsonl"), log);
+
+    b.etcd.put("/local/x", "foreign");
+    Tasks.applyToEtcd(b.endpoint, log, () -> b.etcd.get("/shop/z").getVersion() > 0);
+    picsou("promote", "--lost", b.endpoint);
+    recordARestore(settings, lastOffset(log));
+  }
+
+  /** An offset with another digest is what a source sees after a restore. */
+  private static void recordARestore(Map<String, String> settings, Map<String, Object> offset) {
+    Map<String, Object> lost = new HashMap<>(offset);
+    lost.put("digest", offset.get("digest").toString().replaceFirst(":.*", ":" + "1".repeat(16)));
+    Map<String, String> failing = Tasks.with(settings, "etcd.on.restore", "fail");
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), failing, lost)) {
+      assertThatThrownBy(() -> source.first(1)).hasMessageContaining("restored");
+    }
+  }
+
+  /** A planned switch, after which the old primary gets more writes and becomes the standby. */
+  private void mirror(Cluster a, Cluster b) throws IOException {
+    Samples.writeFirstRevisions(a.etcd);
+    long lease = a.etcd.grant(Samples.TTL_SECONDS);
+    a.etcd.put("/shop/leased", "held", lease);
+    picsou("mirror", a.endpoint, b.endpoint, "--prefix=/shop/", "--until-synced");
+    picsou("promote", b.endpoint, "--source", a.endpoint, "--prefix=/shop/");
+    a.etcd.put("/shop/late key", "100% é");
+    a.etcd.put("/shop/session", "open", lease);
+    a.etcd.delete("/shop/a");
+    Path rescue = Files.createDirectory(work.resolve("rescue"));
+    picsou(
+        "mirror",
+        b.endpoint,
+        a.endpoint,
+        "--prefix=/shop/",
+        "--until-synced",
+        "--replace",
+        "--rescue-dir=" + rescue);
+    try (Stream<Path> files = Files.list(rescue)) {
+      Files.write(output.resolve("rescue.txt"), Files.readAllBytes(files.findAny().orElseThrow()));
+    }
+  }
+
+  /** The offsets cover a snapshot, a revision with several changes, and a due tombstone. */
+  private void changeDataCapture() throws Exception {
+    SourceTask task =
+        Class.forName(CDC_TASK).asSubclass(SourceTask.class).getConstructor().newInstance();
+    try (EtcdCluster cluster = EtcdCluster.start(work.resolve("capture"), 1);
+        EtcdClient etcd = cluster.client(0)) {
+      Samples.writeFirstRevisions(etcd);
+      Map<String, String> settings =
+          Map.of(
+              "etcd.endpoints",
+              cluster.endpoint(0),
+              "etcd.include.prefixes",
+              "/shop/",
+              "heartbeat.interval.ms",
+              "0");
+      try (Tasks.Source source = new Tasks.Source(task, settings, null)) {
+        source.first(3);
+        etcd.txn(List.of(EtcdClient.putOp("/shop/d", "4"), EtcdClient.deleteOp("/shop/a")));
+        StoredRecord.write(output.resolve("capture.jsonl"), source.first(6));
+      }
+    }
+  }
+
+  private static Predicate<StoredRecord> withHeader(String name) {
+    return record -> record.headers().containsKey("picsou.header." + name);
+  }
+
+  private static Map<String, Object> lastOffset(List<StoredRecord> records) {
+    return records.get(records.size() - 1).offset();
+  }
+
+  private static void picsou(String... arguments) {
+    assertThat(Picsou.commandLine().execute(arguments)).as(String.join(" ", arguments)).isZero();
+  }
+}

@@ -1,0 +1,106 @@
+package io.picsou.it.golden;
+
+import static io.picsou.rsm.etcd.EtcdClient.deleteOp;
+import static io.picsou.rsm.etcd.EtcdClient.putOp;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Replica;
+import io.picsou.core.cluster.Thresholds;
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.entry.Header;
+import io.picsou.core.protocol.Ack;
+import io.picsou.core.protocol.Epochs;
+import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.Peer;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.file.FileApplier;
+import io.picsou.transport.EndpointOptions;
+import io.picsou.transport.internal.handshake.EndpointIdentity;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** The inputs from which the golden files were recorded. Add to them, but do not change them. */
+final class Samples {
+  static final Epochs EPOCHS = new Epochs(3, 4);
+
+  /** The settings of the etcd log, but for its endpoints. */
+  static final Map<String, String> ETCD_LOG = Map.of("rsm.id", "a", "topic.link.id", "link-1");
+
+  static final Map<String, String> RESILIENTDB =
+      Map.of(
+          "resilientdb.source", "log",
+          "resilientdb.replicas", "4",
+          "resilientdb.log.path",
+              "../lib/picsou-rsm/src/test/resources/recorded/resilientdb/1.12/steady/replica-1");
+
+  static final long TTL_SECONDS = 3_600;
+
+  private Samples() {}
+
+  /** Returns entries with every optional part. Those of format version 2 have a gap. */
+  static List<Entry> entries(int logVersion) {
+    List<Header> headers = List.of(new Header("name", bytes("é")), new Header("null", null));
+    List<Header> start = List.of(new Header(Entry.START, new byte[0]));
+    return List.of(
+        Entry.of(1, bytes("payload")),
+        new Entry(2, bytes("key"), new byte[] {0, -1}, headers),
+        new Entry(3, bytes("tombstone"), null, List.of()),
+        logVersion == 1 ? Entry.of(4, new byte[0]) : new Entry(900, null, bytes("chunk"), start));
+  }
+
+  static void writeLogFile(Path file, int version) {
+    try (FileApplier log = FileApplier.open(file)) {
+      entries(version).forEach(entry -> log.apply(Frame.of(List.of(entry))));
+      log.flush();
+    }
+  }
+
+  /** Returns messages of all kinds, with both encodings of a φ-list. */
+  static List<Message> messages() {
+    Frame frame = Frame.of(entries(1));
+    Ack bitmap = new Ack(5, 7, new long[] {0x5555_5555_5555_5554L});
+    Ack runs = new Ack(5, 7, new long[] {-2L, -1L, -1L, 0xffL});
+    byte[] digest = bytes("0123456789abcdef0123456789abcdef");
+    return List.of(
+        new Message.Data(frame, true, 11),
+        new Message.Probe(12, 13, 14, new long[] {15, 16}),
+        new Message.Acknowledge(bitmap, 17, new long[] {5}),
+        new Message.Forward(frame, runs),
+        new Message.Fetch(18, 19, runs),
+        new Message.View(20),
+        new Message.Vouch(List.of(new Message.Run(21, 22, digest))),
+        new Message.Doubt(23, 24));
+  }
+
+  /** Returns an end of a link that has the default options. */
+  static EndpointIdentity endpoint(Peer peer) {
+    List<Replica> replicas =
+        IntStream.range(0, 4).mapToObj(i -> new Replica(i, "host" + i + ":7100", 1)).toList();
+    Cluster sending = new Cluster("a", EPOCHS.sending(), replicas, new Thresholds(1, 1));
+    Cluster receiving = new Cluster("b", EPOCHS.receiving(), replicas, new Thresholds(1, 0));
+    return EndpointIdentity.of(
+        new Link("a-to-b", sending, receiving), peer, EndpointOptions.defaults());
+  }
+
+  /** Makes the first three revisions of a new etcd cluster. */
+  static void writeFirstRevisions(EtcdClient etcd) {
+    etcd.put("greeting", "hello");
+    etcd.txn(List.of(putOp("/shop/a", "1"), putOp("/shop/b", "two é"), deleteOp("greeting")));
+    etcd.put("/shop/c", "3");
+  }
+
+  /** Makes the two revisions that follow the snapshot. */
+  static void writeLastRevisions(EtcdClient etcd) {
+    etcd.put("/shop/y", "25");
+    etcd.put("/shop/z", "26");
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}

@@ -1,0 +1,97 @@
+package io.picsou.it.golden;
+
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.connect.sink.EtcdSinkTask;
+import io.picsou.it.TaskContexts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTask;
+
+/** Runs tasks without a worker. */
+final class Tasks {
+  static final String TOPIC = "log";
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private Tasks() {}
+
+  /** Returns a copy of the settings with one more. */
+  static Map<String, String> with(Map<String, String> settings, String name, String value) {
+    Map<String, String> all = new HashMap<>(settings);
+    all.put(name, value);
+    return all;
+  }
+
+  /** A running source task, and all records that it has returned. */
+  static final class Source implements AutoCloseable {
+    private final SourceTask task;
+    private final List<StoredRecord> records = new ArrayList<>();
+
+    /**
+     * Starts a task.
+     *
+     * @param offset the stored offset from which it resumes, or null
+     */
+    Source(SourceTask task, Map<String, String> settings, Map<String, Object> offset) {
+      this.task = task;
+      task.initialize(new TaskContexts.Source(offset));
+      task.start(with(settings, "topic", TOPIC));
+    }
+
+    /** Polls until the task has returned a matching record, and returns all records so far. */
+    List<StoredRecord> pollUntil(Predicate<StoredRecord> wanted) {
+      awaitThat(
+          () -> {
+            List<SourceRecord> polled = task.poll();
+            if (polled != null) {
+              polled.stream().map(StoredRecord::of).forEach(records::add);
+            }
+            return records.stream().anyMatch(wanted);
+          });
+      return List.copyOf(records);
+    }
+
+    /** Returns the first records of the task. */
+    List<StoredRecord> first(int count) {
+      return pollUntil(any -> records.size() >= count).subList(0, count);
+    }
+
+    @Override
+    public void close() {
+      task.stop();
+    }
+  }
+
+  /** Passes the records of the etcd log to a sink task, and runs it until a condition holds. */
+  static void applyToEtcd(String endpoint, List<StoredRecord> records, Callable<Boolean> applied) {
+    TopicPartition partition = new TopicPartition(TOPIC, 0);
+    EtcdSinkTask task = new EtcdSinkTask();
+    task.initialize(new TaskContexts.Sink(partition));
+    task.start(with(with(Samples.ETCD_LOG, "topics", TOPIC), "etcd.endpoints", endpoint));
+    try {
+      task.open(Set.of(partition));
+      task.put(
+          IntStream.range(0, records.size()).mapToObj(i -> records.get(i).consumed(i)).toList());
+      awaitThat(
+          () -> {
+            task.put(List.of());
+            return applied.call();
+          });
+    } finally {
+      task.stop();
+    }
+  }
+
+  private static void awaitThat(Callable<Boolean> condition) {
+    await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).pollInSameThread().until(condition);
+  }
+}
