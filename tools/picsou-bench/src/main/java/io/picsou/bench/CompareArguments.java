@@ -218,7 +218,7 @@ final class CompareArguments {
       paramLabel = "OPTION",
       description =
           "A JVM option for the replicas' processes. It replaces the defaults in"
-              + " docs/benchmarks.md.")
+              + " docs/benchmark-method.md.")
   private List<String> java = new ArrayList<>();
 
   private List<String> javaOptions(Limits limits) {
