@@ -17,6 +17,6 @@ class VersionTest {
 
     assertThat(Files.readString(ROOT.resolve("pom.xml")))
         .contains("\n  <version>" + version + "</version>\n");
-    assertThat(Files.readString(ROOT.resolve("CHANGELOG.md"))).contains("## " + version + "\n");
+    assertThat(Files.readString(ROOT.resolve("CHANGELOG.md"))).contains("\n## " + version + " - ");
   }
 }
