@@ -1,13 +1,11 @@
 package io.picsou.it;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.cli.Picsou;
 import io.picsou.cli.PicsouProcess;
-import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.it.FailoverSites.Restore;
 import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -15,199 +13,276 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /**
- * One randomized round on a healthy pair: commands on either side, some killed with SIGKILL, while
- * clients write to either side and sides are lost. The round ends with the last resort of
- * docs/failover.md. Every acknowledged write must then be in the clusters or in a rescue file.
+ * One randomized round on a healthy pair and a third cluster. Commands run in any direction, some
+ * at the same time and some killed with SIGKILL. Meanwhile clients put and delete keys anywhere,
+ * and clusters are lost, compacted, wiped, and restored from their own or another's backup. The
+ * round ends with the last resort of docs/failover.md. Every acknowledged write must then be in the
+ * clusters or in a rescue file, unless a restore has destroyed its only copy.
  */
 final class FailoverRound {
-  private static final int EVENTS = 5;
-  private static final Duration KILL_LIMIT = Duration.ofSeconds(12);
-  private static final Pattern EPOCH = Pattern.compile(" epoch=(\\d+)");
+  /** The site that is not part of the pair at first. The pair has the sites 0 and 1. */
+  static final int THIRD = 2;
 
-  /** What differs between a pair of mirrors and a pair of connectors. Sides are 0 and 1. */
-  interface Pair {
-    EtcdCluster cluster(int side);
+  private static final int EVENTS = 6;
+  private static final Duration KILL_LIMIT = Duration.ofSeconds(12);
+  private static final Pattern CONSENT = Pattern.compile("--discard-epoch ([\\w/:-]+)");
+
+  /** What differs between replication by mirrors and by connectors. */
+  interface Deployment {
+    List<EtcdCluster> clusters();
 
     /** The prefix of the replicated keys. */
     String prefix();
 
-    /** The command that replicates a side to the other, and ends once both are equal. */
-    List<String> start(int from);
+    /** Whether the third site may become the source of the others. */
+    boolean thirdMayLead();
 
-    /** The command that promotes a side; {@code lost} says whether without the other. */
-    List<String> promote(int side, boolean lost);
+    /** The command that replicates a site to another, and ends once both are equal. */
+    List<String> start(int from, int to);
+
+    /** The command for a planned switch. */
+    List<String> promote(int site, int source);
+
+    /** The command that promotes a site without its source. */
+    List<String> promoteLost(int site);
 
     /** Starts replication that nobody stops before the end of the round. */
-    default void leaveRunning(int from, boolean replace) {}
+    default void leaveRunning(int from, int to, boolean replace) {}
 
-    /** Something other than the etcd cluster of a side fails. */
-    default void disturb(int side) {}
+    /** Something other than the etcd cluster of a site fails. */
+    default void disturb(int site) {}
 
     /** Ends what the two methods above have begun. */
     void calmDown() throws InterruptedException;
   }
 
-  private final Pair pair;
+  private record Result(int code, String output) {}
+
+  private final Deployment deployment;
   private final Path directory;
   private final long seed;
   private final Random random;
-  private final boolean[] down = new boolean[2];
-  private final EtcdClient[] clients = new EtcdClient[2];
-  private final Set<String> acknowledged = new HashSet<>();
-  private final StringBuilder story = new StringBuilder();
+  private final FailoverSites sites;
+  private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
+  private final List<Path> backups = new ArrayList<>();
+  private final Map<Integer, String> outside = new HashMap<>();
+  private final Map<String, Integer> counts = new TreeMap<>();
+  private final StringBuffer story = new StringBuffer();
   private int primary;
   private int writes;
-  private int kills;
 
   /**
-   * @param directory for rescue files and output
-   * @param primary the side that clients use at first
+   * @param directory for rescue files, backups and output
+   * @param primary the site that clients use at first
    */
-  FailoverRound(Pair pair, Path directory, long seed, int primary) {
-    this.pair = pair;
+  FailoverRound(Deployment deployment, Path directory, long seed, int primary) {
+    this.deployment = deployment;
     this.directory = directory;
     this.seed = seed;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+    this.sites = new FailoverSites(deployment.clusters());
     this.primary = primary;
   }
 
-  /** Returns the side that is the primary at the end. */
+  /** Returns the site that is the primary at the end. */
   int run() throws Exception {
-    Files.createDirectories(directory);
-    clients[0] = pair.cluster(0).client(0);
-    clients[1] = pair.cluster(1).client(0);
-    try {
-      List<String> outside = IntStream.range(0, 2).mapToObj(this::writeOutsideScope).toList();
-      write(primary, 20);
-      require(pair.start(primary));
-      if (random.nextBoolean()) {
-        boolean replace = random.nextBoolean();
-        tell("replication keeps running, --replace " + replace);
-        pair.leaveRunning(primary, replace);
-      }
+    try (sites) {
+      Files.createDirectories(directory);
+      begin();
       for (int i = 0; i < EVENTS; i++) {
-        write(random.nextInt(4) == 0 ? 1 - primary : primary, 1 + random.nextInt(10));
+        write(random.nextInt(4) == 0 ? otherThan(primary) : primary, 1 + random.nextInt(10));
         event();
       }
       recover();
-      checkWrites();
-      assertThat(
-              List.of(content(0, "outside").get("outside"), content(1, "outside").get("outside")))
-          .isEqualTo(outside);
+      acknowledged.assertKept(content(primary), directory);
+      outside.forEach(
+          (site, value) ->
+              assertThat(sites.content(site, "outside")).isEqualTo(Map.of("outside", value)));
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed %d%n%s%n%s".formatted(seed, story, e), e);
-    } finally {
-      clients[0].close();
-      clients[1].close();
     }
-    System.out.printf("seed %d: %d writes, %d killed commands: right%n", seed, writes, kills);
+    System.out.printf("seed %d: %d writes, %s: right%n", seed, writes, counts);
     return primary;
   }
 
-  private String writeOutsideScope(int side) {
-    String value = seed + " at " + side;
-    clients[side].put("outside", value);
-    return value;
+  private void begin() {
+    sites.all().forEach(this::writeOutsideScope);
+    write(primary, 20);
+    assertThat(execute(deployment.start(primary, 1 - primary)).code()).isZero();
+    backUp(primary);
+    if (random.nextBoolean()) {
+      execute(deployment.start(random.nextInt(THIRD), THIRD));
+    }
+    if (random.nextBoolean()) {
+      boolean replace = random.nextBoolean();
+      tell("replication keeps running, --replace " + replace);
+      deployment.leaveRunning(primary, 1 - primary, replace);
+    }
+  }
+
+  private void writeOutsideScope(int site) {
+    outside.put(site, seed + " at " + site);
+    sites.put(site, "outside", outside.get(site));
   }
 
   private void event() throws Exception {
-    int side = random.nextInt(3) == 0 ? primary : 1 - primary;
-    switch (random.nextInt(9)) {
-      case 0 -> toggle(1 - side);
+    int site = random.nextInt(4) == 0 ? primary : otherThan(primary);
+    int source = sourceFor(site);
+    if (random.nextBoolean()) {
+      backUp(random.nextInt(sites.all().size()));
+    }
+    switch (random.nextInt(15)) {
+      case 0 -> toggle(source);
       case 1 -> {
-        tell("disturbed at " + side);
-        pair.disturb(side);
+        tell("disturbed at " + site % THIRD);
+        deployment.disturb(site % THIRD);
       }
-      case 2 -> command(pair.start(1 - side), 1 - side);
-      case 3 -> command(with(pair.start(1 - side), "--replace"), 1 - side);
-      case 4, 5 -> promote(side, false);
-      case 6 -> promote(side, true);
-      default -> {
-        if (!down[1 - side]) {
-          toggle(1 - side);
-        }
-        promote(side, true);
-        write(side, 3);
-        toggle(1 - side);
-      }
+      case 2, 3 -> copy(deployment.start(source, site), source, site);
+      case 4 -> copy(with(deployment.start(source, site), "--replace"), source, site);
+      case 5, 6 -> promoted(site, copy(deployment.promote(site, source), source, site));
+      case 7 -> promoted(site, command(deployment.promoteLost(site), sites.isDown(site)).code());
+      case 8, 9 -> disaster(site, source);
+      case 10 -> overlap(site, source);
+      case 11 -> compact(source);
+      default -> restore(random.nextInt(3) == 0 ? site : source);
     }
   }
 
-  private void toggle(int side) {
-    EtcdCluster cluster = pair.cluster(side);
-    tell((down[side] ? "back: " : "lost: ") + side);
-    if (down[side]) {
-      cluster.restartAll(IntStream.range(0, cluster.size()).toArray());
-      clients[side].close();
-      clients[side] = cluster.client(0);
-    } else {
-      IntStream.range(0, cluster.size()).forEach(cluster::kill);
+  /** Picks another site, and the third one less often than one of the pair. */
+  private int otherThan(int site) {
+    if (site == THIRD) {
+      return random.nextInt(THIRD);
     }
-    down[side] = !down[side];
+    return random.nextInt(4) == 0 ? THIRD : 1 - site;
   }
 
-  private void promote(int side, boolean lost) throws Exception {
-    if (command(pair.promote(side, lost), lost ? -1 : 1 - side)) {
-      primary = side;
+  private int sourceFor(int site) {
+    int source = site != primary && random.nextInt(4) > 0 ? primary : otherThan(site);
+    return source == THIRD && !deployment.thirdMayLead() ? 1 - site : source;
+  }
+
+  private void promoted(int site, int code) {
+    if (code == 0 && (site != THIRD || deployment.thirdMayLead())) {
+      count("promotions");
+      primary = site;
     }
+  }
+
+  private void disaster(int site, int source) throws Exception {
+    if (!sites.isDown(source)) {
+      toggle(source);
+    }
+    promoted(site, command(deployment.promoteLost(site), sites.isDown(site)).code());
+    write(site, 3);
+    toggle(source);
+  }
+
+  /** Runs a promotion, and another command on the same clusters at the same time. */
+  private void overlap(int site, int source) {
+    bringAllBack();
+    count("overlaps");
+    List<String> first =
+        random.nextBoolean() ? deployment.promoteLost(site) : deployment.promote(site, source);
+    List<String> second =
+        switch (random.nextInt(4)) {
+          case 0 -> with(deployment.start(source, site), "--replace");
+          case 1 -> deployment.promoteLost(source);
+          default -> first;
+        };
+    tell("two commands at once");
+    CompletableFuture<Result> other =
+        CompletableFuture.supplyAsync(() -> execute(second), task -> new Thread(task).start());
+    promoted(site, execute(first).code());
+    other.join();
+  }
+
+  private void toggle(int site) {
+    tell((sites.isDown(site) ? "back: " : "lost: ") + site);
+    sites.toggle(site);
+  }
+
+  private void bringAllBack() {
+    sites.all().stream().filter(sites::isDown).forEach(this::toggle);
+  }
+
+  private void compact(int site) {
+    if (!sites.isDown(site)) {
+      tell("compacted: " + site);
+      sites.compact(site);
+    }
+  }
+
+  private void backUp(int site) {
+    if (!sites.isDown(site)) {
+      Path file = directory.resolve("backup-" + backups.size() + "-of-" + site);
+      tell(file.getFileName().toString());
+      sites.backUp(site, file);
+      backups.add(file);
+    }
+  }
+
+  private void restore(int site) {
+    bringAllBack();
+    Restore kind = Restore.values()[random.nextInt(Restore.values().length)];
+    Path backup = backups.get(random.nextInt(backups.size()));
+    tell("restored: %d, %s, %s".formatted(site, kind, backup.getFileName()));
+    count(kind.name());
+    acknowledged.forgetOnlyAt(site, sites.all().stream().map(this::content).toList());
+    sites.restore(site, kind, backup);
+    writeOutsideScope(site);
+  }
+
+  /** Runs a command after whose success the target must have the earlier writes of the source. */
+  private int copy(List<String> arguments, int source, int target) throws Exception {
+    if (sites.isDown(source) || sites.isDown(target)) {
+      return command(arguments, true).code();
+    }
+    Set<String> before = acknowledged.among(content(source).values());
+    Result result = command(arguments, false);
+    // A repeated promotion may meet a site that is a standby already, and has foreign writes.
+    if (result.code() == 0 && !result.output().contains("the primary already")) {
+      assertThat(content(target).values())
+          .as("the target after exit code 0")
+          .containsAll(acknowledged.among(before));
+    }
+    return result.code();
   }
 
   /**
    * Runs a command, perhaps beside a client, and perhaps kills it.
    *
-   * @param copied the side whose earlier writes the other must have after a success; -1 for none
+   * @param wouldWait whether it needs a cluster that is down
    */
-  private boolean command(List<String> arguments, int copied) throws Exception {
-    int clientSide = random.nextInt(2);
+  private Result command(List<String> arguments, boolean wouldWait) throws Exception {
+    int clientSite = random.nextInt(THIRD);
     Random clientRandom = new Random(random.nextLong());
     int clientWrites = random.nextInt(3) == 0 ? 30 : 0;
-    boolean wouldWait = copied < 0 ? down[0] && down[1] : down[0] || down[1];
-    boolean killed = wouldWait || random.nextInt(5) < 2;
-    Set<String> expected = new HashSet<>();
-    if (copied >= 0 && !killed) {
-      expected.addAll(content(copied, pair.prefix() + "once/").values());
-      expected.retainAll(acknowledged);
-    }
+    boolean killed = wouldWait || random.nextInt(3) == 0;
     CompletableFuture<Void> client =
-        CompletableFuture.runAsync(() -> writeSlowly(clientSide, clientWrites, clientRandom));
-    int storyLength = story.length();
-    boolean succeeded = !killed && execute(arguments) == 0;
-    if (killed) {
-      kill(arguments, wouldWait);
-    }
+        CompletableFuture.runAsync(() -> writeSlowly(clientSite, clientWrites, clientRandom));
+    Result result = killed ? kill(arguments, wouldWait) : execute(arguments);
     client.join();
-    if (succeeded && copied >= 0) {
-      expected.removeAll(content(1 - copied, pair.prefix()).values());
-      // A repeated promotion may meet a side that is a standby already, and has foreign writes.
-      if (!story.substring(storyLength).contains("the primary already")) {
-        assertThat(expected).as("missing after exit code 0").isEmpty();
-      }
-    }
-    return succeeded;
+    return result;
   }
 
-  private int execute(List<String> arguments) {
+  private Result execute(List<String> arguments) {
     StringWriter output = new StringWriter();
     PrintWriter writer = new PrintWriter(output, true);
     String[] all = withRescueDirectory(arguments).toArray(String[]::new);
     int code = Picsou.commandLine().setOut(writer).setErr(writer).execute(all);
-    tell("$ %s%n%s(exit code %d)".formatted(String.join(" ", arguments), output, code));
-    assertThat(code).as("a usage error").isLessThan(2);
-    return code;
+    assertThat(code).as("a usage error: %s", output).isLessThan(2);
+    return told(arguments, new Result(code, output.toString()));
   }
 
   private List<String> withRescueDirectory(List<String> arguments) {
@@ -216,12 +291,8 @@ final class FailoverRound {
         : with(arguments, "--rescue-dir=" + directory);
   }
 
-  private void require(List<String> arguments) {
-    assertThat(execute(arguments)).as("exit code").isZero();
-  }
-
   /** Kills the command after a random number of steps that show in its output or role records. */
-  private void kill(List<String> arguments, boolean wouldWait) throws Exception {
+  private Result kill(List<String> arguments, boolean wouldWait) throws Exception {
     int steps = 1 + random.nextInt(arguments.get(0).equals("connect") ? 16 : 4);
     long limit = wouldWait ? KILL_LIMIT.toNanos() / 3 : KILL_LIMIT.toNanos();
     try (PicsouProcess process = PicsouProcess.start(directory, withRescueDirectory(arguments))) {
@@ -233,71 +304,65 @@ final class FailoverRound {
         steps -= now.equals(last) ? 0 : 1;
         last = now;
       }
-      kills += process.isAlive() ? 1 : 0;
+      if (process.isAlive()) {
+        count("kills");
+      }
       process.close();
-      tell(
-          "$ %s%n%s(exit code %d)"
-              .formatted(String.join(" ", arguments), process.output(), process.awaitEnd()));
+      return told(arguments, new Result(process.awaitEnd(), process.output()));
     }
   }
 
   private String progress(PicsouProcess process) throws IOException {
-    return process.output() + roleRecords(0) + roleRecords(1);
-  }
-
-  private String roleRecords(int side) {
-    if (down[side]) {
-      return "";
+    StringBuilder state = new StringBuilder(process.output());
+    for (int site : sites.all()) {
+      if (!sites.isDown(site)) {
+        state.append(sites.content(site, "picsou/applied/role/"));
+        state.append(sites.content(site, "picsou/mirror/picsou/role/" + deployment.prefix()));
+      }
     }
-    return content(side, "picsou/applied/role/").toString()
-        + content(side, "picsou/mirror/picsou/role/" + pair.prefix());
+    return state.toString();
   }
 
+  /** Makes the other sites standbys of the primary, and gives the consent that a refusal names. */
   private void recover() throws InterruptedException {
-    for (int side = 0; side < 2; side++) {
-      if (down[side]) {
-        toggle(side);
+    bringAllBack();
+    deployment.calmDown();
+    String addresses = deployment.clusters().get(primary).endpoints();
+    // It is refused if the primary was wiped, and so has nothing to promote.
+    execute(
+        List.of(
+            "promote", "--lost", addresses, "--prefix", deployment.prefix(), "--allow-incomplete"));
+    for (int site : sites.all()) {
+      if (site != primary) {
+        List<String> replace = with(deployment.start(primary, site), "--replace");
+        Result result = execute(replace);
+        Matcher consent = CONSENT.matcher(result.output());
+        if (result.code() != 0 && consent.find()) {
+          result = execute(with(replace, "--discard-epoch=" + consent.group(1)));
+        }
+        assertThat(result.code()).as("the exit code of the last resort").isZero();
+        assertThat(content(site)).isEqualTo(content(primary));
       }
     }
-    pair.calmDown();
-    String addresses = pair.cluster(primary).endpoints();
-    require(
-        List.of("promote", "--lost", addresses, "--prefix", pair.prefix(), "--allow-incomplete"));
-    Matcher epoch = EPOCH.matcher(roleRecords(1 - primary));
-    assertThat(epoch.find()).isTrue();
-    require(with(pair.start(primary), "--replace", "--discard-epoch=" + epoch.group(1)));
-    assertThat(content(1 - primary, pair.prefix())).isEqualTo(content(primary, pair.prefix()));
+    primary %= THIRD;
   }
 
-  private void checkWrites() throws IOException {
-    Set<String> lost = new HashSet<>(acknowledged);
-    lost.removeAll(content(primary, pair.prefix()).values());
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.filter(each -> each.toString().contains("picsou-rescue-")).toList()) {
-        // A killed command may leave half a line. It has overwritten nothing then.
-        String text = Files.readString(file, US_ASCII);
-        text.substring(0, text.lastIndexOf('\n') + 1)
-            .lines()
-            .skip(1)
-            .filter(line -> !line.equals(RescueFile.END))
-            .map(RescueFile.Entry::parse)
-            .filter(entry -> entry.value() != null)
-            .forEach(entry -> lost.remove(entry.value().toStringUtf8()));
-      }
+  private void write(int site, int count) {
+    if (sites.isDown(site)) {
+      return;
     }
-    assertThat(lost).as("acknowledged writes in no cluster and no rescue file").isEmpty();
-  }
-
-  private void write(int side, int count) {
-    tell(count + " writes to " + side);
-    for (int i = 0; i < count && !down[side]; i++) {
-      writeOne(side, random);
+    tell("writes %d to %d at %d".formatted(writes + 1, writes + count, site));
+    for (int i = 0; i < count; i++) {
+      writeOne(site, random);
+    }
+    if (random.nextBoolean()) {
+      deleteOne(site);
     }
   }
 
-  private void writeSlowly(int side, int count, Random clientRandom) {
-    for (int i = 0; i < count && !down[side]; i++) {
-      writeOne(side, clientRandom);
+  private void writeSlowly(int site, int count, Random clientRandom) {
+    for (int i = 0; i < count && !sites.isDown(site); i++) {
+      writeOne(site, clientRandom);
       try {
         Thread.sleep(clientRandom.nextInt(200));
       } catch (InterruptedException e) {
@@ -307,28 +372,39 @@ final class FailoverRound {
     }
   }
 
-  /** Writes a new key, or replaces the value of one of a few keys. */
-  private void writeOne(int side, Random choice) {
-    String value = seed + "." + ++writes + "@" + side;
-    boolean hot = choice.nextInt(3) == 0;
-    String key = pair.prefix() + (hot ? "hot/" + choice.nextInt(3) : "once/" + value);
-    String replaced = hot ? content(side, key).get(key) : null;
-    retried(() -> clients[side].put(key, value));
-    acknowledged.remove(replaced);
-    acknowledged.add(value);
+  /** Writes a new key, with or without a lease, or replaces the value of one of a few keys. */
+  private void writeOne(int site, Random choice) {
+    String value = seed + "." + ++writes + "@" + site;
+    String replaced = null;
+    switch (choice.nextInt(6)) {
+      case 0 -> sites.putLeased(site, deployment.prefix() + "leased/" + value, value);
+      case 1, 2 -> {
+        String key = deployment.prefix() + "hot/" + choice.nextInt(3);
+        replaced = sites.content(site, key).get(key);
+        sites.put(site, key, value);
+      }
+      default -> sites.put(site, deployment.prefix() + "once/" + value, value);
+    }
+    acknowledged.put(value, replaced);
   }
 
-  private Map<String, String> content(int side, String prefix) {
-    return retried(() -> clients[side].content(prefix));
+  private void deleteOne(int site) {
+    Map<String, String> keys = new TreeMap<>(sites.content(site, deployment.prefix() + "once/"));
+    if (keys.isEmpty()) {
+      return;
+    }
+    String key = List.copyOf(keys.keySet()).get(random.nextInt(keys.size()));
+    List<Integer> witnesses =
+        sites.all().stream()
+            .filter(each -> !sites.isDown(each) && sites.content(each, key).containsKey(key))
+            .toList();
+    tell("deleted %s at %d".formatted(key, site));
+    sites.delete(site, key);
+    acknowledged.delete(key, keys.get(key), witnesses);
   }
 
-  /** A request fails while a cluster elects a leader. */
-  private static <T> T retried(Callable<T> request) {
-    return Awaitility.await()
-        .pollInSameThread()
-        .pollDelay(Duration.ZERO)
-        .ignoreExceptions()
-        .until(request, answer -> true);
+  private Map<String, String> content(int site) {
+    return sites.content(site, deployment.prefix());
   }
 
   private static List<String> with(List<String> arguments, String... more) {
@@ -337,7 +413,20 @@ final class FailoverRound {
     return all;
   }
 
+  private void count(String event) {
+    counts.merge(event, 1, Integer::sum);
+  }
+
+  private Result told(List<String> arguments, Result result) {
+    String text = "$ %s%n%s".formatted(String.join(" ", arguments), result.output());
+    for (int site : sites.all()) {
+      text = text.replace(deployment.clusters().get(site).endpoints(), "<" + site + ">");
+    }
+    tell("%s(exit code %d)".formatted(text, result.code()));
+    return result;
+  }
+
   private void tell(String line) {
-    story.append(line).append('\n');
+    story.append(line + "\n");
   }
 }

@@ -4,6 +4,7 @@ import io.picsou.local.LocalPorts;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.rsm.etcd.mirror.MirrorOptions;
@@ -19,32 +20,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@link FailoverRound}s on two clusters of three members. {@code -Dpicsou.failover.rounds} says
- * how many, and {@code -Dpicsou.seed} where to begin. Each round continues with the clusters, roles
- * and epochs that the round before has left.
+ * {@link FailoverRound}s on a pair of clusters with three members, and a third cluster with one.
+ * {@code -Dpicsou.failover.rounds} says how many, and {@code -Dpicsou.seed} where to begin. With
+ * mirrors, each round has its own clusters. With connectors, it continues with the clusters and
+ * roles that the round before has left.
  */
 @Tag("slow")
 class FailoverRoundsIT {
   private static final int ROUNDS = Integer.getInteger("picsou.failover.rounds", 1);
   private static final long SEED = Long.getLong("picsou.seed", 1);
-  private static final int MEMBERS = 3;
+  private static final int MEMBERS = Integer.getInteger("picsou.failover.members", 3);
+  private static final String PREFIX = "app/";
   private static final List<String> NAMES = List.of("a", "b");
 
   @TempDir private Path directory;
 
   @Test
   void mirrorsLoseNoAcknowledgedWrite() throws Exception {
-    try (EtcdCluster a = EtcdCluster.start(directory.resolve("a"), MEMBERS);
-        EtcdCluster b = EtcdCluster.start(directory.resolve("b"), MEMBERS)) {
-      for (long seed = SEED; seed < SEED + ROUNDS; seed++) {
-        Path files = directory.resolve("round" + seed);
-        Mirrors pair = new Mirrors(List.of(a, b), "round" + seed + "/", files);
+    for (long seed = SEED; seed < SEED + ROUNDS; seed++) {
+      Path files = directory.resolve("round" + seed);
+      try (EtcdCluster a = EtcdCluster.start(files.resolve("a"), MEMBERS);
+          EtcdCluster b = EtcdCluster.start(files.resolve("b"), MEMBERS);
+          EtcdCluster c = EtcdCluster.start(files.resolve("c"), 1)) {
+        Mirrors mirrors = new Mirrors(List.of(a, b, c), files);
         try {
-          new FailoverRound(pair, files, seed, (int) (seed % 2)).run();
+          new FailoverRound(mirrors, files, seed, (int) (seed % 2)).run();
         } finally {
-          pair.calmDown();
+          mirrors.calmDown();
         }
       }
+      Etcdctl.delete(files);
     }
   }
 
@@ -55,12 +60,13 @@ class FailoverRoundsIT {
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
     try (EtcdCluster a = EtcdCluster.start(directory.resolve("a"), MEMBERS);
         EtcdCluster b = EtcdCluster.start(directory.resolve("b"), MEMBERS);
+        EtcdCluster c = EtcdCluster.start(directory.resolve("c"), 1);
         KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"));
         ConnectProcess workerA = ConnectProcess.start(directory, "a", kafka.bootstrap(), plugins);
         ConnectProcess workerB = ConnectProcess.start(directory, "b", kafka.bootstrap(), plugins)) {
       Connectors pair =
           new Connectors(
-              List.of(a, b), List.of(workerA, workerB), directory.resolve("pair.properties"));
+              List.of(a, b, c), List.of(workerA, workerB), directory.resolve("pair.properties"));
       int primary = 0;
       for (long seed = SEED; seed < SEED + ROUNDS; seed++) {
         primary = new FailoverRound(pair, directory.resolve("round" + seed), seed, primary).run();
@@ -69,49 +75,56 @@ class FailoverRoundsIT {
   }
 
   /** {@code picsou mirror} and {@code picsou promote}. */
-  private static final class Mirrors implements FailoverRound.Pair {
+  private static final class Mirrors implements FailoverRound.Deployment {
     private final List<EtcdCluster> clusters;
-    private final String prefix;
     private final Path rescueDirectory;
     private volatile boolean stopped;
     private Thread service;
 
-    Mirrors(List<EtcdCluster> clusters, String prefix, Path rescueDirectory) {
+    Mirrors(List<EtcdCluster> clusters, Path rescueDirectory) {
       this.clusters = clusters;
-      this.prefix = prefix;
       this.rescueDirectory = rescueDirectory;
     }
 
     @Override
-    public EtcdCluster cluster(int side) {
-      return clusters.get(side);
+    public List<EtcdCluster> clusters() {
+      return clusters;
     }
 
     @Override
     public String prefix() {
-      return prefix;
+      return PREFIX;
     }
 
     @Override
-    public List<String> start(int from) {
-      return List.of("mirror", at(from), at(1 - from), "--prefix", prefix, "--until-synced");
+    public boolean thirdMayLead() {
+      return true;
     }
 
     @Override
-    public List<String> promote(int side, boolean lost) {
-      String mode = lost ? "--lost" : "--source=" + at(1 - side);
-      return List.of("promote", at(side), mode, "--prefix", prefix, "--give-up=15");
+    public List<String> start(int from, int to) {
+      return List.of("mirror", at(from), at(to), "--prefix", PREFIX, "--until-synced");
     }
 
-    private String at(int side) {
-      return cluster(side).endpoints();
+    @Override
+    public List<String> promote(int site, int source) {
+      return List.of(
+          "promote", at(site), "--source", at(source), "--prefix", PREFIX, "--give-up=15");
+    }
+
+    @Override
+    public List<String> promoteLost(int site) {
+      return List.of("promote", at(site), "--lost", "--prefix", PREFIX, "--give-up=15");
+    }
+
+    private String at(int site) {
+      return clusters.get(site).endpoints();
     }
 
     /** As a service does, it starts again whenever it has failed. */
     @Override
-    public void leaveRunning(int from, boolean replace) {
-      MirrorSettings settings =
-          new MirrorSettings(end(from), end(1 - from), prefix, prefix, replace);
+    public void leaveRunning(int from, int to, boolean replace) {
+      MirrorSettings settings = new MirrorSettings(end(from), end(to), PREFIX, PREFIX, replace);
       service = new Thread(() -> serve(settings), "forgotten-mirror");
       service.start();
     }
@@ -144,11 +157,12 @@ class FailoverRoundsIT {
     }
   }
 
-  /** {@code picsou connect}. */
-  private static final class Connectors implements FailoverRound.Pair {
+  /** {@code picsou connect} for the pair. The third cluster is a standby by a mirror. */
+  private static final class Connectors implements FailoverRound.Deployment {
     private final List<EtcdCluster> clusters;
     private final List<ConnectProcess> workers;
     private final Path file;
+    private final Mirrors mirrors;
     private final boolean[] killed = new boolean[2];
 
     Connectors(List<EtcdCluster> clusters, List<ConnectProcess> workers, Path file)
@@ -156,12 +170,13 @@ class FailoverRoundsIT {
       this.clusters = clusters;
       this.workers = workers;
       this.file = file;
-      List<String> lines = new ArrayList<>(List.of("a.etcd.include.prefixes=" + prefix()));
+      this.mirrors = new Mirrors(clusters, file.getParent());
+      List<String> lines = new ArrayList<>(List.of("a.etcd.include.prefixes=" + PREFIX));
       for (int side = 0; side < 2; side++) {
         String name = NAMES.get(side);
         int first = LocalPorts.range(MEMBERS);
         String ports = "localhost:" + first + "-" + (first + MEMBERS - 1);
-        lines.add(name + ".etcd.endpoints=" + cluster(side).endpoints());
+        lines.add(name + ".etcd.endpoints=" + clusters.get(side).endpoints());
         lines.add(name + ".workers=" + workers.get(side).address());
         lines.add(name + ".picsou.receiving.places=" + ports);
         lines.add(name + ".picsou.listen=" + ports);
@@ -170,29 +185,40 @@ class FailoverRoundsIT {
     }
 
     @Override
-    public EtcdCluster cluster(int side) {
-      return clusters.get(side);
+    public List<EtcdCluster> clusters() {
+      return clusters;
     }
 
     @Override
     public String prefix() {
-      return "app/";
+      return PREFIX;
     }
 
     @Override
-    public List<String> start(int from) {
-      return List.of("connect", "start", file.toString(), NAMES.get(from), NAMES.get(1 - from));
+    public boolean thirdMayLead() {
+      return false;
     }
 
     @Override
-    public List<String> promote(int side, boolean lost) {
-      List<String> command =
-          new ArrayList<>(
-              List.of("connect", "failover", file.toString(), NAMES.get(side), "--give-up=20"));
-      if (lost) {
-        command.add("--lost");
-      }
-      return command;
+    public List<String> start(int from, int to) {
+      return to == FailoverRound.THIRD
+          ? mirrors.start(from, to)
+          : List.of("connect", "start", file.toString(), NAMES.get(from), NAMES.get(to));
+    }
+
+    @Override
+    public List<String> promote(int site, int source) {
+      return site == FailoverRound.THIRD
+          ? mirrors.promote(site, source)
+          : List.of("connect", "failover", file.toString(), NAMES.get(site), "--give-up=20");
+    }
+
+    @Override
+    public List<String> promoteLost(int site) {
+      return site == FailoverRound.THIRD
+          ? mirrors.promoteLost(site)
+          : List.of(
+              "connect", "failover", file.toString(), NAMES.get(site), "--give-up=20", "--lost");
     }
 
     @Override
