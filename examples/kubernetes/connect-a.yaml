@@ -33,7 +33,7 @@ spec:
         name: picsou-metrics
         key: jmx-exporter.yml
 ---
-# Strimzi's own policy closes these ports.
+# Once a policy selects the workers, every port that they need must be listed.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -55,10 +55,16 @@ spec:
       ports:
         - port: 7100
           endPort: 7109
-    # The REST API, for pods that run `picsou connect` and `picsou status`.
+    # The REST API, for the workers' requests to their leader, and for pods that run `picsou connect` and `picsou status`.
     - from:
+        - podSelector:
+            matchLabels:
+              strimzi.io/name: worker-a-connect
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: picsou-cli
       ports:
         - port: 8083
+    # Metrics. Add `from` to admit only Prometheus.
+    - ports:
+        - port: 9404
