@@ -50,11 +50,12 @@ public final class EtcdSourceTask extends LogSourceTask {
 
   @Override
   List<Supplier<? extends Record>> metrics() {
-    return List.of(
-        () -> {
-          long read = etcd.lastRevision();
-          return new Revisions(read, Math.max(0, etcd.newestRevision() - read));
-        });
+    return List.of(() -> new Revisions(etcd.lastRevision(), lagEntries()));
+  }
+
+  @Override
+  long lagEntries() {
+    return Math.max(0, etcd.newestRevision() - etcd.lastRevision());
   }
 
   @Override

@@ -57,6 +57,11 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
   /** Called for each frame that was read, before {@link #offset} is called for its records. */
   void onRead(Frame frame) {}
 
+  /** Returns the number of entries that the log is known to have after the last one read. */
+  long lagEntries() {
+    return 0;
+  }
+
   /** Returns additional metrics of this kind of source. Any thread may call the suppliers. */
   List<Supplier<? extends Record>> metrics() {
     return List.of();
@@ -118,7 +123,12 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
   @Override
   public final String outage() {
     CommittedLogReader current = reader;
-    return current == null ? null : current.outage();
+    if (current == null) {
+      return null;
+    }
+    String outage = current.outage();
+    long lag = lagEntries();
+    return outage == null && lag > 0 ? lag + " entries have not arrived yet" : outage;
   }
 
   /** Returns the next frame, with at most {@code maxRecords} entries, or null. */

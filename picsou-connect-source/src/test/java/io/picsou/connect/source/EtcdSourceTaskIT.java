@@ -78,6 +78,28 @@ class EtcdSourceTaskIT {
   }
 
   @Test
+  void isNotIdleWhileTheMemberHasLaterRevisions() throws Exception {
+    put("a", "b", "c");
+    EtcdSourceTask task = new EtcdSourceTask();
+    task.initialize(new StoredOffsets());
+    task.start(
+        Map.of(
+            "topic", "log",
+            "rsm.id", "a",
+            "poll.max.bytes", "1",
+            "etcd.on.compaction", "fail",
+            "etcd.endpoints", cluster.endpoint(0)));
+    try {
+      Awaitility.await().pollInSameThread().until(() -> task.poll() != null);
+      assertThat(task.outage()).isEqualTo("2 entries have not arrived yet");
+      Awaitility.await().pollInSameThread().until(() -> task.poll() == null);
+      assertThat(task.outage()).isNull();
+    } finally {
+      task.stop();
+    }
+  }
+
+  @Test
   void resumesAfterEveryOffsetItProduced() throws Exception {
     put("a", "b", "c", "d", "e");
     List<Map<String, Object>> offsets = read(null, 5);

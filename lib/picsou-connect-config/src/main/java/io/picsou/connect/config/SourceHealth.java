@@ -6,8 +6,8 @@ package io.picsou.connect.config;
  */
 public interface SourceHealth {
   /**
-   * Returns why the last {@code poll} could not reach the log, or null if it could. Only the
-   * polling thread may call this method.
+   * Returns why the last {@code poll} returned nothing although the log may have more, or null if
+   * the log is idle. Only the polling thread may call this method.
    */
   String outage();
 
