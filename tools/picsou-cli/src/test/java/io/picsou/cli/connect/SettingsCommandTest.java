@@ -158,6 +158,19 @@ class SettingsCommandTest {
   }
 
   @Test
+  void leaveOutWhatTheChosenGroupProtocolForbids() throws IOException {
+    String[] more = {"b.consumer.override.group.protocol=consumer", "connector.plugin.version=2"};
+    assertThat(settings("a", "b", "b/a-to-b-etcd-sink.json", more))
+        .containsEntry("connector.plugin.version", "2")
+        .doesNotContainKeys(
+            "consumer.override.session.timeout.ms",
+            "consumer.override.partition.assignment.strategy");
+    assertThat(settings("a", "b", "a/a-to-b-picsou-sink.json", more))
+        .containsEntry("consumer.override.group.protocol", "classic")
+        .containsKey("consumer.override.session.timeout.ms");
+  }
+
+  @Test
   void anEmptyValueRemovesADefault() throws IOException {
     String[] more = {"exactly.once.support=", "a.producer.override.linger.ms="};
     assertThat(settings("a", "b", "a/a-to-b-etcd-source.json", more))

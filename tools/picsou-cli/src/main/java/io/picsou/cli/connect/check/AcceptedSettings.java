@@ -37,6 +37,10 @@ public record AcceptedSettings(
       Map.of(
           "consumer.override.isolation.level",
           "consumer.isolation.level=read_committed, if it has exactly-once support",
+          "consumer.override.auto.offset.reset",
+          "consumer.auto.offset.reset=earliest",
+          "producer.override.acks",
+          "producer.acks=all",
           "producer.override.max.request.size",
           "producer.max.request.size above the largest etcd revision (its default is 1 MB)",
           "producer.override.batch.size",

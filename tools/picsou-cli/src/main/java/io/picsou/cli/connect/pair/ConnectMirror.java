@@ -30,29 +30,49 @@ public record ConnectMirror(
    * The defaults for source connectors. With a daily snapshot, a week of retention is enough for
    * any new target. A worker's producer waits for each batch, so batches are large, but just below
    * the common limit of 1,000,000 bytes. The operating system sizes socket buffers better than
-   * Kafka's fixed defaults do.
+   * Kafka's fixed defaults do. A worker's own settings must not lose or reorder records.
    */
   private static final Map<String, String> SOURCE_DEFAULTS =
-      Map.of(
-          "exactly.once.support", "required",
-          "producer.override.max.request.size", "16777216",
-          "producer.override.batch.size", "990000",
-          "producer.override.linger.ms", "5",
-          "producer.override.send.buffer.bytes", "-1",
-          "topic.creation.default.replication.factor", "-1",
-          "topic.creation.default.cleanup.policy", "delete",
-          "topic.creation.default.retention.ms", "604800000",
-          "topic.creation.default.max.message.bytes", "16777216");
+      Map.ofEntries(
+          Map.entry("exactly.once.support", "required"),
+          Map.entry("producer.override.acks", "all"),
+          Map.entry("producer.override.max.in.flight.requests.per.connection", "1"),
+          Map.entry("producer.override.max.request.size", "16777216"),
+          Map.entry("producer.override.batch.size", "990000"),
+          Map.entry("producer.override.linger.ms", "5"),
+          Map.entry("producer.override.send.buffer.bytes", "-1"),
+          Map.entry("topic.creation.default.replication.factor", "-1"),
+          Map.entry("topic.creation.default.cleanup.policy", "delete"),
+          Map.entry("topic.creation.default.retention.ms", "604800000"),
+          Map.entry("topic.creation.default.max.message.bytes", "16777216"));
 
   private static final String SNAPSHOT_INTERVAL_MILLIS = "86400000";
 
+  private static final String GROUP_PROTOCOL = "consumer.override.group.protocol";
+
+  /** The defaults for sink connectors, which start after the first records were written. */
   private static final Map<String, String> SINK_DEFAULTS =
       Map.of(
-          "consumer.override.isolation.level", "read_committed",
-          "consumer.override.max.partition.fetch.bytes", "16777216",
-          "consumer.override.max.poll.records", "5000",
-          "consumer.override.receive.buffer.bytes", "-1",
-          "consumer.override.allow.auto.create.topics", "false",
+          GROUP_PROTOCOL,
+          "classic",
+          "consumer.override.auto.offset.reset",
+          "earliest",
+          "consumer.override.enable.auto.commit",
+          "false",
+          "consumer.override.isolation.level",
+          "read_committed",
+          "consumer.override.max.partition.fetch.bytes",
+          "16777216",
+          "consumer.override.max.poll.records",
+          "5000",
+          "consumer.override.receive.buffer.bytes",
+          "-1",
+          "consumer.override.allow.auto.create.topics",
+          "false");
+
+  /** Defaults that Kafka's newer group protocol forbids. */
+  private static final Map<String, String> CLASSIC_PROTOCOL_DEFAULTS =
+      Map.of(
           "consumer.override.partition.assignment.strategy",
               "org.apache.kafka.clients.consumer.CooperativeStickyAssignor",
           "consumer.override.session.timeout.ms", "10000");
@@ -113,6 +133,9 @@ public record ConnectMirror(
     settings.putAll(role.usesEtcd() ? etcd(role) : link(role));
     putAccepted(role, pair.common(), settings);
     putAccepted(role, side.settings(), settings);
+    if ("classic".equalsIgnoreCase(settings.get(GROUP_PROTOCOL))) {
+      CLASSIC_PROTOCOL_DEFAULTS.forEach(settings::putIfAbsent);
+    }
     // An empty value in the pair file removes one of Connect's own settings.
     settings.entrySet().removeIf(each -> each.getValue().isEmpty() && !role.defines(each.getKey()));
     return settings;

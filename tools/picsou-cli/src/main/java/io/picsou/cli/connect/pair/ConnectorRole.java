@@ -59,7 +59,13 @@ public enum ConnectorRole {
   private static final List<String> SINK_PREFIXES =
       List.of("consumer.override.", "errors.deadletterqueue.");
   private static final List<String> COMMON_PREFIXES =
-      List.of("key.converter", "value.converter", "header.converter", "admin.override.", "errors.");
+      List.of(
+          "key.converter",
+          "value.converter",
+          "header.converter",
+          "admin.override.",
+          "errors.",
+          "connector.plugin.version");
 
   private final String title;
   private final boolean source;
