@@ -56,13 +56,14 @@ final class ConfigurationDoc {
       * Sources name their topic in `topic`, and sinks in `topics`.
       * Set `key.converter` and `value.converter` to
         `org.apache.kafka.connect.converters.ByteArrayConverter`.
+      * Set `header.converter` to `org.apache.kafka.connect.storage.StringConverter`, or keep Connect's default.
       * Sources need the default `errors.tolerance=none`. With `errors.tolerance=all`, sinks skip records
         that other producers wrote to their topic.
       * Sinks must read committed records only: `consumer.override.isolation.level=read_committed`.
       * Sources need the default `transaction.boundary=poll`, because a receiver acknowledges entries when
         their transaction commits.
       * A misspelled setting is an error. Settings that end in `.ms` are in milliseconds, and those that
-        end in `.bytes` are in bytes.
+        end in `.bytes` are in bytes. An optional setting has its default if it is null, or empty where that is not a valid value.
 
       [Records and offsets](records.md) describes what the connectors write to Kafka. The
       [glossary](glossary.md) defines terms such as link, stake and stripe.

@@ -62,8 +62,9 @@ abstract class AbstractSinkConnector extends SinkConnector {
 
   @Override
   public final void start(Map<String, String> props) {
-    isSingleReplica = isSingleReplica(settings.parse(props));
-    properties = Map.copyOf(props);
+    AbstractConfig config = settings.parse(props);
+    isSingleReplica = isSingleReplica(config);
+    properties = Map.copyOf(config.originalsStrings());
   }
 
   @Override

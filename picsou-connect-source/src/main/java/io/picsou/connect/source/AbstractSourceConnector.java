@@ -63,8 +63,9 @@ abstract class AbstractSourceConnector extends SourceConnector {
 
   @Override
   public final void start(Map<String, String> props) {
-    replicas = replicas(settings.parse(props));
-    properties = Map.copyOf(props);
+    AbstractConfig config = settings.parse(props);
+    replicas = replicas(config);
+    properties = Map.copyOf(config.originalsStrings());
   }
 
   @Override

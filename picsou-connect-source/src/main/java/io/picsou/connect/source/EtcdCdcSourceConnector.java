@@ -39,8 +39,7 @@ public final class EtcdCdcSourceConnector extends SourceConnector {
 
   @Override
   public void start(Map<String, String> props) {
-    CaptureConfig.SETTINGS.parse(props);
-    properties = Map.copyOf(props);
+    properties = Map.copyOf(CaptureConfig.SETTINGS.parse(props).originalsStrings());
   }
 
   @Override

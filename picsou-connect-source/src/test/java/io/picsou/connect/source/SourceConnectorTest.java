@@ -81,6 +81,23 @@ class SourceConnectorTest {
         .hasMessageContaining(key);
   }
 
+  @ParameterizedTest
+  @CsvSource({"etcd,", "etcd,''", "file,", "file,''", "picsou,", "picsou,''"})
+  void acceptsAFormWhoseOptionalFieldsAreNullOrEmpty(String kind, String unused) {
+    SourceConnector connector = connector(kind);
+    Map<String, String> form = new HashMap<>();
+    connector.config().names().forEach(name -> form.put(name, unused));
+    form.putAll(GOOD.get(kind));
+
+    assertThat(connector.validate(form).configValues())
+        .flatExtracting(ConfigValue::errorMessages)
+        .isEmpty();
+    connector.start(form);
+    assertThat(connector.taskConfigs(1).get(0))
+        .containsAllEntriesOf(GOOD.get(kind))
+        .doesNotContainKeys("poll.max.bytes", "picsou.sending.u");
+  }
+
   @Test
   void aCommaAfterTheMemberIsNoSecondMember() {
     assertThat(errors("etcd", Map.of("etcd.endpoints", "host:2379,"))).isEmpty();
@@ -92,7 +109,11 @@ class SourceConnectorTest {
     assertThat(errors("etcd", members)).containsOnlyKeys("tasks.max");
     members.put("tasks.max", "3");
     members.put("topic.creation.default.partitions", "1");
-    assertThat(errors("etcd", members)).containsOnlyKeys("topic.creation.default.partitions");
+    assertThat(errors("etcd", members))
+        .as("at a key that has a definition")
+        .containsOnlyKeys("topic");
+    assertThat(errors("etcd", members).get("topic").get(0))
+        .contains("topic.creation.default.partitions=3");
 
     members.put("topic.creation.default.partitions", "3");
     SourceConnector connector = connector("etcd");

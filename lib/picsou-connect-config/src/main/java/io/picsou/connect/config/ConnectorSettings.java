@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -14,9 +15,14 @@ import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * All settings of one kind of connector. It is stricter than Connect: an undefined key with one of
- * Picsou's prefixes is an error. Immutable and thread-safe.
+ * Picsou's prefixes is an error. Forms send unused fields as null or as empty text, so such a value
+ * counts as absent wherever it has no meaning of its own. Immutable and thread-safe.
  */
 public final class ConnectorSettings {
+  /** The keys at which rules report errors, and that every worker defines. */
+  private static final Set<String> WORKER_KEYS =
+      Set.of("tasks.max", "topics", "topics.regex", "errors.tolerance", ConverterSettings.VALUE);
+
   private final List<SettingsGroup> groups;
   private final ConfigDef definition = new ConfigDef();
 
@@ -36,11 +42,12 @@ public final class ConnectorSettings {
   }
 
   /**
-   * Parses and checks settings.
+   * Parses and checks settings. The originals of the result lack those that count as absent.
    *
    * @throws ConfigException naming the key that is wrong, missing or unknown
    */
-  public AbstractConfig parse(Map<String, String> settings) {
+  public AbstractConfig parse(Map<String, String> given) {
+    Map<String, String> settings = withoutUnused(given);
     Map<String, String> unknown = UnknownSettings.find(definition.names(), settings.keySet());
     if (!unknown.isEmpty()) {
       throw new ConfigException(String.join(" ", unknown.values()));
@@ -51,14 +58,16 @@ public final class ConnectorSettings {
   }
 
   /** Validates settings, and reports all errors that can be determined, each at its key. */
-  public Config validate(Map<String, String> settings) {
+  public Config validate(Map<String, String> given) {
+    Map<String, String> settings = withoutUnused(given);
     Map<String, ConfigValue> values = new LinkedHashMap<>();
     definition
         .validate(settings)
         .forEach(value -> values.put(value.name(), withoutDuplicateError(value)));
     for (SettingsGroup group : groups) {
       RuleErrors.find(group, settings, invalid(group, values))
-          .forEach((key, message) -> value(values, settings, key).addErrorMessage(message));
+          .forEach(
+              (key, message) -> value(values, settings, reportedAt(key)).addErrorMessage(message));
     }
     settings.forEach((key, value) -> refuseUnresolvedSecret(values.get(key), value));
     // The worker only counts errors at defined keys, so these are reported at the most similar one.
@@ -69,6 +78,38 @@ public final class ConnectorSettings {
                     .get(UnknownSettings.nearest(definition.names(), key))
                     .addErrorMessage(message));
     return new Config(new ArrayList<>(values.values()));
+  }
+
+  private Map<String, String> withoutUnused(Map<String, String> given) {
+    Map<String, String> settings = new LinkedHashMap<>(given);
+    settings.entrySet().removeIf(each -> isUnused(each.getKey(), each.getValue()));
+    return settings;
+  }
+
+  private boolean isUnused(String name, String value) {
+    ConfigKey key = definition.configKeys().get(name);
+    if (value == null || !value.isBlank() || key == null || !key.hasDefault()) {
+      return value == null;
+    }
+    try {
+      Object parsed = ConfigDef.parseType(name, value, key.type);
+      if (key.validator != null) {
+        key.validator.ensureValid(name, parsed);
+      }
+      return false;
+    } catch (ConfigException e) {
+      return true;
+    }
+  }
+
+  /** Returns a key that has a definition, because some UIs fail at an error without one. */
+  private String reportedAt(String key) {
+    if (definition.names().contains(key) || WORKER_KEYS.contains(key)) {
+      return key;
+    }
+    return key.startsWith("topic.creation.") && definition.names().contains(RecordSettings.TOPIC)
+        ? RecordSettings.TOPIC
+        : UnknownSettings.nearest(definition.names(), key);
   }
 
   /**
