@@ -6,6 +6,7 @@ import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.cli.failover.SkipOption;
 import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.failover.Promotions;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Request;
@@ -65,9 +66,11 @@ final class FailoverCommand implements Callable<Integer> {
     try (PairSession session = options.open(pair, lost ? old : null)) {
       session.use(skip.promotion());
       Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();
-      if (!run(session.executor(forward, rescue.directory(), allowIncomplete), promotion)) {
-        session.say("%s is the primary already; clients may write to it.".formatted(to));
-      } else if (rescue.dryRun()) {
+      Executor executor = session.executor(forward, rescue.directory(), allowIncomplete);
+      Promotions promotions = new Promotions(List.of(executor), session);
+      if (!rescue.dryRun()) {
+        promotions.run(promotion);
+      } else if (promotions.dryRun(promotion)) {
         session.say("Would then make %s a standby of %s.".formatted(old.name(), to));
         return ExitCode.OK;
       }
@@ -91,9 +94,15 @@ final class FailoverCommand implements Callable<Integer> {
   }
 
   private void reverse(PairSession session, ConnectMirror reverse) throws InterruptedException {
-    Request request = new Request.Replicate(lost ? Consent.LOST : Consent.NONE, Trigger.START, 0);
+    Request.Replicate request =
+        new Request.Replicate(lost ? Consent.LOST : Consent.NONE, Trigger.START, 0);
+    Executor executor = session.executor(reverse, rescue.directory(), false);
     try {
-      run(session.executor(reverse, rescue.directory(), false), request);
+      if (rescue.dryRun()) {
+        executor.dryRun(request);
+      } else {
+        executor.run(request);
+      }
     } catch (RefusedException e) {
       boolean unreachable =
           e.refusal() == Refusal.TARGET_UNREACHABLE || e.refusal() == Refusal.WORKERS_UNREACHABLE;
@@ -104,9 +113,5 @@ final class FailoverCommand implements Callable<Integer> {
           "%s has no copy yet: %s%nRepeat this command when %s is back."
               .formatted(to, e.getMessage(), reverse.to().name()));
     }
-  }
-
-  private boolean run(Executor executor, Request request) throws InterruptedException {
-    return rescue.dryRun() ? executor.dryRun(request) : executor.run(request);
   }
 }

@@ -35,7 +35,9 @@ final class StartCommand implements Callable<Integer> {
   @Option(
       names = "--discard-epoch",
       paramLabel = "EPOCH",
-      description = "Overwrite TO although it was promoted in this epoch, as after a split brain.")
+      description =
+          "Overwrite TO although it was promoted in this epoch, as after a split brain. The ID of"
+              + " the promotion may take the place of its epoch.")
   private long discardedEpoch;
 
   @Mixin private RescueOptions rescue;
@@ -44,7 +46,7 @@ final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ConnectMirror wanted = arguments.mirror(false);
-    Request request =
+    Request.Replicate request =
         new Request.Replicate(
             replace ? Consent.REPLACE : Consent.NONE,
             replace ? Trigger.NEW_COPY : Trigger.START,

@@ -6,6 +6,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Operator;
+import io.picsou.rsm.etcd.internal.failover.Promotions;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
@@ -84,6 +85,14 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
   private List<String> prefixes = new ArrayList<>();
 
   @Option(
+      names = "--log",
+      paramLabel = "LOG",
+      description =
+          "Promote only the sink with this rsm.id. With --prefix, it is needed if several sinks were"
+              + " registered by hand. It may be repeated.")
+  private List<String> logs = new ArrayList<>();
+
+  @Option(
       names = "--applied-prefix",
       paramLabel = "PREFIX",
       defaultValue = EtcdConfig.DEFAULT_APPLIED_PREFIX,
@@ -143,18 +152,30 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
 
   private List<Site> select(Standbys standbys) throws InterruptedException {
     Scope wanted = Scope.of(prefixes, List.of());
-    List<Site> ranges = standbys.find(wanted);
+    List<Site> ranges = new ArrayList<>(standbys.find(wanted));
+    if (!logs.isEmpty()) {
+      ranges.removeIf(range -> range.isMirror() || !logs.contains(range.sinkKeys().log()));
+    }
     if (ranges.isEmpty()) {
       throw RsmException.fatal(
           "%s is not a standby for %s: this user sees no checkpoint and no role record there."
-              .formatted(standby, wanted));
+              .formatted(standby, logs.isEmpty() ? wanted : "--log " + String.join(", ", logs)));
     }
+    List<String> assumed = new ArrayList<>();
     for (Site range : ranges) {
+      if (standbys.isAssumed(range)) {
+        assumed.add(range.sinkKeys().log());
+      }
       if (!wanted.contains(range.scope())) {
         throw RsmException.fatal(
             "%s replicates %s as one, so --prefix cannot promote only a part of them."
                 .formatted(standby, range.scope()));
       }
+    }
+    if (assumed.size() > 1 && logs.isEmpty() && !prefixes.isEmpty()) {
+      throw RsmException.fatal(
+          "%s has sinks for the logs %s, and does not record which of them write %s. Name them with --log."
+              .formatted(standby, String.join(", ", assumed), wanted));
     }
     return ranges;
   }
@@ -176,24 +197,18 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     return new Executor(primary, range, replication, this, null, timeout);
   }
 
-  /** A refusal for one range must come before any other range is changed. */
   private void promote(List<Executor> executors, Request request) throws InterruptedException {
-    if (executors.size() > 1) {
-      for (Executor each : executors) {
+    Promotions promotions = new Promotions(executors, this);
+    if (dryRun) {
+      promotions.dryRun(request);
+      return;
+    }
+    List<Executor> promoted = promotions.run(request);
+    if (request instanceof Request.Switch) {
+      // Plan the switch again. That fails if the old primary accepted a write during the promotion.
+      for (Executor each : promoted) {
         each.check(request);
       }
-    }
-    List<Executor> promoted = new ArrayList<>();
-    for (Executor each : executors) {
-      if (!(dryRun ? each.dryRun(request) : each.run(request))) {
-        say("%s is the primary already; clients may write to it.".formatted(standby));
-      } else if (!dryRun && request instanceof Request.Switch) {
-        promoted.add(each);
-      }
-    }
-    // Plan the switch again. That fails if the old primary accepted a write during the promotion.
-    for (Executor each : promoted) {
-      each.check(request);
     }
   }
 

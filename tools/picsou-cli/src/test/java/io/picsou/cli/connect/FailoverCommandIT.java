@@ -2,11 +2,15 @@ package io.picsou.cli.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.cli.Picsou;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +56,40 @@ class FailoverCommandIT {
 
       loseA(mirror);
       clients.assertNothingIsLostOrOld(a, b);
+    }
+  }
+
+  @Test
+  void aSecondCommandLeavesTheNewConnectorsOfTheFirstAlone() throws Exception {
+    try (EtcdCluster first = EtcdCluster.start(directory.resolve("a"), 1);
+        EtcdCluster second = EtcdCluster.start(directory.resolve("b"), 1);
+        FakeConnectMirror mirror = new FakeConnectMirror();
+        MovingClients clients = new MovingClients()) {
+      a = first;
+      b = second;
+      describe(mirror);
+      Path pair = directory.resolve("pair.properties");
+      Operator rival = new Operator(pair, clients, Map.of());
+      List<String> outputs = new ArrayList<>();
+      StringWriter output =
+          new StringWriter() {
+            @Override
+            public void flush() {
+              if (outputs.isEmpty() && toString().contains("registered")) {
+                outputs.add(rival.connect(1, "start", "a", "b", "--give-up=1"));
+              }
+            }
+          };
+      int exitCode =
+          Picsou.commandLine()
+              .setOut(new PrintWriter(output, true))
+              .execute("connect", "start", pair.toString(), "a", "b");
+      assertThat(exitCode).as("%s", output).isZero();
+      assertThat(outputs)
+          .singleElement()
+          .asString()
+          .contains("still changing")
+          .doesNotContain("removed");
     }
   }
 

@@ -86,7 +86,7 @@ final class MirrorRoles implements Replication {
     executor.check(request(trigger));
   }
 
-  private Request request(Trigger trigger) {
+  private Request.Replicate request(Trigger trigger) {
     return new Request.Replicate(
         settings.replace() ? Consent.REPLACE : Consent.NONE,
         options.catchUpOnly() ? Trigger.CATCH_UP : trigger,

@@ -25,6 +25,9 @@ final class CatchUp {
   /** This is null if the command does not name the source. */
   private final CopyVerifier verifier;
 
+  /** The comparison that has ended {@link #awaitLastWrites}, or null. */
+  private Result lastWrites;
+
   /** Measures the time since something last happened. */
   private static final class Timer {
     private long since = System.nanoTime();
@@ -122,11 +125,15 @@ final class CatchUp {
     while (true) {
       Result now = verifier.compareNow();
       boolean equal = now.status() == Status.EQUAL;
+      if (equal && hasSameWrites(lastWrites, now)) {
+        return;
+      }
       boolean isFirst = before == null;
       boolean isQuiet = hasSameWrites(before, now);
       if (!isQuiet) {
         quiet.reset();
       } else if (equal && quiet.exceeds(QUIET_PERIOD)) {
+        lastWrites = now;
         return;
       }
       before = now;

@@ -4,6 +4,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
@@ -12,8 +13,8 @@ import io.picsou.rsm.etcd.internal.planner.Planner;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import io.picsou.rsm.etcd.internal.promotion.Ownership;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
-import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public final class Executor {
   private final Site target;
   private final Replication replication;
   private final Operator operator;
+  private final Duration timeout;
   private final RoleStore sourceStore;
   private final RoleStore targetStore;
   private final CatchUp catchUp;
@@ -51,6 +53,15 @@ public final class Executor {
   private boolean sourceIsDown;
   private boolean drained;
   private Replication.Link createdLink;
+
+  /** This is null unless this command is replacing the pair's connectors. */
+  private Ownership connectorOwnership;
+
+  /** Is asked before each step of a plan. */
+  interface Gate {
+    /** Returns false to end the run before the step. */
+    boolean admits(Step step) throws InterruptedException;
+  }
 
   /**
    * Creates an executor without contacting etcd.
@@ -71,6 +82,7 @@ public final class Executor {
     this.target = target;
     this.replication = replication;
     this.operator = operator;
+    this.timeout = timeout;
     this.sourceStore = source == null ? null : new RoleStore(source);
     this.targetStore = new RoleStore(target);
     this.catchUp = new CatchUp(source, target, replication, operator, timeout);
@@ -79,19 +91,40 @@ public final class Executor {
     this.explanations = new Explanations(source, target, operator);
   }
 
+  Site source() {
+    return source;
+  }
+
+  Site target() {
+    return target;
+  }
+
+  /** Returns the target's checkpoint at the last observation, or null if it had none. */
+  Checkpoint checkpoint() {
+    return observed.target().checkpoint();
+  }
+
   /**
-   * Fulfills a request.
+   * Starts or resumes replication. {@link Promotions} runs the other requests.
    *
-   * @return false if there was nothing to do, or if another command has finished the promotion
+   * @return false if there was nothing to do
    * @throws RefusedException if the planner refuses it
    * @throws RsmException if a step fails; running the same request again resumes at that step
    */
-  public boolean run(Request newRequest) throws InterruptedException {
+  public boolean run(Request.Replicate newRequest) throws InterruptedException {
+    return run(newRequest, step -> true);
+  }
+
+  /** Returns false if no step has run, or if another command has finished the promotion. */
+  boolean run(Request newRequest, Gate gate) throws InterruptedException {
     request = newRequest;
     boolean changed = false;
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       try {
         for (Step step : checked(plan(true))) {
+          if (!gate.admits(step)) {
+            break;
+          }
           changed = true;
           run(step);
         }
@@ -101,6 +134,7 @@ public final class Executor {
         changed &= request instanceof Request.Replicate;
       } finally {
         promoter.release();
+        releaseConnectors();
       }
     }
     throw RsmException.fatal(
@@ -176,7 +210,7 @@ public final class Executor {
       Plan plan = Planner.plan(observed, request);
       if (plan.refusal() != null) {
         throw new RefusedException(
-            plan.refusal(), explanations.refusal(plan.refusal(), observed, outageMessage));
+            plan.refusal(), explanations.refusal(plan, observed, outageMessage));
       }
       Step first = plan.steps().isEmpty() ? null : plan.steps().get(0);
       if (first instanceof Step.Compare compare) {
@@ -245,11 +279,12 @@ public final class Executor {
   private void run(Step step) throws InterruptedException {
     if (step instanceof Step.Validate validate) {
       replication.validate(validate.sourceSide());
-    } else if (step instanceof Step.Confirm) {
-      promoter.confirm(request, observed.target().checkpoint());
     } else if (step instanceof Step.WriteRecord write) {
       writeRecord(write);
     } else if (step instanceof Step.RemoveConnectors) {
+      if (request instanceof Request.Replicate) {
+        ownConnectors();
+      }
       replication.removeConnectors();
     } else if (step instanceof Step.CreateConnectors) {
       createdLink = replication.createConnectors();
@@ -257,6 +292,7 @@ public final class Executor {
       seeder.seed(seed, observed.target().checkpoint(), createdLink);
     } else if (step instanceof Step.ResumeConnectors) {
       replication.resumeConnectors();
+      releaseConnectors();
     } else if (step instanceof Step.AwaitCopy) {
       catchUp.awaitCopy();
     } else if (step instanceof Step.AwaitLastWrites) {
@@ -269,8 +305,37 @@ public final class Executor {
       catchUp.verifySource();
     } else if (step instanceof Step.FinishPromotion) {
       promoter.finish(request);
-    } else {
+    } else if (!(step instanceof Step.Confirm)) {
       throw new IllegalStateException("unexpected step " + step);
+    }
+  }
+
+  /**
+   * Workers have no transactions, so two commands would remove each other's new connectors. The
+   * second one waits for the first, and has its request planned again.
+   */
+  private void ownConnectors() throws InterruptedException {
+    connectorOwnership = new Ownership(target.config(), target.checkpointKey());
+    if (connectorOwnership.tryAcquire(targetStore.unchanged())) {
+      return;
+    }
+    if (connectorOwnership.isTaken()) {
+      operator.say(
+          "Another command is changing the role of %s. Waiting for it.".formatted(target.name()));
+      if (!connectorOwnership.awaitVacancy(timeout)) {
+        throw RsmException.fatal(
+            ("Another command is still changing the role of %s after %d s. Let it finish or stop it,"
+                    + " then repeat this command.")
+                .formatted(target.name(), timeout.toSeconds()));
+      }
+    }
+    throw new StaleObservationException();
+  }
+
+  private void releaseConnectors() {
+    if (connectorOwnership != null) {
+      connectorOwnership.close();
+      connectorOwnership = null;
     }
   }
 
@@ -297,9 +362,6 @@ public final class Executor {
     if (step.side() == Side.TARGET) {
       StaleObservationException.throwUnless(
           targetStore.write(target.etcd(), record, List.of(), List.of()));
-      if (record.role() == Role.PRIMARY) {
-        promoter.announcePrimary(record);
-      }
       return;
     }
     List<RequestOp> fence =

@@ -4,7 +4,7 @@ import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
-import io.picsou.rsm.etcd.internal.planner.Refusal;
+import io.picsou.rsm.etcd.internal.planner.Plan;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.Locale;
@@ -28,12 +28,12 @@ record Explanations(Site source, Site target, Operator operator) {
    *
    * @param outage the message for a cluster that is unreachable
    */
-  String refusal(Refusal refusal, Observation observed, String outage) {
+  String refusal(Plan plan, Observation observed, String outage) {
     String connectors =
         observed.forward().problem().isEmpty()
             ? observed.reverse().problem()
             : observed.forward().problem();
-    return switch (refusal) {
+    return switch (plan.refusal()) {
       case SOURCE_UNREACHABLE -> outage + ". " + ifSourceIsLost();
       case TARGET_UNREACHABLE -> outage;
       case WORKERS_UNREACHABLE, FOREIGN_CONNECTORS -> connectors;
@@ -41,12 +41,44 @@ record Explanations(Site source, Site target, Operator operator) {
       case TARGET_IS_PRIMARY ->
           ("%s was promoted to primary in epoch %d, so %s may not overwrite it. To make %3$s its"
                   + " standby, run: %s%nTo give up all writes to %1$s since the promotion instead,"
-                  + " add --discard-epoch %2$d")
+                  + " add --discard-epoch %d")
               .formatted(
                   targetName(),
                   observed.target().epoch(),
                   sourceName(),
-                  operator.replicateCommand(target, source));
+                  operator.replicateCommand(target, source),
+                  observed.source().consentFor(plan.obstacle()));
+      case RANGE_IS_PRIMARY ->
+          ("%s was promoted to primary in epoch %d for %s, so %s may not overwrite them. Leave these"
+                  + " keys out.%nTo give up all writes to them since the promotion instead, first"
+                  + " replicate only these keys, with --discard-epoch %d")
+              .formatted(
+                  targetName(),
+                  plan.obstacle().epoch(),
+                  plan.obstacle().scope(),
+                  sourceName(),
+                  observed.source().consentFor(plan.obstacle()));
+      case TARGET_HIDDEN ->
+          ("%s may have been promoted, but this etcd user may not read its role records. Grant it"
+                  + " read permission for the prefixes %s and %s, and write permission for %s.")
+              .formatted(
+                  targetName(),
+                  KeyText.of(Site.MIRROR_ROLES),
+                  KeyText.of(Site.sinkRoles(target.config())),
+                  KeyText.of(target.recordKey()));
+      case SOURCE_DEMOTED ->
+          ("%s is no longer the primary: a switch has moved its clients to another cluster in epoch"
+                  + " %d. Make %s a standby of that cluster, and switch from there.%nIf that cluster"
+                  + " is lost, run: %s")
+              .formatted(
+                  sourceName(),
+                  observed.source().epoch(),
+                  targetName(),
+                  operator.promoteLostCommand(source));
+      case SOURCE_IS_STANDBY ->
+          ("%s is itself a standby, so a switch from it would leave two primaries. First switch from"
+                  + " its source to %1$s, then repeat this command.%nIf its source is lost, run: %s")
+              .formatted(sourceName(), operator.promoteLostCommand(source));
       case SOURCE_IS_PRIMARY ->
           ("%s was promoted to primary in epoch %d, and %s does not have its writes. First make"
                   + " %3$s its standby: %s")
@@ -63,8 +95,11 @@ record Explanations(Site source, Site target, Operator operator) {
                   targetName(),
                   operator.promoteLostCommand(source));
       case SOURCE_PROMOTING ->
-          "The promotion of %s was interrupted. Finish it first: %s"
-              .formatted(sourceName(), operator.switchCommand(target, source));
+          "The promotion of %s was interrupted. Finish it first: %s%nWithout its old primary, run: %s"
+              .formatted(
+                  sourceName(),
+                  operator.switchCommand(target, source),
+                  operator.promoteLostCommand(source));
       case SOURCE_INCOMPLETE ->
           "%s is an incomplete copy of %s, so it may not overwrite it. To complete the copy, run: %s%nTo use it as it is, run: %s --allow-incomplete"
               .formatted(
@@ -118,16 +153,25 @@ record Explanations(Site source, Site target, Operator operator) {
   }
 
   private String splitBrain(Observation observed) {
-    return ("Split brain: both %s and %s were promoted in epoch %d. Nothing was changed. Stop the"
+    ClusterState from = observed.source();
+    ClusterState to = observed.target();
+    String epochs =
+        from.epoch() == to.epoch()
+            ? "epoch " + to.epoch()
+            : "epochs %d and %d, and neither descends from the other"
+                .formatted(from.epoch(), to.epoch());
+    return ("Split brain: both %s and %s were promoted in %s. Nothing was changed. Stop the"
             + " clients of the cluster that you give up. Its writes are saved to a rescue file.%n"
-            + "To keep %1$s, run: %s --discard-epoch %3$d%n"
-            + "To keep %2$s, run: %s --discard-epoch %3$d")
+            + "To keep %1$s, run: %s --discard-epoch %d%n"
+            + "To keep %2$s, run: %s --discard-epoch %d")
         .formatted(
             sourceName(),
             targetName(),
-            observed.target().epoch(),
+            epochs,
             operator.replicateCommand(source, target),
-            operator.replicateCommand(target, source));
+            from.consentFor(to.record()),
+            operator.replicateCommand(target, source),
+            to.consentFor(from.record()));
   }
 
   private String otherUpstream(Checkpoint checkpoint) {

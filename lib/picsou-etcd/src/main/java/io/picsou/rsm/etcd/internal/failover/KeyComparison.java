@@ -100,12 +100,12 @@ final class KeyComparison {
       if (keys.same()) {
         continue;
       }
-      Verdict verdict = baseline.classify(keys.sourceItem(), keys.targetItem());
       ByteString key = other.root().concat(keys.rest());
+      Verdict verdict = baseline.classify(key, keys.sourceItem(), keys.targetItem());
       if (verdict != Verdict.EXPENDABLE) {
         saver.save(verdict, key, keys.targetItem());
       }
-      if (verdict != Verdict.DIVERGED) {
+      if (!verdict.needsConsent()) {
         notDiverged++;
       } else {
         diverged++;

@@ -30,7 +30,6 @@ final class Promoter {
   private final Operator operator;
   private final Duration timeout;
   private final Promotion promotion;
-  private boolean confirmed;
 
   /** The request that has passed {@link #check}, or null. */
   private Request checkedRequest;
@@ -75,24 +74,6 @@ final class Promoter {
   /** Prints how ready the target is, for a dry run. It then fails if {@link #check} would. */
   void reportReadiness(Request request, Checkpoint checkpoint) throws InterruptedException {
     promotion.report(standby(request, checkpoint), operator::say);
-  }
-
-  /** Asks the operator for confirmation, only once even if the request is planned again. */
-  void confirm(Request request, Checkpoint checkpoint) {
-    if (confirmed) {
-      return;
-    }
-    if (request instanceof Request.Switch) {
-      operator.say("Stop all clients of %s now.".formatted(source.name()));
-    } else if (checkpoint != null) {
-      operator.say(
-          "%s: %s. Later writes to the old primary are missing."
-              .formatted(target.name(), Explanations.checkpoint(checkpoint)));
-    }
-    if (!operator.confirm("Promote %s?".formatted(target.name()))) {
-      throw RsmException.fatal(target.name() + " was not promoted.");
-    }
-    confirmed = true;
   }
 
   /**
@@ -188,13 +169,6 @@ final class Promoter {
     StaleObservationException.throwUnless(
         targetStore.write(
             target.etcd(), primary, ownership.conditions(), Promotion.cleanup(standby)));
-    announcePrimary(primary);
-  }
-
-  void announcePrimary(RoleRecord record) {
-    operator.say(
-        "%s is the primary in epoch %d. Clients may write to %1$s now."
-            .formatted(target.name(), record.epoch()));
   }
 
   private Standby standby(Request request, Checkpoint checkpoint) throws InterruptedException {

@@ -113,7 +113,8 @@ final class RoleStore {
     long revision = header.getRevision();
     List<StoredRecord> records = new ArrayList<>();
     List<ByteString> readable = new ArrayList<>();
-    for (ByteString prefix : List.of(Site.MIRROR_ROLES, Site.sinkRoles(site.config()))) {
+    List<ByteString> prefixes = List.of(Site.MIRROR_ROLES, Site.sinkRoles(site.config()));
+    for (ByteString prefix : prefixes) {
       List<KeyValue> found = readIfAllowed(site.etcd(), KeyInterval.ofPrefix(prefix), revision);
       if (found != null) {
         readable.add(prefix);
@@ -122,7 +123,7 @@ final class RoleStore {
     }
     rolePrefixes = readable;
     records.removeIf(each -> !concernsSite(each));
-    records.sort(precedence());
+    records.sort(precedence(List.copyOf(records)));
     RoleRecord record = records.isEmpty() ? null : records.get(0).record();
     CheckpointReader reader = new CheckpointReader(site, peer, record, revision);
     List<Checkpoint> checkpoints = new ArrayList<>();
@@ -130,17 +131,29 @@ final class RoleStore {
       checkpoints.add(reader.read(each));
     }
     Access access = readOnly ? Access.READ_ONLY : Access.WRITABLE;
+    // A fence that no readable record explains was set by replication of the other kind.
+    boolean unexplained =
+        checkpoints.isEmpty() && (record == null || record.role() == Role.STANDBY);
+    if (readable.stream().noneMatch(site.recordKey()::startsWith)
+        || (readable.size() < prefixes.size() && unexplained && isFenced(revision))) {
+      access = Access.HIDDEN;
+    }
     ClusterState state =
         new ClusterState(
-            readable.stream().anyMatch(site.recordKey()::startsWith) ? access : Access.HIDDEN,
+            access,
             Long.toHexString(header.getClusterId()),
             site.addresses(),
             revision,
             site.scope(),
             site.checkpointKey(),
-            record,
+            records.stream().map(StoredRecord::record).toList(),
             checkpoints.isEmpty() ? null : checkpoints.get(0));
     return new Contents(state, records, checkpoints);
+  }
+
+  private boolean isFenced(long revision) throws InterruptedException {
+    List<KeyValue> stored = readIfAllowed(site.etcd(), single(site.checkpointKey()), revision);
+    return stored != null && stored.stream().anyMatch(each -> Fence.isFence(each.getValue()));
   }
 
   private boolean concernsSite(StoredRecord stored) {
@@ -148,14 +161,31 @@ final class RoleStore {
   }
 
   /**
-   * Sorts the effective record first. The highest epoch wins, then a record whose scope equals the
-   * site's, and then the most recently written record.
+   * Sorts the effective record first. That is the site's own while its promotion is unfinished.
+   * Otherwise a record for all of the site's keys wins, then the highest epoch, then a record whose
+   * scope equals the site's, and then the most recently written record.
    */
-  private Comparator<StoredRecord> precedence() {
-    return Comparator.<StoredRecord>comparingLong(each -> each.record().epoch())
+  private Comparator<StoredRecord> precedence(List<StoredRecord> all) {
+    return Comparator.<StoredRecord, Boolean>comparing(
+            each -> each.key().equals(site.recordKey()) && isUnfinished(each, all))
+        .thenComparing(each -> each.record().scope().contains(site.scope()))
+        .thenComparingLong(each -> each.record().epoch())
         .thenComparing(each -> each.record().scope().isSameAs(site.scope()))
         .thenComparingLong(StoredRecord::writtenAt)
         .reversed();
+  }
+
+  /** A command of the other kind finishes a promotion in a record of its own. */
+  private static boolean isUnfinished(StoredRecord stored, List<StoredRecord> all) {
+    RoleRecord record = stored.record();
+    return record.role() == Role.PROMOTING
+        && all.stream()
+            .map(StoredRecord::record)
+            .filter(each -> each.role() != Role.PROMOTING && each.epoch() >= record.epoch())
+            .noneMatch(
+                each ->
+                    each.upstream().checkpoint().isEmpty()
+                        || each.upstream().checkpoint().equals(record.upstream().checkpoint()));
   }
 
   static StoredRecord parse(String siteName, KeyValue stored) {
@@ -219,6 +249,13 @@ final class RoleStore {
     }
   }
 
+  /** Returns the conditions that hold until another command writes a role record. */
+  List<Compare> unchanged() {
+    return rolePrefixes.stream()
+        .map(each -> Requests.unchangedSince(each, observedRevision))
+        .toList();
+  }
+
   /**
    * Writes the site's role record.
    *
@@ -230,9 +267,8 @@ final class RoleStore {
       EtcdCaller etcd, RoleRecord record, List<Compare> conditions, List<RequestOp> operations)
       throws InterruptedException {
     TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(conditions);
-    rolePrefixes.forEach(
-        each -> request.addCompare(Requests.unchangedSince(each, observedRevision)));
     request
+        .addAllCompare(unchanged())
         .addSuccess(Requests.put(site.recordKey(), ByteString.copyFromUtf8(record.toString())))
         .addAllSuccess(operations);
     TxnResponse response = etcd.call("writing the role record", request.build());

@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.etcd.internal.failover.RoleStore.Contents;
+import io.picsou.rsm.etcd.internal.failover.RoleStore.StoredRecord;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
@@ -12,6 +13,7 @@ import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.Page;
 import java.nio.file.Path;
@@ -55,11 +57,21 @@ record Seeder(
         new ArrayList<>(replication.resetCheckpointOperations(savedRevision));
     contents.records().stream()
         .filter(each -> !each.key().equals(target.recordKey()))
-        .forEach(each -> operations.add(Requests.delete(each.key())));
+        .forEach(each -> operations.add(release(each)));
     Compare checkpointUnchanged = Requests.notWrittenAfter(target.checkpointKey(), savedRevision);
     StaleObservationException.throwUnless(
         targetStore.write(target.etcd(), record, List.of(checkpointUnchanged), operations));
     operator.say("Copying %s to %s.".formatted(source.name(), target.name()));
+  }
+
+  /** Takes the target's keys from another record, which keeps its role for any further keys. */
+  private RequestOp release(StoredRecord stored) {
+    RoleRecord record = stored.record();
+    if (record.role() == Role.STANDBY || target.scope().contains(record.scope())) {
+      return Requests.delete(stored.key());
+    }
+    RoleRecord rest = record.withScope(record.scope().without(target.scope()));
+    return Requests.put(stored.key(), ByteString.copyFromUtf8(rest.toString()));
   }
 
   private void fenceOtherWriters(RoleRecord standby) throws InterruptedException {
@@ -78,8 +90,7 @@ record Seeder(
     if (baseline.primaryRevision() == 0 || now == null || !now.key().equals(before.key())) {
       return baseline;
     }
-    long revision = baseline.primaryRevision() + now.position() - before.position();
-    return new Baseline(Math.max(0, revision), null, false);
+    return baseline.advancedBy(now.position() - before.position());
   }
 
   private void saveOverwrittenKeys(Step.Seed step, Baseline baseline, long revision)
@@ -110,7 +121,7 @@ record Seeder(
 
   private void save(Verdict verdict, ByteString key, Page.Item item) {
     RescueFile.Kind kind = RescueFile.Kind.DIVERGED;
-    if (verdict == Verdict.SUPERSEDED) {
+    if (verdict != Verdict.DIVERGED) {
       kind = RescueFile.Kind.SUPERSEDED;
     } else if (item != null && item.leased()) {
       kind = RescueFile.Kind.LEASED;

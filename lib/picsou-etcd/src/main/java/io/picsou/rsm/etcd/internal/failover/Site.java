@@ -86,6 +86,10 @@ public record Site(
     return ofSink(peerName, peerEtcd, peerConfig, peerAddresses, scope, sinkKeys().log());
   }
 
+  Site withScope(Scope other) {
+    return new Site(name, etcd, config, addresses, other, root, checkpointKey, recordKey);
+  }
+
   /** Returns whether this is a cluster of {@code picsou mirror}. */
   public boolean isMirror() {
     return checkpointKey.startsWith(ReservedKeys.MIRRORS);

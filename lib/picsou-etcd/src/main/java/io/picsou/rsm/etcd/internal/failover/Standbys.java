@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.failover.RoleStore.StoredRecord;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
@@ -15,6 +16,7 @@ import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,37 +29,81 @@ import java.util.Map;
  */
 public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<String> addresses) {
   /**
-   * Returns the key ranges that are standbys or whose promotion was interrupted. If there are none,
-   * it returns the ranges that have any other role.
+   * Returns the key ranges that are not ready for clients: standbys, demoted primaries and
+   * interrupted promotions. If there are none, it returns the ranges that are primaries.
    *
    * @param wanted only ranges that overlap these keys are returned. A sink without a role record is
-   *     assumed to have this scope
+   *     assumed to write those of them that no other replication is known to write
    */
   public List<Site> find(Scope wanted) throws InterruptedException {
     Map<ByteString, Site> standbys = new LinkedHashMap<>();
     Map<ByteString, Site> others = new LinkedHashMap<>();
-    Map<ByteString, Scope> scopes = new LinkedHashMap<>();
-    for (KeyValue each :
-        read(etcd, KeyIntervals.ofPrefixes(List.of(Site.MIRROR_ROLES, sinkRoles())), 0)) {
-      RoleRecord record = RoleStore.parse(name, each).record();
-      Site site = siteOfRecord(each.getKey(), record.scope());
-      boolean promotable = record.role() == Role.STANDBY || record.role() == Role.PROMOTING;
-      (promotable ? standbys : others).put(site.checkpointKey(), site);
-      scopes.put(site.checkpointKey(), record.scope());
+    Map<ByteString, StoredRecord> records = records();
+    for (StoredRecord each : records.values()) {
+      if (each.record().scope().overlaps(wanted)) {
+        Site site = siteOfRecord(each.key(), each.record().scope());
+        (each.record().role() == Role.PRIMARY ? others : standbys).put(site.checkpointKey(), site);
+      }
     }
+    List<Scope> mirrored = new ArrayList<>();
     for (KeyValue each : mirrorCheckpoints(etcd)) {
       if (!Fence.isFence(each.getValue())) {
-        standbys.put(each.getKey(), mirror(each.getKey().substring(ReservedKeys.MIRRORS.size())));
+        Site site = mirror(each.getKey().substring(ReservedKeys.MIRRORS.size()));
+        standbys.put(each.getKey(), site);
+        mirrored.add(site.scope());
       }
     }
     int prefixBytes = ByteString.copyFromUtf8(config.appliedPrefix()).size();
     for (KeyValue each : sinkCheckpoints(etcd, config.appliedPrefix(), 0)) {
-      Scope scope = scopes.getOrDefault(each.getKey(), wanted);
-      standbys.put(each.getKey(), sink(each.getKey().substring(prefixBytes), scope));
+      StoredRecord own = records.get(each.getKey());
+      Scope scope =
+          own == null
+              ? assumedScope(each, wanted, mirrored, records.values())
+              : own.record().scope();
+      if (scope != null) {
+        standbys.put(each.getKey(), sink(each.getKey().substring(prefixBytes), scope));
+      }
     }
     standbys.values().removeIf(site -> !site.scope().overlaps(wanted));
-    others.values().removeIf(site -> !site.scope().overlaps(wanted));
     return List.copyOf((standbys.isEmpty() ? others : standbys).values());
+  }
+
+  /** Returns whether the keys of a range are only assumed, because its sink has no role record. */
+  public boolean isAssumed(Site range) throws InterruptedException {
+    return !range.isMirror() && !records().containsKey(range.checkpointKey());
+  }
+
+  /** Reads the role records, by the key of their checkpoints. */
+  private Map<ByteString, StoredRecord> records() throws InterruptedException {
+    Map<ByteString, StoredRecord> records = new LinkedHashMap<>();
+    for (KeyValue each :
+        read(etcd, KeyIntervals.ofPrefixes(List.of(Site.MIRROR_ROLES, sinkRoles())), 0)) {
+      StoredRecord stored = RoleStore.parse(name, each);
+      records.put(siteOfRecord(each.getKey(), stored.record().scope()).checkpointKey(), stored);
+    }
+    return records;
+  }
+
+  /** Returns the wanted keys that a sink without a role record may write, or null for none. */
+  private static Scope assumedScope(
+      KeyValue checkpoint, Scope wanted, List<Scope> mirrored, Collection<StoredRecord> records) {
+    // A record from the time before the sink says nothing: the sink may have taken over its keys.
+    List<Scope> taken = new ArrayList<>(mirrored);
+    records.stream()
+        .filter(
+            each ->
+                each.record().role() == Role.STANDBY
+                    || each.writtenAt() > checkpoint.getCreateRevision())
+        .forEach(each -> taken.add(each.record().scope()));
+    Scope rest = wanted;
+    for (Scope each : taken) {
+      if (each.contains(rest)) {
+        // Without a selection, every sink must be fenced.
+        return wanted.equals(Scope.ALL) ? rest : null;
+      }
+      rest = each.overlaps(rest) ? rest.without(each) : rest;
+    }
+    return rest;
   }
 
   /** Returns the checkpoints of all mirrors in a cluster, as far as the user may read them. */
@@ -112,7 +158,7 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
 
   private Site siteOfRecord(ByteString key, Scope scope) {
     return key.startsWith(Site.MIRROR_ROLES)
-        ? mirror(key.substring(Site.MIRROR_ROLES.size()))
+        ? mirror(key.substring(Site.MIRROR_ROLES.size())).withScope(scope)
         : sink(key.substring(sinkRoles().size()), scope);
   }
 

@@ -1,7 +1,7 @@
 package io.picsou.rsm.etcd.internal.planner;
 
+import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
-import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.keys.Page;
 
 /**
@@ -14,48 +14,73 @@ import io.picsou.rsm.etcd.keys.Page;
  * @param provenHistory whether this cluster is known to still have the history up to the branch
  *     point. A cluster that was restored from a backup reuses revision numbers, so a low mod
  *     revision alone does not prove that the primary once had the value
+ * @param deletions which of the keys that only the primary has were deleted in this cluster
  */
-public record Baseline(long primaryRevision, Branch branch, boolean provenHistory) {
-  /** Treats every key of the cluster that differs from the primary as diverged. */
-  public static final Baseline NONE = new Baseline(0, null, false);
+public record Baseline(
+    long primaryRevision, Branch branch, boolean provenHistory, Deletions deletions) {
+  /** Treats every key that the cluster has, and that differs from the primary, as diverged. */
+  public static final Baseline NONE = new Baseline(0, null, false, Deletions.NONE);
 
   /** What to do with a key that differs before it is overwritten. */
   public enum Verdict {
     /** The primary never had this write. Overwriting it needs consent, and it is saved first. */
     DIVERGED,
+    /**
+     * The key was either deleted here, or never got here. Creating it needs consent, but it is
+     * saved like a superseded value, so that loading the rescue file does not delete it by default.
+     */
+    POSSIBLY_DELETED,
     /** The primary has most likely replaced this value. It is saved in case it has not. */
     SUPERSEDED,
     /** Overwriting the key loses nothing, so it is not saved. */
-    EXPENDABLE
+    EXPENDABLE;
+
+    /** Returns whether the operator must agree before the key is overwritten. */
+    public boolean needsConsent() {
+      return this == DIVERGED || this == POSSIBLY_DELETED;
+    }
   }
 
   /** Returns the baseline for a cluster that is to become a copy of a primary. */
   static Baseline between(ClusterState primary, ClusterState other) {
+    boolean standby = other.isStandbyOf(primary) && !other.hasSameIdAs(primary);
+    if (standby && other.isAheadOf(primary)) {
+      return afterRestore(primary, other);
+    }
+    Deletions deletions = Deletions.between(primary, other, false);
     if (primary.hasReplaced(other) && !primary.record().branch().incomplete()) {
-      boolean demoted = other.role() == Role.DEMOTED && other.epoch() == primary.epoch();
-      return new Baseline(0, primary.record().branch(), demoted);
+      boolean demoted = other.wasDemotedFor(primary);
+      return new Baseline(0, primary.record().branch(), demoted, deletions);
     }
-    if (other.isStandbyOf(primary) && !other.isAheadOf(primary)) {
-      return new Baseline(other.checkpoint().revision(), null, false);
-    }
-    return NONE;
+    return new Baseline(standby ? other.checkpoint().revision() : 0, null, false, deletions);
+  }
+
+  /** Returns the baseline for a cluster that has history which the primary has lost. */
+  static Baseline afterRestore(ClusterState primary, ClusterState other) {
+    return new Baseline(0, null, false, Deletions.between(primary, other, true));
+  }
+
+  /** Returns the baseline of a standby that has applied further revisions of the primary. */
+  public Baseline advancedBy(long revisions) {
+    long revision = Math.max(0, primaryRevision + revisions);
+    return new Baseline(revision, null, false, deletions.advancedTo(revision));
   }
 
   /**
    * Classifies a key that differs.
    *
+   * @param key the name of the key in this cluster
    * @param atPrimary the key at the primary, or null if it does not exist there
    * @param here the key in this cluster, or null if it does not exist here
    */
-  public Verdict classify(Page.Item atPrimary, Page.Item here) {
+  public Verdict classify(ByteString key, Page.Item atPrimary, Page.Item here) {
+    if (here == null) {
+      return deletions.classify(key, atPrimary);
+    }
     if (branch == null) {
-      return here == null ? Verdict.EXPENDABLE : Verdict.DIVERGED;
+      return Verdict.DIVERGED;
     }
     boolean unchangedAtPrimary = atPrimary != null && atPrimary.revision() <= branch.promotedAt();
-    if (here == null) {
-      // The old primary deletes leased keys by itself once its clients have left.
-      return unchangedAtPrimary && !atPrimary.leased() ? Verdict.DIVERGED : Verdict.EXPENDABLE;
-    }
     if (unchangedAtPrimary || here.revision() > branch.revision()) {
       return Verdict.DIVERGED;
     }

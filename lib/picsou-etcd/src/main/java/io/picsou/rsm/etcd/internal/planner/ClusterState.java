@@ -2,6 +2,8 @@ package io.picsou.rsm.etcd.internal.planner;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.SourceLog;
+import io.picsou.rsm.etcd.internal.records.Ancestry;
+import io.picsou.rsm.etcd.internal.records.Ancestry.Promotion;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Upstream;
@@ -16,7 +18,7 @@ import java.util.List;
  * @param scope the keys that the command applies to
  * @param checkpointKey the key in which the command's own mirror or sink keeps its checkpoint in
  *     this cluster
- * @param record the role record for these keys, or null if there is none
+ * @param records the role records that concern these keys, with the effective one first
  * @param checkpoint the checkpoint of any mirror or sink that writes these keys, or null if there
  *     is none
  */
@@ -27,18 +29,18 @@ public record ClusterState(
     long revision,
     Scope scope,
     ByteString checkpointKey,
-    RoleRecord record,
+    List<RoleRecord> records,
     Checkpoint checkpoint) {
 
   /** The state of a cluster that is unreachable, or that the command does not name. */
   public static final ClusterState UNREACHABLE =
       new ClusterState(
-          Access.UNREACHABLE, "", List.of(), 0, Scope.ALL, ByteString.EMPTY, null, null);
+          Access.UNREACHABLE, "", List.of(), 0, Scope.ALL, ByteString.EMPTY, List.of(), null);
 
   /** What the command can do with the role record. */
   public enum Access {
     UNREACHABLE,
-    /** The user may read the replicated keys, but not the role record. */
+    /** The user may read the replicated keys, but not the role record that matters. */
     HIDDEN,
     READ_ONLY,
     WRITABLE
@@ -48,9 +50,47 @@ public record ClusterState(
     return access != Access.UNREACHABLE;
   }
 
+  /** Returns the effective role record, or null if there is none. */
+  public RoleRecord record() {
+    return records.isEmpty() ? null : records.get(0);
+  }
+
+  Ancestry ancestry() {
+    return record() == null ? Ancestry.NONE : record().ancestry();
+  }
+
+  /**
+   * Returns the ancestry that holds for the data of all keys in the scope. A standby inherits it.
+   */
+  Ancestry ancestryOfData() {
+    RoleRecord record = record();
+    if (record != null && !record.scope().contains(scope)) {
+      // The further keys have had no part in the earlier promotions.
+      return new Ancestry(
+          0, record.isPromoted() ? List.of(record.promotion()) : List.of(), ancestry().discarded());
+    }
+    // A demoted cluster knows the promotion of its successor, but has none of its writes.
+    return role() == Role.DEMOTED ? ancestry().parent() : ancestry();
+  }
+
+  /** Returns the highest epoch that is taken, by a promotion or by consent to discard one. */
+  long highestEpoch() {
+    long highest = records.stream().mapToLong(RoleRecord::epoch).max().orElse(0);
+    return Math.max(highest, ancestryWithAllDiscarded().lastDiscardedEpoch());
+  }
+
+  /** Returns the promotions that were given up for any of these keys. */
+  List<Promotion> discarded() {
+    return records.stream().flatMap(each -> each.ancestry().discarded().stream()).toList();
+  }
+
+  private Ancestry ancestryWithAllDiscarded() {
+    return ancestry().discarding(discarded());
+  }
+
   /** Returns the epoch of the role record, or 0 if there is no record. */
   public long epoch() {
-    return record == null ? 0 : record.epoch();
+    return record() == null ? 0 : record().epoch();
   }
 
   /**
@@ -62,7 +102,7 @@ public record ClusterState(
     if (checkpoint != null) {
       return Role.STANDBY;
     }
-    return record == null ? null : record.role();
+    return record() == null ? null : record().role();
   }
 
   /** Returns whether a promotion has made this cluster the primary, or is doing so. */
@@ -70,9 +110,56 @@ public record ClusterState(
     return epoch() > 0 && (role() == Role.PRIMARY || role() == Role.PROMOTING);
   }
 
+  /**
+   * Returns the records of the promotions that replication to these keys would undo. The keys can
+   * span several ranges, of which only some were promoted.
+   */
+  List<RoleRecord> promotedRanges() {
+    if (hasOwnCheckpoint() && records.stream().noneMatch(each -> each.role() == Role.STANDBY)) {
+      // A writer that keeps no record has taken over these keys since.
+      return List.of();
+    }
+    return records.stream().filter(each -> each.isPromoted() && !isObsolete(each)).toList();
+  }
+
+  /** Returns whether the effective record continues another one, for all keys that matter here. */
+  private boolean isObsolete(RoleRecord other) {
+    return (record().supersedes(other) || (isPromoted() && epoch() > other.epoch()))
+        && (record().scope().contains(scope) || record().scope().contains(other.scope()));
+  }
+
+  /** Returns whether this cluster descends from a promotion that replaced the other's. */
+  boolean supersedes(ClusterState other) {
+    return record() != null && other.record() != null && record().supersedes(other.record());
+  }
+
+  /** Returns whether this cluster has data from a promotion that the other one does not know. */
+  boolean hasLaterHistoryThan(ClusterState other) {
+    return other.access != Access.HIDDEN
+        && (epoch() > other.epoch() || !other.ancestry().accountsFor(ancestry()));
+  }
+
+  /** Returns whether a planned switch to the other cluster has demoted this one. */
+  boolean wasDemotedFor(ClusterState other) {
+    return role() == Role.DEMOTED
+        && epoch() == other.epoch()
+        && (ancestry().last() == null || other.ancestry().includes(ancestry().last()));
+  }
+
+  /**
+   * Returns the value of {@code --discard-epoch} with which this cluster may overwrite a promoted
+   * range. That is its epoch, unless the same number has already discarded another promotion.
+   */
+  public long consentFor(RoleRecord promoted) {
+    Promotion promotion = promoted.promotion();
+    return ancestryWithAllDiscarded().hasSpentEpochOf(promotion)
+        ? promotion.id()
+        : promotion.epoch();
+  }
+
   /** Returns the ID in the role record, or empty if there is none. */
   String id() {
-    return record == null ? "" : record.id();
+    return record() == null ? "" : record().id();
   }
 
   /**
@@ -81,10 +168,10 @@ public record ClusterState(
    */
   public Upstream upstream() {
     boolean describes =
-        record != null
-            && record.role() == Role.STANDBY
-            && (checkpoint == null || checkpoint.key().equals(record.upstream().checkpoint()));
-    return describes ? record.upstream() : Upstream.NONE;
+        record() != null
+            && record().role() == Role.STANDBY
+            && (checkpoint == null || checkpoint.key().equals(record().upstream().checkpoint()));
+    return describes ? record().upstream() : Upstream.NONE;
   }
 
   /** Returns whether the checkpoint belongs to the mirror or sink that the command is about. */
@@ -93,7 +180,9 @@ public record ClusterState(
   }
 
   boolean isInPairWith(ClusterState other) {
-    return record != null && other.record != null && record.pair().equals(other.record.pair());
+    return record() != null
+        && other.record() != null
+        && record().pair().equals(other.record().pair());
   }
 
   /**
@@ -133,7 +222,11 @@ public record ClusterState(
       return sameClusterId || !idContradicts;
     }
     // Unrelated clusters can have the same cluster ID. The mirror verifies the history as well.
-    return sameClusterId && !idContradicts && other.revision >= checkpoint.revision();
+    boolean replicatesToo = other.checkpoint != null && other.record() != null;
+    return sameClusterId
+        && !idContradicts
+        && !replicatesToo
+        && other.revision >= checkpoint.revision();
   }
 
   /**
@@ -165,20 +258,57 @@ public record ClusterState(
     if (!isPromoted() || other.checkpoint != null) {
       return false;
     }
-    Upstream old = record.upstream();
+    Upstream old = record().upstream();
     return old.id().isEmpty()
         ? old.clusterId().equals(other.clusterId)
         : old.id().equals(other.id());
   }
 
+  /** Returns whether the role record was restored from a backup of another etcd cluster. */
+  boolean hasMovedRecord() {
+    return record() != null
+        && !record().clusterId().isEmpty()
+        && !record().clusterId().equals(clusterId);
+  }
+
+  /** Returns whether one of the clusters was restored from a backup of the other. */
+  boolean hasSameIdAs(ClusterState other) {
+    return record() != null && id().equals(other.id());
+  }
+
   /**
-   * Returns this state, but without its role record and checkpoint if both clusters have the same
-   * record ID. In that case this cluster was restored from a backup of the other one, and they do
-   * not describe it.
+   * Returns whether this cluster is known to be the one that was restored from a backup of the
+   * other, and was not promoted since. Clusters with the same etcd cluster ID cannot be told apart.
+   */
+  boolean isCloneOf(ClusterState other) {
+    if (!hasSameIdAs(other)
+        || clusterId.equals(other.clusterId)
+        || !other.ancestry().includes(record().promotion())) {
+      return false;
+    }
+    // An older release has recorded only the old primary, which cannot have replaced itself.
+    return record().clusterId().isEmpty()
+        ? record().upstream().clusterId().equals(clusterId)
+        : record().clusterId().equals(other.clusterId);
+  }
+
+  /**
+   * Returns this state, but without its role records and checkpoint if they may be copies from a
+   * backup of the other cluster. A promotion is disregarded only if that is certain.
    */
   ClusterState unlessCloneOf(ClusterState other) {
-    return record != null && id().equals(other.id())
-        ? new ClusterState(access, clusterId, addresses, revision, scope, checkpointKey, null, null)
-        : this;
+    boolean mayBeOriginal = !promotedRanges().isEmpty() && !isCloneOf(other);
+    if (!hasSameIdAs(other) || (mayBeOriginal && !other.supersedes(this))) {
+      return this;
+    }
+    List<RoleRecord> own =
+        promotedRanges().stream()
+            .filter(
+                each ->
+                    other.records.stream()
+                        .noneMatch(copy -> copy.ancestry().includes(each.promotion())))
+            .toList();
+    return new ClusterState(
+        access, clusterId, addresses, revision, scope, checkpointKey, own, null);
   }
 }

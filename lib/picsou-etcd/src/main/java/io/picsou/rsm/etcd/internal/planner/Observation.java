@@ -1,5 +1,7 @@
 package io.picsou.rsm.etcd.internal.planner;
 
+import io.picsou.rsm.etcd.internal.records.Ancestry.Promotion;
+
 /**
  * The observed state of both clusters and their connectors. Apart from the request, it is the
  * planner's only input. Immutable.
@@ -32,5 +34,12 @@ public record Observation(
    */
   String newId(char purpose) {
     return nonce + purpose;
+  }
+
+  /**
+   * Returns a new promotion of the cluster with this ID, in an epoch that neither side has used.
+   */
+  Promotion newPromotion(String id) {
+    return Promotion.of(Math.max(source.highestEpoch(), target.highestEpoch()) + 1, id, nonce);
   }
 }

@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.planner;
 
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import java.util.List;
 
 /**
@@ -9,14 +10,15 @@ import java.util.List;
  *     is a {@link Step.Compare} or {@link Step.Drain}, after which it must be planned again. The
  *     list is empty if the request is already fulfilled or is refused
  * @param refusal why the request is refused, or null if it is not
+ * @param obstacle the promotion in the target that causes the refusal, or null if none does
  */
-public record Plan(List<Step> steps, Refusal refusal) {
+public record Plan(List<Step> steps, Refusal refusal, RoleRecord obstacle) {
   public Plan {
     steps = List.copyOf(steps);
   }
 
   static Plan of(List<Step> steps) {
-    return new Plan(steps, null);
+    return new Plan(steps, null, null);
   }
 
   static Plan of(Step... steps) {
@@ -24,6 +26,10 @@ public record Plan(List<Step> steps, Refusal refusal) {
   }
 
   static Plan refuse(Refusal refusal) {
-    return new Plan(List.of(), refusal);
+    return refuse(refusal, null);
+  }
+
+  static Plan refuse(Refusal refusal, RoleRecord obstacle) {
+    return new Plan(List.of(), refusal, obstacle);
   }
 }

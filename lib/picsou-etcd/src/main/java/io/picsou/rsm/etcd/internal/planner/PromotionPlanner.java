@@ -3,10 +3,13 @@ package io.picsou.rsm.etcd.internal.planner;
 import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
 import io.picsou.rsm.etcd.internal.planner.Connectors.Presence;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import io.picsou.rsm.etcd.internal.records.Ancestry;
+import io.picsou.rsm.etcd.internal.records.Ancestry.Promotion;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Upstream;
+import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +29,7 @@ final class PromotionPlanner {
 
   /** Plans a switch, in which the source is reachable and none of its writes is lost. */
   Plan withSource() {
-    Refusal refusal = checkEpochs();
+    Refusal refusal = checkAncestry();
     if (refusal != null) {
       return Plan.refuse(refusal);
     }
@@ -46,8 +49,7 @@ final class PromotionPlanner {
       if (!follows) {
         return Plan.refuse(Refusal.NOT_A_STANDBY);
       }
-      boolean laterEpoch = source.access() != Access.HIDDEN && target.epoch() > source.epoch();
-      if (laterEpoch || target.isAheadOf(source)) {
+      if (target.hasLaterHistoryThan(source) || target.isAheadOf(source)) {
         return Plan.refuse(Refusal.SOURCE_OUTDATED);
       }
       promoting = promotingRecord(false);
@@ -61,10 +63,28 @@ final class PromotionPlanner {
           List.of(
               new Step.Confirm(), new Step.AwaitLastWrites(), new Step.Fence(promoting, false)));
     }
+    refusal = checkSourceHasClients();
+    if (refusal != null) {
+      return Plan.refuse(refusal);
+    }
     steps.add(new Step.VerifySource());
     demoteSource(promoting, steps);
     steps.add(new Step.FinishPromotion());
     return Plan.of(steps);
+  }
+
+  /** Returns a refusal if a third cluster is the primary, which the switch would leave beside. */
+  private Refusal checkSourceHasClients() {
+    if (source.role() == Role.DEMOTED && !(target.isPromoted() && source.wasDemotedFor(target))) {
+      return Refusal.SOURCE_DEMOTED;
+    }
+    if (source.role() == Role.PROMOTING) {
+      return Refusal.SOURCE_PROMOTING;
+    }
+    // An older release may have left a checkpoint from the time when the target was the primary.
+    return source.checkpoint() != null && !source.follows(target)
+        ? Refusal.SOURCE_IS_STANDBY
+        : null;
   }
 
   /**
@@ -72,7 +92,7 @@ final class PromotionPlanner {
    * obsolete checkpoint from the time before the direction was reversed.
    */
   private boolean isPrimaryOfSource() {
-    if (target.role() == Role.STANDBY && target.epoch() > source.epoch()) {
+    if (target.role() == Role.STANDBY && target.hasLaterHistoryThan(source)) {
       // The source was restored from a backup that was taken while it was the standby.
       return false;
     }
@@ -95,7 +115,9 @@ final class PromotionPlanner {
     if (source.access() == Access.WRITABLE && source.checkpoint() == null) {
       String id = source.record() == null ? observed.newId('a') : source.id();
       RoleRecord demoted =
-          RoleRecord.of(promoting.pair(), id, promoting.epoch(), Role.DEMOTED, source.scope());
+          RoleRecord.of(promoting.pair(), id, promoting.epoch(), Role.DEMOTED, source.scope())
+              .withAncestry(
+                  source.clusterId(), promoting.ancestry().discarding(source.discarded()));
       if (!demoted.equals(source.record())) {
         steps.add(new Step.WriteRecord(Side.SOURCE, demoted, false));
       }
@@ -104,8 +126,9 @@ final class PromotionPlanner {
 
   /** Plans a promotion without the source. Writes that the source has not yet sent are lost. */
   Plan withoutSource(boolean allowIncomplete) {
-    Refusal refusal = checkEpochs();
-    if (refusal != null) {
+    Refusal refusal = checkAncestry();
+    // A promotion that has fenced replication can always be finished.
+    if (refusal != null && target.role() != Role.PROMOTING) {
       return Plan.refuse(refusal);
     }
     if (isPrimaryOfSource()) {
@@ -138,9 +161,11 @@ final class PromotionPlanner {
     if (target.role() == Role.STANDBY || target.role() == Role.PROMOTING) {
       steps.add(new Step.FinishPromotion());
     } else if (target.role() == Role.DEMOTED || mayHaveBeenReplaced()) {
-      RoleRecord old = target.record();
+      Scope recorded = target.record().scope();
       RoleRecord primary =
-          RoleRecord.of(old.pair(), old.id(), nextEpoch(), Role.PRIMARY, old.scope());
+          promotedRecord(
+                  Role.PRIMARY, recorded.contains(target.scope()) ? target.scope() : recorded)
+              .withBranch(new Branch(0, 0, target.revision(), false));
       steps.addAll(List.of(new Step.Confirm(), new Step.WriteRecord(Side.TARGET, primary, false)));
     }
     if (!steps.isEmpty() && connectors.exist()) {
@@ -164,36 +189,48 @@ final class PromotionPlanner {
   }
 
   /**
-   * Returns whether the standby of this primary may have been promoted unnoticed. The primary then
-   * takes the same next epoch, so that the split brain is detected when both clusters answer again.
+   * Returns whether another cluster may claim to be the primary: a standby that was promoted
+   * unnoticed, or the cluster from whose backup this one was restored. The primary is then promoted
+   * again, so that the rival cannot overwrite it without consent.
    */
   private boolean mayHaveBeenReplaced() {
-    return !source.isReachable() && target.record().hasStandby();
+    return !source.isReachable() && (target.record().hasStandby() || target.hasMovedRecord());
   }
 
   /**
    * Returns a refusal if the source was promoted and the target lacks its history, and otherwise
    * null.
    */
-  private Refusal checkEpochs() {
-    if (!source.isPromoted() || target.follows(source) || target.epoch() > source.epoch()) {
+  private Refusal checkAncestry() {
+    if (!source.isPromoted() || target.follows(source) || target.supersedes(source)) {
       return null;
     }
-    boolean splitBrain = target.isPromoted() && target.epoch() == source.epoch();
+    boolean splitBrain =
+        target.isPromoted() && !source.supersedes(target) && !target.isCloneOf(source);
     return splitBrain ? Refusal.SPLIT_BRAIN : Refusal.SOURCE_IS_PRIMARY;
   }
 
-  private long nextEpoch() {
-    return Math.max(source.epoch(), target.epoch()) + 1;
+  private RoleRecord promotingRecord(boolean incomplete) {
+    return promotedRecord(Role.PROMOTING, target.scope())
+        .withUpstream(upstream())
+        .withBranch(new Branch(0, 0, 0, incomplete));
   }
 
-  private RoleRecord promotingRecord(boolean incomplete) {
+  /** Returns the record of the target after a new promotion. */
+  private RoleRecord promotedRecord(Role role, Scope scope) {
     RoleRecord old = target.record();
     String pair = old == null ? observed.newId('c') : old.pair();
     String id = old == null ? observed.newId('b') : old.id();
-    return RoleRecord.of(pair, id, nextEpoch(), Role.PROMOTING, target.scope())
-        .withUpstream(upstream())
-        .withBranch(new Branch(0, 0, 0, incomplete));
+    // The source may have been promoted again while the standby kept following it.
+    boolean inherits =
+        source.isPromoted() && target.follows(source) && !target.hasLaterHistoryThan(source);
+    Promotion promotion = observed.newPromotion(id);
+    Ancestry ancestry =
+        (inherits ? source.ancestryOfData() : target.ancestry())
+            .discarding(target.discarded())
+            .then(promotion);
+    return RoleRecord.of(pair, id, promotion.epoch(), role, scope)
+        .withAncestry(target.clusterId(), ancestry);
   }
 
   /**

@@ -7,10 +7,18 @@ public enum Refusal {
   WORKERS_UNREACHABLE,
   /** The connector names, or the target, are in use by another pair. */
   FOREIGN_CONNECTORS,
-  /** Both clusters were promoted in the same epoch. */
+  /** Both clusters were promoted, and neither promotion descends from the other. */
   SPLIT_BRAIN,
-  /** The target was promoted, and the source has no later epoch. */
+  /** The target was promoted, and the source does not descend from a later promotion. */
   TARGET_IS_PRIMARY,
+  /** The same, for a part of the keys. */
+  RANGE_IS_PRIMARY,
+  /** The target's role is in a record that the user may not read. */
+  TARGET_HIDDEN,
+  /** A planned switch has already moved the source's clients to a third cluster. */
+  SOURCE_DEMOTED,
+  /** The source of a planned switch is itself a standby of a third cluster. */
+  SOURCE_IS_STANDBY,
   /** The source was promoted, and the target is not its standby. */
   SOURCE_IS_PRIMARY,
   /** The source is a standby of the target, or was demoted. */

@@ -4,7 +4,10 @@ import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
 import io.picsou.rsm.etcd.internal.planner.Request.Consent;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import io.picsou.rsm.etcd.internal.records.Ancestry;
+import io.picsou.rsm.etcd.internal.records.Ancestry.Promotion;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Upstream;
 import java.util.ArrayList;
@@ -30,7 +33,9 @@ final class ReplicationPlanner {
   /** Whether the target is a standby of the source already. */
   private final boolean targetFollowsSource;
 
-  /** Whether the operator gives up the promotion of the target. */
+  /** The promotions of the target that the operator gives up. */
+  private final List<Promotion> discarded;
+
   private final boolean discardsPromotion;
 
   ReplicationPlanner(Observation observed, Request.Replicate request) {
@@ -41,7 +46,17 @@ final class ReplicationPlanner {
     this.connectors = observed.forward();
     this.reversesDirection = source.isStandbyOf(target);
     this.targetFollowsSource = !reversesDirection && target.hasOwnCheckpoint() && readsSameKeys();
-    this.discardsPromotion = target.isPromoted() && request.discardedEpoch() == target.epoch();
+    this.discarded =
+        target.promotedRanges().stream()
+            .filter(this::isDiscarded)
+            .map(RoleRecord::promotion)
+            .toList();
+    this.discardsPromotion = !discarded.isEmpty();
+  }
+
+  private boolean isDiscarded(RoleRecord promoted) {
+    long consent = request.discardedEpoch();
+    return consent == source.consentFor(promoted) || consent == promoted.promotion().id();
   }
 
   private boolean readsSameKeys() {
@@ -52,6 +67,15 @@ final class ReplicationPlanner {
 
   Plan plan() {
     Refusal refusal = checkDirection();
+    if (refusal != null) {
+      return Plan.refuse(refusal);
+    }
+    for (RoleRecord promoted : target.promotedRanges()) {
+      if (!isDiscarded(promoted) && !isSuperseded(promoted)) {
+        return Plan.refuse(reasonToKeep(promoted), promoted);
+      }
+    }
+    refusal = checkSource();
     if (refusal != null) {
       return Plan.refuse(refusal);
     }
@@ -68,16 +92,21 @@ final class ReplicationPlanner {
     return observed.differences().isEmpty() ? resume() : newCopy();
   }
 
-  /**
-   * Returns a refusal if data must not flow from the source to the target, and otherwise null. Data
-   * may not flow from a lower epoch into a promoted cluster, or from an incomplete copy back to its
-   * origin.
-   */
+  /** Returns a refusal if the roles are unclear or point the other way, and otherwise null. */
   private Refusal checkDirection() {
+    if (target.access() == Access.HIDDEN) {
+      return Refusal.TARGET_HIDDEN;
+    }
     if (source.role() == Role.PROMOTING) {
       return Refusal.SOURCE_PROMOTING;
     }
     if (reversesDirection && (source.epoch() > 0 || observed.reverse().areComplete())) {
+      return Refusal.SOURCE_NOT_PRIMARY;
+    }
+    if (reversesDirection
+        && source.record() != null
+        && !source.scope().contains(source.record().scope())) {
+      // Reversing a part of the keys would end the replication of the others.
       return Refusal.SOURCE_NOT_PRIMARY;
     }
     if (connectors.areManaged() && source.hasOwnCheckpoint() && !source.follows(target)) {
@@ -87,20 +116,35 @@ final class ReplicationPlanner {
     if (reversesDirection && source.checkpoint().isIncomplete()) {
       return Refusal.SOURCE_INCOMPLETE;
     }
-    boolean samePair = source.isInPairWith(target);
-    if (target.isPromoted()
-        && !discardsPromotion
-        && !(samePair && source.epoch() > target.epoch())) {
-      boolean splitBrain = samePair && source.isPromoted() && source.epoch() == target.epoch();
-      return splitBrain ? Refusal.SPLIT_BRAIN : Refusal.TARGET_IS_PRIMARY;
+    return null;
+  }
+
+  private boolean isSuperseded(RoleRecord promoted) {
+    return source.records().stream().anyMatch(each -> each.supersedes(promoted));
+  }
+
+  private Refusal reasonToKeep(RoleRecord promoted) {
+    if (!promoted.equals(target.record()) || !target.isPromoted()) {
+      return Refusal.RANGE_IS_PRIMARY;
     }
+    boolean rival =
+        source.isPromoted()
+            && source.isInPairWith(target)
+            && !target.supersedes(source)
+            && !source.isCloneOf(target);
+    return rival ? Refusal.SPLIT_BRAIN : Refusal.TARGET_IS_PRIMARY;
+  }
+
+  /** Returns a refusal if the source is not the primary for all of the keys, and otherwise null. */
+  private Refusal checkSource() {
     if (source.role() == Role.DEMOTED && !targetFollowsSource && !discardsPromotion) {
       return Refusal.SOURCE_NOT_PRIMARY;
     }
-    if (source.hasReplaced(target) && !source.record().scope().contains(source.scope())) {
-      return Refusal.WIDER_SCOPE;
-    }
-    return null;
+    boolean takesOver =
+        source.hasReplaced(target) || (!target.promotedRanges().isEmpty() && !discardsPromotion);
+    return takesOver && !source.record().scope().contains(source.scope())
+        ? Refusal.WIDER_SCOPE
+        : null;
   }
 
   private boolean canResume() {
@@ -108,6 +152,7 @@ final class ReplicationPlanner {
         target.upstream().equals(Upstream.NONE) || target.record().scope().isSameAs(target.scope());
     return targetFollowsSource
         && sameScope
+        && target.promotedRanges().isEmpty()
         && request.trigger() != Trigger.NEW_COPY
         && !sourceWasRestored()
         && !sourceIsOutdated()
@@ -130,11 +175,8 @@ final class ReplicationPlanner {
         && (request.trigger() == Trigger.SOURCE_RESTORED || target.isAheadOf(source));
   }
 
-  /** Returns whether the target holds data of a later epoch than the source knows. */
   private boolean sourceIsOutdated() {
-    return source.access() != Access.HIDDEN
-        && !discardsPromotion
-        && target.epoch() > source.epoch();
+    return !discardsPromotion && target.hasLaterHistoryThan(source);
   }
 
   private Plan resume() {
@@ -144,8 +186,11 @@ final class ReplicationPlanner {
     }
     recordSource(steps);
     RoleRecord standby = standbyRecord(connectors.link(), connectors.baseRevision());
-    boolean keepsRecord = source.access() == Access.HIDDEN && target.record() != null;
-    if (!keepsRecord && !standby.equals(target.record())) {
+    if (source.access() == Access.HIDDEN && target.record() != null) {
+      // A user with more permissions may have recorded what this one cannot see.
+      standby = withDiscarded(target.record(), target.ancestry());
+    }
+    if (!standby.equals(target.record())) {
       steps.add(new Step.WriteRecord(Side.TARGET, standby, false));
     }
     if (connectors.areManaged()) {
@@ -201,7 +246,9 @@ final class ReplicationPlanner {
   }
 
   private Baseline baseline() {
-    return sourceWasRestored() ? Baseline.NONE : Baseline.between(source, target);
+    return sourceWasRestored() || (targetFollowsSource && sourceIsOutdated())
+        ? Baseline.afterRestore(source, target)
+        : Baseline.between(source, observed.target());
   }
 
   private List<Step> seed() {
@@ -240,20 +287,33 @@ final class ReplicationPlanner {
     if (source.access() != Access.WRITABLE || followsThirdCluster) {
       return present;
     }
-    if (discardsPromotion) {
+    boolean recorded =
+        source.role() == Role.PRIMARY
+            && discarded.stream().allMatch(source.ancestry()::hasDiscarded);
+    if (discardsPromotion && !recorded) {
+      // The source is promoted in turn, so that the discarded side cannot overwrite it unasked.
       String id = present == null ? observed.newId('a') : present.id();
-      long epoch = Math.max(source.epoch(), target.epoch()) + 1;
-      return RoleRecord.of(target.record().pair(), id, epoch, Role.PRIMARY, source.scope())
+      String pair = (present == null ? target.record() : present).pair();
+      Promotion promotion = observed.newPromotion(id);
+      return RoleRecord.of(pair, id, promotion.epoch(), Role.PRIMARY, source.scope())
+          .withAncestry(
+              source.clusterId(), source.ancestryOfData().then(promotion).discarding(discarded))
+          .withBranch(new Branch(0, 0, source.revision(), false))
           .withStandby();
     }
     if (present == null) {
       return RoleRecord.of(pair(), observed.newId('a'), 0, Role.PRIMARY, source.scope())
+          .withAncestry(source.clusterId(), Ancestry.NONE)
           .withStandby();
     }
     if (present.role() == Role.DEMOTED) {
       return present;
     }
-    return present.withRole(Role.PRIMARY).withScope(source.scope()).withStandby();
+    return present
+        .withAncestry(source.clusterId(), source.ancestryOfData())
+        .withRole(Role.PRIMARY)
+        .withScope(source.scope())
+        .withStandby();
   }
 
   /** Returns the pair ID for a source that has no record. */
@@ -273,12 +333,32 @@ final class ReplicationPlanner {
             target.checkpointKey(),
             link,
             baseRevision);
-    return RoleRecord.of(
-            primary == null ? pair() : primary.pair(),
-            target.record() == null ? observed.newId('b') : target.id(),
-            primary == null ? 0 : primary.epoch(),
-            Role.STANDBY,
-            target.scope())
-        .withUpstream(upstream);
+    // A clone must not keep the ID of the cluster that its backup came from.
+    boolean needsId =
+        target.record() == null || target.hasMovedRecord() || observed.target().hasSameIdAs(source);
+    RoleRecord standby =
+        RoleRecord.of(
+                primary == null ? pair() : primary.pair(),
+                needsId ? observed.newId('b') : target.id(),
+                primary == null ? 0 : primary.epoch(),
+                Role.STANDBY,
+                target.scope())
+            .withUpstream(upstream);
+    boolean rewritten = primary != null && !primary.equals(source.record());
+    return withDiscarded(standby, rewritten ? primary.ancestry() : source.ancestryOfData());
+  }
+
+  /**
+   * Adds an ancestry, with all epochs that consent was given for, to the record of the target. Its
+   * later promotions skip these epochs, so a service that keeps its option cannot discard them.
+   */
+  private RoleRecord withDiscarded(RoleRecord standby, Ancestry inherited) {
+    Ancestry ancestry = inherited.discarding(target.discarded()).discarding(discarded);
+    long consent = request.discardedEpoch();
+    if (Promotion.isEpoch(consent)
+        && consent > Math.max(standby.epoch(), ancestry.lastDiscardedEpoch())) {
+      ancestry = ancestry.discarding(List.of(new Promotion(consent, standby.id(), 0)));
+    }
+    return standby.withAncestry(target.clusterId(), ancestry);
   }
 }

@@ -6,7 +6,8 @@ public sealed interface Request {
    * Makes the target a standby of the source, or resumes replication to it.
    *
    * @param trigger why the command runs
-   * @param discardedEpoch the epoch of a promoted target that the operator gives up, or 0 for none
+   * @param discardedEpoch the epoch or ID of the target's promotion that the operator gives up, or
+   *     0 for none
    */
   record Replicate(Consent consent, Trigger trigger, long discardedEpoch) implements Request {}
 

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.records;
 
 import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.records.Ancestry.Promotion;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,11 +16,13 @@ import java.util.Map;
  * @param pair a random ID that a primary shares with its standbys
  * @param id a random ID of this cluster. Unlike etcd's cluster ID, it survives a restore from
  *     backup
- * @param epoch the number of promotions in the pair
+ * @param epoch a number that rises with each promotion. It is for people, and is not unique
  * @param upstream where the data comes from, or came from before a promotion
  * @param branch the point at which a promoted cluster's history diverged from the old primary's
  * @param hasStandby whether a standby was attached to this primary in this epoch. Only then can
  *     another cluster have been promoted in its place
+ * @param clusterId etcd's ID of the cluster that the record was written for, which a copy in a
+ *     backup keeps. It is empty in records of older releases, whose ancestry is derived
  */
 public record RoleRecord(
     String pair,
@@ -29,7 +32,18 @@ public record RoleRecord(
     Scope scope,
     Upstream upstream,
     Branch branch,
-    boolean hasStandby) {
+    boolean hasStandby,
+    String clusterId,
+    Ancestry ancestry) {
+
+  public RoleRecord {
+    if (clusterId.isEmpty()) {
+      ancestry =
+          isPromoted(epoch, role)
+              ? new Ancestry(epoch - 1, List.of(new Promotion(epoch, id, 0)), List.of())
+              : new Ancestry(epoch, List.of(), List.of());
+    }
+  }
 
   /** What a key range is used for. */
   public enum Role {
@@ -89,27 +103,63 @@ public record RoleRecord(
 
   /** Returns a record without upstream or branch point. */
   public static RoleRecord of(String pair, String id, long epoch, Role role, Scope scope) {
-    return new RoleRecord(pair, id, epoch, role, scope, Upstream.NONE, Branch.NONE, false);
+    return new RoleRecord(
+        pair, id, epoch, role, scope, Upstream.NONE, Branch.NONE, false, "", Ancestry.NONE);
   }
 
   public RoleRecord withRole(Role next) {
-    return new RoleRecord(pair, id, epoch, next, scope, upstream, branch, hasStandby);
+    return new RoleRecord(
+        pair, id, epoch, next, scope, upstream, branch, hasStandby, clusterId, ancestry);
   }
 
   public RoleRecord withScope(Scope next) {
-    return new RoleRecord(pair, id, epoch, role, next, upstream, branch, hasStandby);
+    return new RoleRecord(
+        pair, id, epoch, role, next, upstream, branch, hasStandby, clusterId, ancestry);
   }
 
   public RoleRecord withUpstream(Upstream next) {
-    return new RoleRecord(pair, id, epoch, role, scope, next, branch, hasStandby);
+    return new RoleRecord(
+        pair, id, epoch, role, scope, next, branch, hasStandby, clusterId, ancestry);
   }
 
   public RoleRecord withBranch(Branch next) {
-    return new RoleRecord(pair, id, epoch, role, scope, upstream, next, hasStandby);
+    return new RoleRecord(
+        pair, id, epoch, role, scope, upstream, next, hasStandby, clusterId, ancestry);
   }
 
   public RoleRecord withStandby() {
-    return new RoleRecord(pair, id, epoch, role, scope, upstream, branch, true);
+    return new RoleRecord(
+        pair, id, epoch, role, scope, upstream, branch, true, clusterId, ancestry);
+  }
+
+  /** Returns this record as it is written to the cluster that has the given etcd cluster ID. */
+  public RoleRecord withAncestry(String nextClusterId, Ancestry next) {
+    return new RoleRecord(
+        pair, id, epoch, role, scope, upstream, branch, hasStandby, nextClusterId, next);
+  }
+
+  /** Returns whether a promotion has made the range the primary, or is doing so. */
+  public boolean isPromoted() {
+    return isPromoted(epoch, role);
+  }
+
+  private static boolean isPromoted(long epoch, Role role) {
+    return epoch > 0 && (role == Role.PRIMARY || role == Role.PROMOTING);
+  }
+
+  /** Returns the promotion that began the record's epoch. */
+  public Promotion promotion() {
+    Promotion last = ancestry.last();
+    return last != null && last.epoch() == epoch ? last : new Promotion(epoch, id, 0);
+  }
+
+  /** Returns whether a later promotion has taken the place of the one in the other record. */
+  public boolean supersedes(RoleRecord other) {
+    // Of the promotions that are not listed, only that of the direct source is known.
+    return ancestry.parent().includes(other.promotion())
+        || (other.epoch < epoch
+            && other.epoch == ancestry.untracked()
+            && upstream.id().equals(other.id));
   }
 
   /**
@@ -137,7 +187,12 @@ public record RoleRecord(
             fields.number("position"),
             fields.number("promoted-at"),
             fields.number("incomplete") > 0),
-        fields.number("has-standby") > 0);
+        fields.number("has-standby") > 0,
+        fields.text("cluster"),
+        new Ancestry(
+            fields.number("untracked"),
+            fields.promotions("promotion"),
+            fields.promotions("discarded")));
   }
 
   /** The stored form. Fields that are empty or 0 are omitted. */
@@ -160,6 +215,12 @@ public record RoleRecord(
     append(text, "promoted-at", branch.promotedAt());
     append(text, "incomplete", branch.incomplete() ? 1 : 0);
     append(text, "has-standby", hasStandby ? 1 : 0);
+    if (!clusterId.isEmpty()) {
+      append(text, "cluster", clusterId);
+      append(text, "untracked", ancestry.untracked());
+      ancestry.promotions().forEach(each -> append(text, "promotion", each.toString()));
+      ancestry.discarded().forEach(each -> append(text, "discarded", each.toString()));
+    }
     return text.toString();
   }
 
@@ -197,6 +258,10 @@ public record RoleRecord(
 
     List<ByteString> keys(String name) {
       return values.getOrDefault(name, List.of());
+    }
+
+    List<Promotion> promotions(String name) {
+      return keys(name).stream().map(each -> Promotion.parse(each.toStringUtf8())).toList();
     }
 
     String text(String name) {

@@ -5,6 +5,7 @@ import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The keys that a pair replicates. Immutable.
@@ -57,6 +58,22 @@ public record Scope(List<ByteString> include, List<ByteString> exclude) {
   /** Returns whether any key is in both scopes. */
   public boolean overlaps(Scope other) {
     return equals(other) || !commonKeys(other).intervals().isEmpty();
+  }
+
+  /**
+   * Returns the keys that are not in the other scope, which must not contain this one. Prefixes
+   * cannot express every such set: the other's exclusions are left out unless only they remain.
+   */
+  public Scope without(Scope other) {
+    List<ByteString> taken = other.include.isEmpty() ? List.of(ByteString.EMPTY) : other.include;
+    Scope outside = new Scope(include, Stream.concat(exclude.stream(), taken.stream()).toList());
+    if (!outside.keys().intervals().isEmpty()) {
+      return outside;
+    }
+    Stream<ByteString> whole =
+        include.stream().filter(each -> other.exclude.stream().anyMatch(each::startsWith));
+    Stream<ByteString> holes = other.exclude.stream().filter(keys()::contains);
+    return new Scope(Stream.concat(whole, holes).distinct().toList(), exclude);
   }
 
   private KeyIntervals commonKeys(Scope other) {

@@ -10,7 +10,7 @@ final class ModelCluster {
   /**
    * A key's value and the revision in which it was written. Every client write has its own value.
    */
-  record Value(String text, long revision) {}
+  record Value(String text, long revision, long created) {}
 
   /**
    * A checkpoint.
@@ -78,6 +78,11 @@ final class ModelCluster {
           }
         });
     return content;
+  }
+
+  /** The state of a key after a put in the current revision. */
+  Value next(String key, String text) {
+    return new Value(text, revision, keys.containsKey(key) ? keys.get(key).created() : revision);
   }
 
   void write(RoleRecord next) {

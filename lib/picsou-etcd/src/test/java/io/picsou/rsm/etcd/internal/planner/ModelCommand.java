@@ -313,12 +313,13 @@ final class ModelCommand {
         continue;
       }
       Page.Item primaryItem = atPrimary.containsKey(key) ? item(primary.keys.get(key)) : null;
-      Verdict verdict = baseline.classify(primaryItem, item(other.keys.get(key)));
+      Verdict verdict =
+          baseline.classify(ByteString.copyFromUtf8(key), primaryItem, item(other.keys.get(key)));
       if (verdict != Verdict.EXPENDABLE && here.containsKey(key)) {
         saver.accept(here.get(key));
       }
-      diverged += verdict == Verdict.DIVERGED ? 1 : 0;
-      others += verdict == Verdict.DIVERGED ? 0 : 1;
+      diverged += verdict.needsConsent() ? 1 : 0;
+      others += verdict.needsConsent() ? 0 : 1;
     }
     return new Differences(diverged, List.of(), others);
   }
@@ -331,7 +332,7 @@ final class ModelCommand {
   private static Page.Item item(Value value) {
     return value == null
         ? null
-        : new Page.Item(ByteString.EMPTY, ByteString.EMPTY, value.revision());
+        : new Page.Item(ByteString.EMPTY, ByteString.EMPTY, value.revision(), 0, value.created());
   }
 
   static void require(boolean holds, String violation) {

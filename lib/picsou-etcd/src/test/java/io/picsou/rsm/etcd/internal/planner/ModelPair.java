@@ -78,8 +78,7 @@ final class ModelPair {
   void put(int side, String key) {
     ModelCluster cluster = sides[side];
     cluster.revision++;
-    Value value =
-        new Value(key + "=" + cluster.name + cluster.revision + "." + ids, cluster.revision);
+    Value value = cluster.next(key, key + "=" + cluster.name + cluster.revision + "." + ids);
     Value old = cluster.keys.put(key, value);
     if (old != null) {
       promised.remove(old.text());
@@ -167,7 +166,7 @@ final class ModelPair {
       if (!content.containsKey(key)) {
         target.keys.remove(key);
       } else if (there == null || !Objects.equals(there.text(), content.get(key))) {
-        target.keys.put(key, new Value(content.get(key), target.revision));
+        target.keys.put(key, target.next(key, content.get(key)));
       }
     }
     target.checkpoint =
@@ -209,7 +208,7 @@ final class ModelPair {
         cluster.revision,
         scope(prefix),
         CHECKPOINT,
-        cluster.record,
+        cluster.record == null ? List.of() : List.of(cluster.record),
         checkpoint);
   }
 

@@ -1,0 +1,130 @@
+package io.picsou.rsm.etcd.internal.planner;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Upstream;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.Page;
+import java.util.List;
+
+/**
+ * Decides whether a key that only the primary has was deleted in another cluster, or never got
+ * there. A deletion leaves no trace, but a key that the primary created while both shared their
+ * history must once have been in both. Immutable.
+ *
+ * @param keys the keys that the clusters have shared
+ * @param certainUpTo the other cluster had every key that the primary created up to this revision
+ * @param possibleUpTo it had no key that the primary created after this revision
+ */
+public record Deletions(List<KeyIntervals> keys, long certainUpTo, long possibleUpTo) {
+  /** The clusters have no common history. */
+  static final Deletions NONE = new Deletions(List.of(), 0, 0);
+
+  private static final long ANY = Long.MAX_VALUE;
+
+  /** Classifies a key of the primary that the other cluster lacks. */
+  Verdict classify(ByteString key, Page.Item atPrimary) {
+    // A cluster deletes leased keys by itself once their clients have left.
+    if (atPrimary.leased()
+        || atPrimary.created() > Math.max(certainUpTo, possibleUpTo)
+        || keys.stream().noneMatch(each -> each.contains(key))) {
+      return Verdict.EXPENDABLE;
+    }
+    return atPrimary.created() <= certainUpTo ? Verdict.DIVERGED : Verdict.POSSIBLY_DELETED;
+  }
+
+  /**
+   * Returns the rule for a cluster that is to become a copy of a primary.
+   *
+   * @param restored whether the primary has lost history since it was replicated to that cluster
+   */
+  static Deletions between(ClusterState primary, ClusterState other, boolean restored) {
+    if (other.role() == null && !primary.follows(other) && !primary.hasReplaced(other)) {
+      // Nothing suggests that the cluster has ever had these keys.
+      return NONE;
+    }
+    if (other.hasSameIdAs(primary)) {
+      // One was restored from a backup of the other, so both use the same revisions up to then.
+      return of(other, 0, other.revision());
+    }
+    if (other.records().size() > 1 && !other.record().scope().contains(other.scope())) {
+      // The ranges have different histories.
+      return of(other, 0, ANY);
+    }
+    return other.role() == Role.STANDBY && !primary.isStandbyOf(other)
+        ? ofStandby(primary, other, restored)
+        : ofFormerPrimary(primary, other);
+  }
+
+  private static Deletions ofStandby(ClusterState primary, ClusterState other, boolean restored) {
+    Checkpoint checkpoint = other.checkpoint();
+    if (!other.follows(primary)) {
+      return of(other, 0, lastSharedRevision(primary, other));
+    }
+    long revision = checkpoint.revision();
+    if (restored) {
+      // The primary has used some of these revisions a second time.
+      return of(other, 0, revision == 0 ? ANY : revision);
+    }
+    boolean exact =
+        checkpoint.completeness() == Completeness.COMPLETE
+            && (other.record() != null || other.hasOwnCheckpoint());
+    return exact ? of(other, revision, 0) : NONE;
+  }
+
+  private static Deletions ofFormerPrimary(ClusterState primary, ClusterState other) {
+    if (primary.isStandbyOf(other)) {
+      return of(other, ANY, 0);
+    }
+    long shared = lastSharedRevision(primary, other);
+    boolean whole = other.record() == null || !other.record().branch().incomplete();
+    if (primary.hasReplaced(other)) {
+      boolean keptHistory = other.revision() >= primary.record().branch().revision();
+      long promotedAt = primary.record().branch().promotedAt();
+      return of(other, keptHistory ? promotedAt : 0, promotedAt);
+    }
+    if (other.hasReplaced(primary)) {
+      Branch branch = other.record().branch();
+      boolean exact = branch.revision() > 0 && isStillPrimary(primary, other);
+      return of(other, whole ? branch.revision() : 0, exact ? branch.revision() : shared);
+    }
+    return of(other, 0, shared);
+  }
+
+  /** Returns whether a cluster has kept its role since its standby was promoted, as in a drill. */
+  private static boolean isStillPrimary(ClusterState primary, ClusterState promoted) {
+    return primary.role() == Role.PRIMARY
+        && primary.ancestry().promotions().equals(promoted.ancestry().parent().promotions())
+        && (primary.epoch() > 0 || primary.record().upstream().equals(Upstream.NONE));
+  }
+
+  /** A cluster that never heard of the primary's promotion has had no key of a later revision. */
+  private static long lastSharedRevision(ClusterState primary, ClusterState other) {
+    RoleRecord record = primary.record();
+    boolean bounded =
+        primary.isPromoted()
+            && record.branch().promotedAt() > 0
+            && record.epoch() > other.ancestry().untracked()
+            && !other.ancestry().includes(record.promotion())
+            // The record of a standby is not updated while it follows its source.
+            && (other.record() == null || !other.record().upstream().id().equals(record.id()));
+    return bounded ? record.branch().promotedAt() : ANY;
+  }
+
+  private static Deletions of(ClusterState other, long certainUpTo, long possibleUpTo) {
+    List<KeyIntervals> keys =
+        other.record() == null
+            ? List.of(other.scope().keys())
+            : other.records().stream().map(each -> each.scope().keys()).toList();
+    return new Deletions(keys, certainUpTo, possibleUpTo);
+  }
+
+  /** Returns the rule for a standby that has applied further revisions. */
+  Deletions advancedTo(long revision) {
+    return certainUpTo == 0 ? this : new Deletions(keys, revision, 0);
+  }
+}

@@ -1,0 +1,216 @@
+package io.picsou.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.LogCopy;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Failover with clones, a third cluster, several key ranges and deletions, on real clusters. */
+@Tag("slow")
+class FailoverTopologyIT {
+  private static final String ROLES = "picsou/mirror/picsou/role/";
+
+  @TempDir private Path directory;
+  private EtcdCluster clusterA;
+  private EtcdCluster clusterB;
+  private EtcdClient clientA;
+  private EtcdClient clientB;
+  private String a;
+  private String b;
+
+  @BeforeEach
+  void start() {
+    clusterA = EtcdCluster.start(directory.resolve("a"), 1);
+    clusterB = EtcdCluster.start(directory.resolve("b"), 1);
+    clientA = clusterA.client(0);
+    clientB = clusterB.client(0);
+    a = clusterA.endpoints();
+    b = clusterB.endpoints();
+    clientA.put("/x/1", "old");
+    clientA.put("/y/1", "old");
+  }
+
+  @AfterEach
+  void stop() {
+    clientA.close();
+    clientB.close();
+    clusterA.close();
+    clusterB.close();
+  }
+
+  private static String picsou(int exitCode, String... arguments) {
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    int actual = Picsou.commandLine().setOut(writer).setErr(writer).execute(arguments);
+    assertThat(actual).as("%s%n%s", List.of(arguments), output).isEqualTo(exitCode);
+    return output.toString();
+  }
+
+  private String mirror(int exitCode, String from, String to, String... more) {
+    List<String> all = new ArrayList<>(List.of("mirror", from, to, "--until-synced"));
+    all.add("--rescue-dir=" + directory.resolve("rescue"));
+    all.addAll(List.of(more));
+    return picsou(exitCode, all.toArray(String[]::new));
+  }
+
+  private Path rescueFile() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("rescue"))) {
+      List<Path> all = files.toList();
+      assertThat(all).hasSize(1);
+      return all.get(0);
+    }
+  }
+
+  @Test
+  void aCloneOfThePromotedClusterBecomesItsStandbyButNeverItsSource() {
+    mirror(0, a, b);
+    picsou(0, "promote", "--lost", b);
+    Etcdctl.save(clusterB, directory.resolve("backup"));
+    clusterA.restore(directory.resolve("backup"), false);
+    assertThat(mirror(1, a, b, "--replace")).contains("picsou mirror " + b + " " + a);
+    assertThat(picsou(1, "promote", a, "--source", b)).contains("does not have its writes");
+
+    clientB.put("/x/2", "new");
+    mirror(0, b, a);
+    assertThat(clientA.content("/")).isEqualTo(clientB.content("/")).containsKey("/x/2");
+  }
+
+  @Test
+  void aSecondStandbyIsNotOverwrittenForItsLowerEpoch() {
+    try (EtcdCluster clusterC = EtcdCluster.start(directory.resolve("c"), 1)) {
+      String c = clusterC.endpoints();
+      mirror(0, a, b);
+      mirror(0, a, c);
+      picsou(0, "promote", b, "--source", a);
+      assertThat(picsou(1, "promote", c, "--source", a)).contains("no longer the primary");
+      mirror(0, b, a);
+      assertThat(picsou(1, "promote", c, "--source", a)).contains("itself a standby");
+      picsou(0, "promote", "--lost", a);
+
+      assertThat(picsou(0, "promote", "--lost", c)).contains("epoch 1");
+      assertThat(mirror(1, a, c, "--replace")).contains("Split brain", "epochs 2 and 1");
+      mirror(0, c, a, "--discard-epoch=2");
+    }
+  }
+
+  @Test
+  void aDeletionNeedsConsentAndIsSavedAlthoughThePrimaryHasChangedTheKey() throws IOException {
+    mirror(0, a, b);
+    clientA.delete("/x/1");
+    picsou(0, "promote", "--lost", b);
+    clientB.put("/x/1", "changed");
+    clientB.put("/x/2", "new");
+    assertThat(mirror(1, b, a)).contains("to key /x/1.");
+    mirror(0, b, a, "--replace");
+    assertThat(rescueFile()).content().contains("diverged delete /x/1").doesNotContain("/x/2");
+  }
+
+  @Test
+  void rangesArePromotedTogetherAndAnnouncedOnce() {
+    mirror(0, a, b, "--prefix=/x/");
+    mirror(0, a, b, "--prefix=/y/");
+    assertThat(picsou(0, "promote", b, "--source", a))
+        .containsOnlyOnce("Stop all clients")
+        .containsOnlyOnce("may write")
+        .containsSubsequence("Fenced", "Fenced", "compacted", "compacted", "Clients may write to");
+    assertThat(picsou(0, "promote", b, "--source", a)).containsOnlyOnce("may write");
+  }
+
+  @Test
+  void aRefusalForOneRangeLeavesAllUnchanged() {
+    mirror(0, a, b, "--prefix=/x/");
+    mirror(0, a, b, "--prefix=/y/");
+    String key = "picsou/mirror//y/";
+    long revision = clientB.put(key, clientB.content(key).get(key).replace("=all", "=<2"));
+    assertThat(picsou(1, "promote", "--lost", b)).contains("--allow-incomplete");
+    assertThat(clientB.revision()).isEqualTo(revision);
+
+    assertThat(picsou(0, "promote", "--lost", b, "--prefix=/x/"))
+        .contains("for the keys under /x/", "but not the keys under /y/");
+    clientB.put("/x/1", "new");
+    assertThat(mirror(1, a, b, "--replace")).contains("epoch 1 for the keys under /x/");
+    mirror(0, a, b, "--prefix=/y/");
+    assertThat(clientB.content("/")).isEqualTo(Map.of("/x/1", "new", "/y/1", "old"));
+  }
+
+  @Test
+  void consentCoversNeitherOtherKeysNorALaterPromotionInTheSameEpoch() {
+    mirror(0, a, b);
+    Etcdctl.save(clusterB, directory.resolve("backup"));
+    picsou(0, "promote", "--lost", b);
+    mirror(0, a, b, "--prefix=/x/", "--discard-epoch=1");
+    assertThat(mirror(1, a, b, "--prefix=/y/", "--replace")).contains("was promoted");
+
+    clusterB.restore(directory.resolve("backup"), true);
+    assertThat(picsou(0, "promote", "--lost", b)).contains("epoch 1");
+    String refusal = mirror(1, a, b, "--prefix=/x/", "--discard-epoch=1");
+    Matcher advice = Pattern.compile("--discard-epoch (\\d{15})").matcher(refusal);
+    assertThat(advice.find()).as(refusal).isTrue();
+    mirror(0, a, b, "--prefix=/x/", "--discard-epoch=" + advice.group(1));
+  }
+
+  @Test
+  void consentThatAReadOnlySourceCannotRecordIsSpentToo() {
+    Etcdctl.addUser(clusterA, "reader", List.of(), List.of("/x/"));
+    Etcdctl.enableAuthentication(clusterA);
+    String[] options = {"--prefix=/x/", "--user=reader:secret", "--discard-epoch=1"};
+    mirror(0, a, b, options[0], options[1]);
+    picsou(0, "promote", "--lost", b);
+    mirror(0, a, b, options);
+    assertThat(picsou(0, "promote", "--lost", b)).contains("epoch 2");
+    assertThat(mirror(1, a, b, options)).contains("--discard-epoch 2");
+  }
+
+  @Test
+  void aFenceWhoseRecordTheUserMayNotReadIsRespected() {
+    mirror(0, a, b);
+    picsou(0, "promote", "--lost", b);
+    clientB.put("picsou/applied/role/a", clientB.content(ROLES).get(ROLES));
+    clientB.delete(ROLES);
+    Etcdctl.addUser(clusterB, "mirror", List.of("/x/", "picsou/mirror/"), List.of());
+    clientB.put("picsou/mirror//x/", "fenced: other replication has taken over these keys");
+    Etcdctl.enableAuthentication(clusterB);
+    assertThat(mirror(1, a, b, "--prefix=/x/", "--replace", "--dest-user=mirror:secret"))
+        .contains("may have been promoted", "picsou/applied/role/");
+  }
+
+  @Test
+  void aPrefixDoesNotSelectASinkOfOtherKeys() {
+    mirror(0, a, b, "--prefix=/x/");
+    try (LogCopy sink = new LogCopy(clusterA, 0, clusterB, EtcdConfig.INCLUDE, "/y/").start()) {
+      await().until(() -> clientB.content("/y/").size() == 1);
+      picsou(0, "promote", "--lost", b, "--prefix=/x/");
+      assertThat(picsou(0, "promote", "--lost", b, "--prefix=/x/")).contains("already");
+      clientA.put("/y/2", "new");
+      await().until(() -> clientB.content("/y/").size() == 2 || sink.failure() != null);
+      assertThat(sink.failure()).isNull();
+
+      clientB.put("picsou/applied/second", "7");
+      assertThat(picsou(1, "promote", "--lost", b, "--prefix=/z/")).contains("--log");
+      picsou(0, "promote", "--lost", b, "--prefix=/z/", "--log=second");
+      clientA.put("/y/3", "new");
+      await().until(() -> clientB.content("/y/").size() == 3 || sink.failure() != null);
+      assertThat(sink.failure()).isNull();
+    }
+  }
+}
