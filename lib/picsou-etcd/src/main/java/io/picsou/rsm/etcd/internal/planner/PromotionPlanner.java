@@ -224,11 +224,11 @@ final class PromotionPlanner {
     // The source may have been promoted again while the standby kept following it.
     boolean inherits =
         source.isPromoted() && target.follows(source) && !target.hasLaterHistoryThan(source);
+    // A demoted cluster that is promoted again replaces its successor.
+    Ancestry own = target.role() == Role.STANDBY ? target.ancestryOfData() : target.ancestry();
     Promotion promotion = observed.newPromotion(id);
     Ancestry ancestry =
-        (inherits ? source.ancestryOfData() : target.ancestry())
-            .discarding(target.discarded())
-            .then(promotion);
+        (inherits ? source.ancestryOfData() : own).discarding(target.discarded()).then(promotion);
     return RoleRecord.of(pair, id, promotion.epoch(), role, scope)
         .withAncestry(target.clusterId(), ancestry);
   }
