@@ -13,8 +13,8 @@ public final class SkipOption {
       paramLabel = "PART",
       split = ",",
       description =
-          "Leave out parts of the promotion: order, revision, rewrite, compaction, quota or"
-              + " verification. A failed check names the part, and what clients lose without it.")
+          "Leave out parts of the promotion: order, leases, revision, rewrite, compaction, quota"
+              + " or verification. A failed check names the part, and what clients lose without it.")
   private Set<Skip> skipped = new HashSet<>();
 
   private Promotion promotion;

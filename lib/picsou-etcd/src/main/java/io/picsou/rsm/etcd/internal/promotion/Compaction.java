@@ -3,7 +3,6 @@ package io.picsou.rsm.etcd.internal.promotion;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.LostPlaceException;
-import io.picsou.rsm.etcd.internal.request.Requests;
 
 /**
  * Compacts a standby at the end of its promotion. A watch from an earlier revision then fails, so
@@ -20,7 +19,7 @@ record Compaction(EtcdRequests etcd, Standby standby, RevisionPlan plan) {
   }
 
   /**
-   * Compacts the standby, and returns false if the user may not.
+   * Compacts the standby, and returns false if etcd refuses that.
    *
    * @param revision the revision of the owner's last transaction. A compaction cannot be
    *     conditional, but with this revision a former owner cannot discard anything that clients
@@ -32,10 +31,10 @@ record Compaction(EtcdRequests etcd, Standby standby, RevisionPlan plan) {
     } catch (LostPlaceException e) {
       // The revision is in the future, or an earlier attempt or etcd itself has compacted it.
     } catch (RsmException e) {
-      if (Requests.isDenied(e)) {
-        return false;
+      if (e.retriable()) {
+        throw e;
       }
-      throw e;
+      return false;
     }
     return true;
   }

@@ -68,7 +68,7 @@ public final class Promotion {
       boolean compacts = !skipped.contains(Skip.COMPACTION) && plan.compaction().isAllowed();
       out.accept(Readiness.lag(standby, plan.revision()));
       out.accept(Readiness.gap(plan.revision(), compacts));
-      out.accept(Readiness.leases(plan.leases(), plan.revision(), "to restore"));
+      out.accept(Readiness.leases(plan, "to restore"));
       PlainKeys plain = plan.readPlainKeys(0);
       long reserved = ofOthers(leaseBytes, standby) + ofOthers(rewriteBytes, standby);
       String obstacle = plan.rewriteObstacle(plain, reserved);
@@ -117,9 +117,9 @@ public final class Promotion {
       out.accept(rewrite(owner, standby, plan, plain));
       new LeaseRestorer(etcd, owner, standby, plan).run();
       leaseBytes.remove(standby.checkpointKey());
-      out.accept(Readiness.leases(plan.leases(), revision, "restored"));
+      out.accept(Readiness.leases(plan, "restored"));
       if (!skipped.contains(Skip.VERIFICATION)) {
-        out.accept(verification.finish(owner));
+        out.accept(verification.finish(owner, plan));
       }
       return compact(owner, standby, plan.compaction(), out) && revision.isReachable();
     }

@@ -1,5 +1,7 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdRequests;
@@ -7,7 +9,6 @@ import io.picsou.rsm.etcd.internal.promotion.PlainKeys.Outdated;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -30,10 +31,20 @@ final class PromotionPlan {
   /** Without a known quota, keys are written again only if that takes less space than this. */
   private static final long UNCHECKED_BYTES = 1 << 20;
 
+  /** The parts that can be left out to save space, with the least harmful choice first. */
+  private static final List<List<Skip>> SPACE_SAVERS =
+      List.of(
+          List.of(Skip.ORDER),
+          List.of(Skip.REVISION),
+          List.of(Skip.ORDER, Skip.REVISION),
+          List.of(Skip.LEASES),
+          List.of(Skip.LEASES, Skip.REVISION));
+
   private final EtcdRequests etcd;
   private final Standby standby;
   private final Set<Skip> skipped;
   private final RevisionPlan revision;
+  private final RecordedLeases recorded;
   private final RecordedLeases leases;
   private final CreationOrder order;
   private final Storage storage;
@@ -44,13 +55,30 @@ final class PromotionPlan {
     this.standby = standby;
     this.skipped = skipped;
     this.revision = RevisionPlan.read(etcd, standby, skipped.contains(Skip.REVISION));
-    this.leases = RecordedLeases.read(etcd, standby);
-    this.order =
-        skipped.contains(Skip.ORDER)
-            ? CreationOrder.unchanged(leases.keys())
-            : CreationOrder.of(leases.keys());
+    this.recorded = RecordedLeases.read(etcd, standby);
+    this.leases = leases(skipped);
+    this.order = order(leases, skipped);
     this.storage = Storage.read(standby.config());
     this.limits = RequestLimits.probe(etcd, standby);
+  }
+
+  private static CreationOrder order(RecordedLeases restored, Set<Skip> without) {
+    return without.contains(Skip.ORDER)
+        ? CreationOrder.unchanged(restored.keys())
+        : CreationOrder.of(restored.keys());
+  }
+
+  private RecordedLeases leases(Set<Skip> without) {
+    return without.contains(Skip.LEASES) ? recorded.withoutAttaching() : recorded;
+  }
+
+  boolean skips(Skip part) {
+    return skipped.contains(part);
+  }
+
+  /** Returns how many keys get no lease, because the operator has chosen so. */
+  int keysLeftWithoutLease() {
+    return recorded.keys().size() - leases.keys().size();
   }
 
   RevisionPlan revision() {
@@ -79,9 +107,7 @@ final class PromotionPlan {
 
   /** Reads the keys that get no lease, at a revision or, with 0, as they are now. */
   PlainKeys readPlainKeys(long atRevision) throws InterruptedException {
-    Set<ByteString> leased = new HashSet<>();
-    leases.all().forEach(each -> leased.add(each.key()));
-    return PlainKeys.read(etcd, standby, atRevision, leased, revision.lastSeen());
+    return PlainKeys.read(etcd, standby, atRevision, leases.names(), revision.lastSeen());
   }
 
   /** Estimates how much raising the revision makes the database grow. */
@@ -91,17 +117,21 @@ final class PromotionPlan {
 
   /** Estimates how much restoring the leases makes the database grow. */
   long leaseGrowth() {
-    long bytes = orderGrowth() + (long) LEASE_BYTES * leases.ttls().size();
-    int largest = 0;
-    for (LeasedKey key : leases.keys()) {
-      bytes += keyGrowth(key) + Storage.growth(1, standby.leaseKeys().record(key.key()).size());
-      largest = Math.max(largest, key.value().size());
-    }
-    return SLACK_BYTES + bytes + Storage.copies(bytes, largest);
+    return leaseGrowth(leases, order);
   }
 
-  private long orderGrowth() {
-    return order.toDelete().stream().mapToLong(this::keyGrowth).sum();
+  private long leaseGrowth(RecordedLeases restored, CreationOrder creation) {
+    long bytes = (long) LEASE_BYTES * restored.ttls().size();
+    int largest = 0;
+    for (LeasedKey key : Iterables.concat(creation.toDelete(), restored.keys())) {
+      bytes += keyGrowth(key);
+      largest = Math.max(largest, key.value().size());
+    }
+    // The records are deleted at the end.
+    for (LeasedKey key : restored.all()) {
+      bytes += Storage.growth(1, standby.leaseKeys().record(key.key()).size());
+    }
+    return SLACK_BYTES + bytes + Storage.copies(bytes, largest);
   }
 
   /** Attaching a key and deleting it both write the key, its record, and one copy of its value. */
@@ -122,7 +152,7 @@ final class PromotionPlan {
     if (!storage.alarms().isEmpty()) {
       objections.add(alarms());
     } else if (needed > storage.room() && !skipped.contains(Skip.QUOTA)) {
-      objections.add(lackOfSpace(needed));
+      objections.add(lackOfSpace(needed, reserved));
     } else if (!mayWrite(leases.keys().stream().map(LeasedKey::key).toList())) {
       objections.add(
           "This user may not write the keys that have a lease. Repeat the command as a user who"
@@ -143,6 +173,14 @@ final class PromotionPlan {
               + Skip.COMPACTION.advice());
     }
     if (!objections.isEmpty()) {
+      long deleted = leases.keys().stream().filter(LeasedKey::isDeleted).count();
+      if (deleted > 0) {
+        objections.add(
+            String.format(
+                Locale.ROOT,
+                "An interrupted promotion has saved and deleted %,d keys. They are missing until it is finished.",
+                deleted));
+      }
       String separator = System.lineSeparator();
       throw RsmException.fatal(
           "The standby cannot be promoted as it is."
@@ -163,22 +201,24 @@ final class PromotionPlan {
         .formatted(String.join(" and ", storage.alarms()));
   }
 
-  private String lackOfSpace(long needed) {
-    long lacking = needed - storage.room();
-    String advice = Skip.QUOTA.advice();
-    if (lacking <= orderGrowth()) {
-      advice = Skip.ORDER.advice();
-    } else if (lacking <= revisionGrowth()) {
-      advice = Skip.REVISION.advice();
-    } else if (lacking <= orderGrowth() + revisionGrowth()) {
-      advice =
-          "To promote anyway, add --skip order,revision. %s %s"
-              .formatted(Skip.ORDER.consequence(), Skip.REVISION.consequence());
-    }
-    return ("The promotion needs about %s, but its quota of %s leaves room for %s. Run `etcdctl"
-            + " compact` and `etcdctl defrag`, or raise its --quota-backend-bytes. %s")
-        .formatted(
-            mebibytes(needed), mebibytes(storage.quotaBytes()), mebibytes(storage.room()), advice);
+  private String lackOfSpace(long needed, long reserved) {
+    String text =
+        ("The promotion needs about %s, but its quota of %s leaves room for %s. Run `etcdctl"
+                + " compact` and `etcdctl defrag`, or raise its --quota-backend-bytes.")
+            .formatted(
+                mebibytes(needed), mebibytes(storage.quotaBytes()), mebibytes(storage.room()));
+    return SPACE_SAVERS.stream()
+        .filter(parts -> reserved + growthWithout(parts) <= storage.room())
+        .findFirst()
+        .map(parts -> text + " " + Skip.advice(parts))
+        .orElse(text);
+  }
+
+  private long growthWithout(List<Skip> parts) {
+    Set<Skip> all = Sets.union(skipped, Set.copyOf(parts));
+    RecordedLeases restored = leases(all);
+    return leaseGrowth(restored, order(restored, all))
+        + (all.contains(Skip.REVISION) ? 0 : revisionGrowth());
   }
 
   private void checkLargestKey(List<String> objections) throws InterruptedException {
@@ -202,6 +242,9 @@ final class PromotionPlan {
   String rewriteObstacle(PlainKeys plain, long reserved) throws InterruptedException {
     if (!revision.isReachable()) {
       return "the revision is not raised";
+    }
+    if (keysLeftWithoutLease() > 0) {
+      return "--skip has " + Skip.LEASES;
     }
     if (plain.outdated().isEmpty()) {
       return null;

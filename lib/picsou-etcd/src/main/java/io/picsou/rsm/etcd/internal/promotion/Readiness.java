@@ -14,7 +14,7 @@ final class Readiness {
   private static final double ATTACHED_KEYS_PER_SECOND = 2_000;
   private static final double SEQUENTIAL_WRITES_PER_SECOND = 300;
 
-  // These rates were measured with one member and small values.
+  // These two rates are rough guesses, for small values.
   private static final double REWRITTEN_KEYS_PER_SECOND = 4_000;
   private static final double VERIFIED_KEYS_PER_SECOND = 20_000;
 
@@ -50,8 +50,16 @@ final class Readiness {
         compacts ? "compacts" : "does not compact");
   }
 
-  static String leases(RecordedLeases leases, RevisionPlan plan, String verb) {
-    if (!plan.hasLeases() && leases.keys().isEmpty()) {
+  static String leases(PromotionPlan plan, String verb) {
+    RecordedLeases leases = plan.leases();
+    if (plan.keysLeftWithoutLease() > 0) {
+      return String.format(
+          Locale.ROOT,
+          "warning: %,d keys get no lease and never expire, because --skip has %s",
+          plan.keysLeftWithoutLease(),
+          Skip.LEASES);
+    }
+    if (!plan.revision().hasLeases() && leases.keys().isEmpty()) {
       return "leases: not replicated, so keys that had a lease at the source never expire. They need"
           + " this release of picsou mirror, or etcd.leases=true at the source connectors";
     }

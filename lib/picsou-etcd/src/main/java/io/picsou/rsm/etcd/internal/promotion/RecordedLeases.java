@@ -11,8 +11,10 @@ import io.picsou.rsm.etcd.internal.lease.StoredLeases;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The leases that a promotion has to restore.
@@ -21,7 +23,7 @@ import java.util.Map;
  * @param ttls the TTL in seconds of each of their leases, by the lease ID at the source
  * @param estimated how many of these TTLs are estimates, because they were not recorded
  * @param stale how many keys were written after their records, and get no lease
- * @param attached the keys that a promotion has attached to their new leases
+ * @param finished the keys that a promotion has attached to their new leases, or leaves without one
  * @param missingTtls for each record whose key does not exist, the TTL of its lease, or 0 if that
  *     was not recorded
  */
@@ -30,7 +32,7 @@ record RecordedLeases(
     Map<Long, Long> ttls,
     int estimated,
     int stale,
-    List<LeasedKey> attached,
+    List<LeasedKey> finished,
     List<Long> missingTtls) {
   /** The default TTL of etcd's client sessions. It is used if there is no better estimate. */
   static final long DEFAULT_TTL_SECONDS = 60;
@@ -45,7 +47,7 @@ record RecordedLeases(
     stored.tables().values().forEach(ttls::putAll);
     LeaseIds ids = LeaseIds.read(etcd, standby);
     List<LeasedKey> keys = new ArrayList<>();
-    List<LeasedKey> attached = new ArrayList<>();
+    List<LeasedKey> finished = new ArrayList<>();
     List<Long> missingTtls = new ArrayList<>();
     int stale = 0;
     for (List<ByteString> window : Iterables.partition(recorded, EtcdRequests.MAX_IN_FLIGHT)) {
@@ -59,7 +61,7 @@ record RecordedLeases(
         LeasedKey key = validate(window.get(i), record, response);
         if (key != null) {
           long lease = key.isDeleted() ? 0 : response.getKvs(0).getLease();
-          (lease == ids.newId(key.lease().id()) ? attached : keys).add(key);
+          (lease == ids.newId(key.lease().id()) ? finished : keys).add(key);
         } else if (response.getKvsCount() > 0) {
           stale++;
         } else {
@@ -67,12 +69,26 @@ record RecordedLeases(
         }
       }
     }
-    return of(keys, ttls, stale, attached, missingTtls);
+    return of(keys, ttls, stale, finished, missingTtls);
   }
 
-  /** Returns all keys that have a valid lease record, whether they are attached or not. */
+  /** Leaves all keys without a lease, except those that have to be created again in any case. */
+  RecordedLeases withoutAttaching() {
+    List<LeasedKey> left = new ArrayList<>(finished);
+    keys.stream().filter(key -> !key.isDeleted()).forEach(left::add);
+    return of(keys.stream().filter(LeasedKey::isDeleted).toList(), ttls, stale, left, missingTtls);
+  }
+
+  /** Returns the names of {@link #all} keys. */
+  Set<ByteString> names() {
+    Set<ByteString> names = new HashSet<>();
+    all().forEach(each -> names.add(each.key()));
+    return names;
+  }
+
+  /** Returns all keys that have a valid lease record, whether they are finished or not. */
   Iterable<LeasedKey> all() {
-    return Iterables.concat(keys, attached);
+    return Iterables.concat(keys, finished);
   }
 
   /**
@@ -103,7 +119,7 @@ record RecordedLeases(
       List<LeasedKey> keys,
       Map<Long, Long> recorded,
       int stale,
-      List<LeasedKey> attached,
+      List<LeasedKey> finished,
       List<Long> missingTtls) {
     Map<Long, Long> ttls = new HashMap<>();
     Map<ByteString, Long> longest = new HashMap<>();
@@ -123,6 +139,6 @@ record RecordedLeases(
             Math::max);
       }
     }
-    return new RecordedLeases(keys, ttls, ttls.size() - known, stale, attached, missingTtls);
+    return new RecordedLeases(keys, ttls, ttls.size() - known, stale, finished, missingTtls);
   }
 }

@@ -1,11 +1,15 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** A part of a promotion that the operator may leave out, by the option {@code --skip}. */
 public enum Skip {
   /** Restoring the creation order of leased keys. */
   ORDER("Locks and elections may then change their order."),
+  /** Attaching keys to leases. */
+  LEASES("Keys that had a lease then never expire, so delete old locks and sessions yourself."),
   /** Raising the revision. */
   REVISION("Then restart all clients that watch or cache revisions."),
   /** Writing the keys again after the revision is raised. */
@@ -23,13 +27,16 @@ public enum Skip {
     this.consequence = consequence;
   }
 
-  /** Returns the sentences that offer this option in a message. */
+  /** Returns the sentences that offer this part in a message. */
   String advice() {
-    return "To promote anyway, add --skip %s. %s".formatted(this, consequence);
+    return advice(List.of(this));
   }
 
-  String consequence() {
-    return consequence;
+  static String advice(List<Skip> parts) {
+    return "To promote anyway, add --skip %s. %s"
+        .formatted(
+            parts.stream().map(Skip::toString).collect(Collectors.joining(",")),
+            parts.stream().map(each -> each.consequence).collect(Collectors.joining(" ")));
   }
 
   @Override

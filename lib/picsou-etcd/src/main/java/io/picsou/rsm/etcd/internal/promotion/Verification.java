@@ -10,7 +10,6 @@ import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * Verifies that a promotion has left the keys and values as they were at the fence, and has
@@ -66,13 +65,14 @@ final class Verification {
    * @throws OwnershipLostException if they differ, but another command has taken over
    * @throws RsmException if they differ
    */
-  String finish(Ownership owner) throws InterruptedException {
-    RecordedLeases leases = RecordedLeases.read(etcd, standby);
+  String finish(Ownership owner, PromotionPlan plan) throws InterruptedException {
+    RecordedLeases found = RecordedLeases.read(etcd, standby);
+    RecordedLeases leases = plan.skips(Skip.LEASES) ? found.withoutAttaching() : found;
     long seconds = Instant.now().getEpochSecond() - manifest.time();
     long mayHaveExpired = leases.missingTtls().stream().filter(ttl -> ttl <= seconds).count();
-    Checksum leased = Checksum.of(leases.attached());
+    Checksum leased = Checksum.of(leases.finished());
     long missing = manifest.leased().keys() - leased.keys();
-    Checksum plain = PlainKeys.read(etcd, standby, 0, Set.of(), 0).checksum();
+    Checksum plain = PlainKeys.read(etcd, standby, 0, leases.names(), 0).checksum();
     String difference = null;
     // The values of expired keys are unknown, so after an expiry only the keys can be counted.
     if (missing > 0 ? missing > mayHaveExpired : !leased.equals(manifest.leased())) {
@@ -91,7 +91,7 @@ final class Verification {
         Locale.ROOT,
         "verified: %,d keys are as at the fence, %,d of them with a lease%s",
         plain.keys() + leased.keys(),
-        leased.keys(),
+        found.finished().size(),
         missing == 0 ? "" : String.format(Locale.ROOT, "; %,d more have expired", missing));
   }
 

@@ -169,6 +169,22 @@ class PromotionChecksIT {
   }
 
   @Test
+  void leasesThatExceedTheQuotaAreRefusedUnlessTheyAreSkipped() throws Exception {
+    start(QUOTA + (6 << 20));
+    addLeased(APP, 70, 50_000, 600);
+    storage();
+    Map<String, String> before = client.content(APP);
+    assertRefused(standby(), "--skip leases. ");
+    new Promotion(Set.of(Skip.QUOTA)).check(standby());
+    Pair.prepareClients(standby(), output::add, Skip.LEASES);
+    assertThat(client.content(APP)).isEqualTo(before);
+    assertThat(output)
+        .anyMatch(line -> line.startsWith("warning: 70 keys get no lease"))
+        .contains("verified: 70 keys are as at the fence, 0 of them with a lease");
+    client.put("client", "may write");
+  }
+
+  @Test
   void aGapThatExceedsTheQuotaIsRefusedUnlessTheRevisionStays() throws Exception {
     start(QUOTA + (6 << 20));
     addLeased(APP, 3, 1, 600);
@@ -198,7 +214,7 @@ class PromotionChecksIT {
     start(QUOTA + (1 << 20));
     addPlain(8, 110_000);
     storage();
-    assertRefused(standby(), "leaves room for 0.0 MiB", "etcdctl defrag", "--skip quota");
+    assertRefused(standby(), "leaves room for 0.0 MiB", "etcdctl defrag");
     assertThat(Etcdctl.isFull(cluster)).isFalse();
     assertThatThrownBy(() -> addPlain(1, 500_000)).hasMessageContaining("space exceeded");
     assertRefused(standby(), "alarm NOSPACE", "etcdctl alarm disarm");
@@ -346,6 +362,21 @@ class PromotionChecksIT {
     }
     assertThat(Pair.prepareClients(standby(), output::add, Skip.VERIFICATION)).isTrue();
     assertThat(client.content("picsou/mirror/picsou/")).isEmpty();
+  }
+
+  @Test
+  void savedKeysAreCreatedAgainEvenIfTheOrderIsSkipped() throws Exception {
+    start("--max-request-bytes=8192");
+    addLeased(APP, 3, 8_000, 600);
+    String key = LOCKS + "600/00001";
+    client.put(
+        standby().leaseKeys().record(bytes(key)).toStringUtf8(),
+        "v1 lease=258 created=2 value=saved");
+    client.delete(key);
+    assertRefused(standby(), "deleted 1 keys", "--skip order");
+    Pair.prepareClients(standby(), output::add, Skip.ORDER);
+    assertThat(client.content(LOCKS)).hasSize(3).containsEntry(key, "saved");
+    assertThat(keys(LOCKS)).allMatch(each -> each.getLease() != 0);
   }
 
   @Test
