@@ -143,6 +143,8 @@ public final class EtcdCluster implements AutoCloseable {
             "start",
             "--endpoints=" + endpoints(),
             "--listen-addr=" + address,
+            // Newer proxies connect to this address themselves, and exit if they cannot.
+            "--advertise-client-url=" + address,
             "--data-dir=" + directory.resolve("proxy"));
     try {
       Process proxy = BoundProcess.start(command, output);
