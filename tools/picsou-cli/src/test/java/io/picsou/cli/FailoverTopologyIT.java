@@ -126,6 +126,21 @@ class FailoverTopologyIT {
   }
 
   @Test
+  void keysThatARestoreHasLostAreNotTakenForDeleted() throws IOException {
+    Etcdctl.save(clusterA, directory.resolve("backup"));
+    clientA.put("/x/2", "after the backup");
+    mirror(0, a, b);
+    clusterA.restore(directory.resolve("backup"), true);
+    for (int i = 0; i < 5; i++) {
+      clientA.put("/x/1", "after the restore " + i);
+    }
+    assertThat(mirror(1, b, a)).contains("is a standby of");
+    picsou(0, "promote", "--lost", b);
+    mirror(0, b, a, "--replace");
+    assertThat(rescueFile()).content().doesNotContain("diverged delete");
+  }
+
+  @Test
   void rangesArePromotedTogetherAndAnnouncedOnce() {
     mirror(0, a, b, "--prefix=/x/");
     mirror(0, a, b, "--prefix=/y/");

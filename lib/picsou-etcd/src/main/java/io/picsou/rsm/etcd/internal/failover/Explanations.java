@@ -126,7 +126,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   + " existing pair, add --replace.")
               .formatted(source.scope());
       case OTHER_UPSTREAM -> otherUpstream(observed.target().checkpoint());
-      case TARGET_DIVERGED -> targetDiverged(observed.differences());
+      case TARGET_DIVERGED -> swapped(observed) + targetDiverged(observed.differences());
       case SOURCE_DIVERGED ->
           ("%s is the primary, but it lacks writes to %s. To save them to a rescue file and make %s"
                   + " a standby, run: %s --replace")
@@ -181,8 +181,15 @@ record Explanations(Site source, Site target, Operator operator) {
             ? "the checkpoint " + KeyText.of(checkpoint.key()) + " of other connectors"
             : "a mirror of %s of etcd %s"
                 .formatted(origin.scope(), String.join(",", origin.addresses()));
-    return "%s holds %s. Check that %s is the right source. To replace that copy, add --replace."
-        .formatted(targetName(), upstream, sourceName());
+    return "%s holds %s. Check that %s is the right source. To replace that copy, add --replace.%nIf its source was lost or rebuilt, and you want to keep the copy, run: %s"
+        .formatted(targetName(), upstream, sourceName(), operator.promoteLostCommand(target));
+  }
+
+  private String swapped(Observation observed) {
+    return observed.source().isStandbyOf(observed.target())
+        ? "%s is a standby of %s. To resume that replication, run: %s%n"
+            .formatted(sourceName(), targetName(), operator.replicateCommand(target, source))
+        : "";
   }
 
   String targetDiverged(Differences differences) {

@@ -28,6 +28,9 @@ final class KeyComparison {
   private final KeyPages primaryPages;
   private final KeyPages otherPages;
 
+  /** A revision of the other site that cannot be read, or 0. */
+  private long unreadableRevision;
+
   /** Receives the keys that must be saved. */
   interface Saver {
     /**
@@ -102,6 +105,11 @@ final class KeyComparison {
       }
       ByteString key = other.root().concat(keys.rest());
       Verdict verdict = baseline.classify(key, keys.sourceItem(), keys.targetItem());
+      if (verdict == Verdict.DIVERGED
+          && keys.targetItem() == null
+          && !isProvenDeleted(key, baseline)) {
+        verdict = Verdict.POSSIBLY_DELETED;
+      }
       if (verdict != Verdict.EXPENDABLE) {
         saver.save(verdict, key, keys.targetItem());
       }
@@ -115,5 +123,20 @@ final class KeyComparison {
       }
     }
     return new Differences(diverged, examples, notDiverged);
+  }
+
+  /** Returns whether the other site's history has a missing key, if the baseline asks for that. */
+  private boolean isProvenDeleted(ByteString key, Baseline baseline) throws InterruptedException {
+    long revision = baseline.deletions().proofRevision();
+    if (revision == 0) {
+      return true;
+    }
+    try {
+      return revision != unreadableRevision
+          && other.etcd().get("reading a deleted key", key, revision).getVersion() > 0;
+    } catch (LostPlaceException e) {
+      unreadableRevision = revision;
+      return false;
+    }
   }
 }

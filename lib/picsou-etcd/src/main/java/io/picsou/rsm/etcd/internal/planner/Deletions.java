@@ -19,10 +19,13 @@ import java.util.List;
  * @param keys the keys that the clusters have shared
  * @param certainUpTo the other cluster had every key that the primary created up to this revision
  * @param possibleUpTo it had no key that the primary created after this revision
+ * @param proofRevision a revision of the other cluster at which a key must have existed for its
+ *     deletion to be certain, or 0 if no proof is needed. A restore makes keys vanish as well
  */
-public record Deletions(List<KeyIntervals> keys, long certainUpTo, long possibleUpTo) {
+public record Deletions(
+    List<KeyIntervals> keys, long certainUpTo, long possibleUpTo, long proofRevision) {
   /** The clusters have no common history. */
-  static final Deletions NONE = new Deletions(List.of(), 0, 0);
+  static final Deletions NONE = new Deletions(List.of(), 0, 0, 0);
 
   private static final long ANY = Long.MAX_VALUE;
 
@@ -78,19 +81,21 @@ public record Deletions(List<KeyIntervals> keys, long certainUpTo, long possible
 
   private static Deletions ofFormerPrimary(ClusterState primary, ClusterState other) {
     if (primary.isStandbyOf(other)) {
-      return of(other, ANY, 0);
+      boolean wiped = other.role() == null && !primary.upstream().id().isEmpty();
+      return wiped ? NONE : of(other, ANY, 0).ifProvenAt(primary.checkpoint().revision());
     }
     long shared = lastSharedRevision(primary, other);
     boolean whole = other.record() == null || !other.record().branch().incomplete();
     if (primary.hasReplaced(other)) {
-      boolean keptHistory = other.revision() >= primary.record().branch().revision();
-      long promotedAt = primary.record().branch().promotedAt();
-      return of(other, keptHistory ? promotedAt : 0, promotedAt);
+      Branch branch = primary.record().branch();
+      Deletions rule = of(other, branch.promotedAt(), 0);
+      return other.wasDemotedFor(primary) ? rule : rule.ifProvenAt(branch.revision());
     }
     if (other.hasReplaced(primary)) {
       Branch branch = other.record().branch();
       boolean exact = branch.revision() > 0 && isStillPrimary(primary, other);
-      return of(other, whole ? branch.revision() : 0, exact ? branch.revision() : shared);
+      return of(other, whole ? branch.revision() : 0, exact ? branch.revision() : shared)
+          .ifProvenAt(branch.promotedAt());
     }
     return of(other, 0, shared);
   }
@@ -120,11 +125,17 @@ public record Deletions(List<KeyIntervals> keys, long certainUpTo, long possible
         other.record() == null
             ? List.of(other.scope().keys())
             : other.records().stream().map(each -> each.scope().keys()).toList();
-    return new Deletions(keys, certainUpTo, possibleUpTo);
+    return new Deletions(keys, certainUpTo, possibleUpTo, 0);
+  }
+
+  /** Makes certainty depend on a proof at a revision, which is 0 if it is not known. */
+  private Deletions ifProvenAt(long revision) {
+    return new Deletions(
+        keys, revision == 0 ? 0 : certainUpTo, Math.max(certainUpTo, possibleUpTo), revision);
   }
 
   /** Returns the rule for a standby that has applied further revisions. */
   Deletions advancedTo(long revision) {
-    return certainUpTo == 0 ? this : new Deletions(keys, revision, 0);
+    return certainUpTo == 0 ? this : new Deletions(keys, revision, 0, 0);
   }
 }
