@@ -4,7 +4,8 @@
  * io.picsou.rsm.etcd.internal.planner.Observation} and a {@link
  * io.picsou.rsm.etcd.internal.planner.Request} to a {@link
  * io.picsou.rsm.etcd.internal.planner.Plan}: either steps or a refusal. It has no clock, I/O or
- * randomness, so {@code PlannerModelTest} can explore it exhaustively.
+ * randomness, so {@code PlannerModelTest} can explore it exhaustively, and {@code
+ * RandomWalkModelTest} can run long histories of three clusters.
  *
  * <p>Every prefix of a plan leaves a state from which the same request can be planned again. That
  * is how an interrupted command resumes.
