@@ -152,7 +152,10 @@ class PromotionChecksIT {
         new Standby(
             standby.config(), standby.checkpointKey(), standby.scope(), 1, client.revision());
     String space =
-        Pair.readiness(far).stream().filter(line -> line.startsWith("space:")).findAny().orElseThrow();
+        Pair.readiness(far).stream()
+            .filter(line -> line.startsWith("space:"))
+            .findAny()
+            .orElseThrow();
     double estimate = Double.parseDouble(space.split(" ")[4]) * (1 << 20);
     assertPromotes(far);
     double growth = (double) storage().fileBytes() - before;
