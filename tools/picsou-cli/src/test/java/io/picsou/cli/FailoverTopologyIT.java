@@ -110,6 +110,7 @@ class FailoverTopologyIT {
       assertThat(picsou(0, "promote", "--lost", c)).contains("epoch 1");
       assertThat(mirror(1, a, c, "--replace")).contains("Split brain", "epochs 2 and 1");
       mirror(0, c, a, "--discard-epoch=2");
+      assertThat(mirror(1, b, a)).contains("holds a mirror").doesNotContain("restored");
     }
   }
 

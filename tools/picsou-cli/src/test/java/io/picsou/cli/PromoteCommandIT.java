@@ -431,6 +431,9 @@ class PromoteCommandIT {
   @Test
   void untilSyncedFindsAKeyThatWasDeletedInTheTarget() {
     mirror(0, a, b);
+    // A checkpoint has a digest once it has followed a write. Without one, all keys are compared.
+    clientA.put(PREFIX + "price", "6");
+    mirror(0, a, b);
     clientB.delete(PREFIX + "stock");
     assertThat(mirror(1, a, b)).contains("stock", "--replace");
     mirror(0, a, b, "--replace");

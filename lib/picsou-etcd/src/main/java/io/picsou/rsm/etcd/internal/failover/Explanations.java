@@ -181,7 +181,7 @@ record Explanations(Site source, Site target, Operator operator) {
             ? "the checkpoint " + KeyText.of(checkpoint.key()) + " of other connectors"
             : "a mirror of %s of etcd %s"
                 .formatted(origin.scope(), String.join(",", origin.addresses()));
-    return "%s holds %s. Check that %s is the right source. To replace that copy, add --replace.%nIf its source was lost or rebuilt, and you want to keep the copy, run: %s"
+    return "%s holds %s. Check that %s is the right source, and stop this command if it is not. To replace that copy, add --replace.%nIf its source was lost or rebuilt, and you want to keep the copy, run: %s"
         .formatted(targetName(), upstream, sourceName(), operator.promoteLostCommand(target));
   }
 

@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Upstream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -205,6 +206,9 @@ final class ReplicationPlanner {
       return Plan.refuse(Refusal.SOURCE_OUTDATED);
     }
     if (request.consent() != Consent.REPLACE && !discardsPromotion) {
+      if (isMirroredFromElsewhere()) {
+        return Plan.refuse(Refusal.OTHER_UPSTREAM);
+      }
       // A mirror follows a restored source. Connectors wait for the operator's decision.
       if (sourceIsOutdated() || (connectors.areManaged() && sourceWasRestored())) {
         return Plan.refuse(Refusal.SOURCE_OUTDATED);
@@ -228,6 +232,16 @@ final class ReplicationPlanner {
       }
     }
     return Plan.of(seed());
+  }
+
+  /** Returns whether the target follows a third cluster, which explains any later history in it. */
+  private boolean isMirroredFromElsewhere() {
+    Checkpoint checkpoint = target.checkpoint();
+    return checkpoint != null
+        && checkpoint.origin() != null
+        && !targetFollowsSource
+        && !reversesDirection
+        && Collections.disjoint(checkpoint.origin().addresses(), source.addresses());
   }
 
   private static boolean hasRecordOfOtherKeys(ClusterState cluster) {
