@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 /** The {@code picsou} command in a process of its own, with all that it prints. */
 public final class PicsouProcess implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   private final Path output;
   private final Process process;
@@ -26,22 +27,30 @@ public final class PicsouProcess implements AutoCloseable {
 
   /** Starts the command in a directory. */
   public static PicsouProcess start(Path directory, List<String> arguments) throws IOException {
-    return start(directory, List.of(), arguments);
+    return startFrom(CLASS_PATH, directory, arguments);
+  }
+
+  /** Starts the command of another build, which has the given class path. */
+  public static PicsouProcess startFrom(String classPath, Path directory, List<String> arguments)
+      throws IOException {
+    return start(directory, List.of(), classPath, arguments);
   }
 
   /** The same in a process group of its own, as a shell does, which {@link #interrupt} signals. */
   public static PicsouProcess startInGroup(Path directory, List<String> arguments)
       throws IOException {
-    return start(directory, List.of("setsid", "env", "--default-signal=INT"), arguments);
+    return start(
+        directory, List.of("setsid", "env", "--default-signal=INT"), CLASS_PATH, arguments);
   }
 
-  private static PicsouProcess start(Path directory, List<String> prefix, List<String> arguments)
+  private static PicsouProcess start(
+      Path directory, List<String> prefix, String classPath, List<String> arguments)
       throws IOException {
     Path output = Files.createTempFile(directory, "output", ".txt");
     List<String> command = new ArrayList<>(prefix);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Picsou.class.getName()));
+    command.addAll(List.of("-cp", classPath, Picsou.class.getName()));
     command.addAll(arguments);
     Process process =
         new ProcessBuilder(command)
