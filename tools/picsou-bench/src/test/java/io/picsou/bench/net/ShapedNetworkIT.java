@@ -27,6 +27,11 @@ class ShapedNetworkIT {
   private static final Duration LIMIT = Duration.ofSeconds(300);
   private static final Path NAMESPACES = Path.of("/run/netns");
 
+  /** The share of an Ethernet frame that is TCP payload. */
+  private static final double PAYLOAD_SHARE = 1448 / 1514.0;
+
+  private static double controlMbit;
+
   @TempDir private Path directory;
 
   @BeforeAll
@@ -36,53 +41,70 @@ class ShapedNetworkIT {
         .isZero();
   }
 
-  /** Without its own limit, a pair would carry 95 Mbit/s, and two pairs of one NIC 134. */
+  /** Without its own limit, a pair would carry 20 Mbit/s, and two pairs of one NIC 28. */
   @Test
   void hasEveryLimitThatWasAskedFor() throws Exception {
     JsonNode measured =
-        measure("--hosts=2", "--nic-mbit=100", "--pair-mbit=70", "--rtt-ms=40").get("measured");
+        measure("--hosts=2", "--nic-mbit=20", "--pair-mbit=14", "--rtt-ms=40").get("measured");
     assertThat(measured.at("/nicMbit/count").asInt()).isEqualTo(4);
-    assertLimited(measured.at("/nicMbit/max"), 100);
-    assertLimited(measured.at("/pairMbit/max"), 70);
-    assertLimited(measured.at("/sharedNicMbit/total"), 100);
+    assertLimited(measured.get("nicMbit"), 20);
+    assertLimited(measured.get("pairMbit"), 14);
+    assertLimited(measured.at("/sharedNicMbit/total").asDouble(), 20);
     assertThat(measured.at("/acrossRttMillis").asDouble()).as("once").isBetween(40.0, 80.0);
     assertThat(measured.at("/localRttMillis").asDouble()).isLessThan(40.0);
   }
 
   @Test
   void limitsPairsAlone() throws Exception {
-    JsonNode measured = measure("--hosts=2", "--pair-mbit=30").get("measured");
-    assertLimited(measured.at("/pairMbit/max"), 30);
-    assertLimited(measured.at("/sharedNicMbit/total"), 2 * 30);
+    JsonNode measured = measure("--hosts=2", "--pair-mbit=10").get("measured");
+    assertLimited(measured.get("pairMbit"), 10);
+    assertLimited(measured.at("/sharedNicMbit/total").asDouble(), 2 * 10);
     assertThat(measured.get("nicMbit").isNull()).isTrue();
   }
 
   @Test
   void allHostsShareOneLine() throws Exception {
-    JsonNode measured = measure("--hosts=2", "--line-mbit=30").get("measured");
-    assertLimited(measured.at("/sharedNicMbit/total"), 30);
+    JsonNode measured = measure("--hosts=2", "--line-mbit=20").get("measured");
+    assertLimited(measured.at("/sharedNicMbit/total").asDouble(), 20);
+  }
+
+  private void assertLimited(JsonNode spread, double limitMbit) throws Exception {
+    assertLimited(spread.get("min").asDouble(), limitMbit);
+    assertLimited(spread.get("max").asDouble(), limitMbit);
   }
 
   /**
-   * A busy machine carries less than the limit, so the lower bound only finds wrong units. The
-   * upper bound leaves room for bytes in flight. {@link TrafficLimitsTest} has the exact rates.
+   * Asserts that the shaper, and not the machine, has determined a rate. The limits in these tests
+   * are low, so that a token bucket lasts longer than a busy machine delays a process. The
+   * tolerance is for the segments and retransmissions at the ends of a measurement of two seconds.
    */
-  private static void assertLimited(JsonNode mbit, double limit) {
-    assertThat(mbit.asDouble()).isBetween(limit / 7, limit * 1.2);
+  private void assertLimited(double mbit, double limitMbit) throws Exception {
+    assertThat(unshapedMbit() / limitMbit).as("the control over the limit").isGreaterThan(2);
+    assertThat(mbit / (limitMbit * PAYLOAD_SHARE))
+        .as("%.1f of %.1f Mbit/s, with %.0f Mbit/s unshaped", mbit, limitMbit, unshapedMbit())
+        .isBetween(0.8, 1.15);
+  }
+
+  /** Returns the rate of the slower of two pairs of hosts without limits, which is the control. */
+  private double unshapedMbit() throws Exception {
+    if (controlMbit == 0) {
+      controlMbit = measure("--hosts=2").at("/measured/pairMbit/min").asDouble();
+    }
+    return controlMbit;
   }
 
   @Test
   void replicasAndBrokersRunOnIt() throws Exception {
     JsonNode result =
         result(
-            "compare --strategies=PICSOU,KAFKA --replicas=2 --bytes=10000 --nic-mbit=40"
-                + " --pair-mbit=30 --rtt-ms=10 --load=50 --warmup=1 --seconds=3 --rounds=1"
+            "compare --strategies=PICSOU,KAFKA --replicas=2 --bytes=10000 --nic-mbit=20"
+                + " --pair-mbit=14 --rtt-ms=10 --load=50 --warmup=1 --seconds=3 --rounds=1"
                 + " --java=-XX:+UseSerialGC --java=-XX:TieredStopAtLevel=1");
-    assertLimited(result.at("/network/nicMbit/max"), 40);
+    assertLimited(result.at("/network/nicMbit"), 20);
     assertThat(result.at("/network/acrossRttMillis").asDouble()).isGreaterThan(10);
     assertThat(result.at("/ceiling/summary/megabytesPerSecond/median").asDouble())
-        .as("one pair of hosts, with the tolerance of assertLimited")
-        .isBetween(0.1, 1.2 * 30 / 8);
+        .as("one pair of hosts, whose receiver counts only whole messages")
+        .isBetween(0.5 * 14 / 8, 1.2 * 14 / 8);
     for (JsonNode system : result.get("systems")) {
       JsonNode round = system.at("/rounds/0");
       assertThat(round.at("/verdict/problems")).as(system.get("name").asText()).isEmpty();
