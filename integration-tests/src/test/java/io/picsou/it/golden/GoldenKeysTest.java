@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeySet;
+import io.picsou.rsm.etcd.internal.history.MirrorHistory;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
@@ -34,6 +35,7 @@ class GoldenKeysTest {
   private static final String APPLIED = "picsou/applied/";
   private static final SinkKeys LOG = new SinkKeys(APPLIED, "a");
   private static final ByteString MIRROR_CHECKPOINT = bytes("picsou/mirror//shop/");
+  private static final ByteString MIRROR_HISTORY = bytes("picsou/mirror/picsou/history//shop/");
   private static final ByteString MIRROR_ROLE = bytes("picsou/mirror/picsou/role//shop/");
 
   private static final String LOG_SOURCE = "connectors-a";
@@ -102,6 +104,21 @@ class GoldenKeysTest {
     assertThat(MirrorCheckpoint.parse(texts.get(0)).complete()).isFalse();
     assertThat(MirrorCheckpoint.parse(last(texts)).complete()).isTrue();
     assertThat(MirrorCheckpoint.parse(last(texts)).prefix()).isEqualTo(bytes("/shop/"));
+  }
+
+  static List<Path> releasesSince110() throws IOException {
+    return Golden.releases().stream().filter(release -> !release.endsWith("1.0.0")).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesSince110")
+  void theHistoryOfAMirrorIsRead(Path release) throws IOException {
+    ByteString checkpoint = values(release, NEW_PRIMARY, MIRROR_CHECKPOINT).get(0);
+    long lease = MirrorCheckpoint.parse(checkpoint.toStringUtf8()).lease();
+    String stored = last(values(release, NEW_PRIMARY, MIRROR_HISTORY)).toStringUtf8();
+
+    assertThat(MirrorHistory.parse(stored, lease).format(lease)).isEqualTo(stored);
+    assertThat(MirrorHistory.parse(stored, lease).newestCreated()).isEqualTo(4);
   }
 
   @ParameterizedTest
