@@ -17,6 +17,10 @@ import java.util.List;
 record KeyRange(ByteString prefix, ByteString toPrefix) {
   private static final ReservedKeys RESERVED = ReservedKeys.of(EtcdConfig.DEFAULT_APPLIED_PREFIX);
 
+  /** The prefix of the role records of mirrors. */
+  static final ByteString ROLES =
+      ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/role/"));
+
   /** Returns the key of this mirror's checkpoint in the target. */
   ByteString checkpointKey() {
     return ReservedKeys.MIRRORS.concat(toPrefix);

@@ -228,7 +228,8 @@ public final class Mirror implements AutoCloseable {
     if (checkpoint.restored()) {
       return "the checkpoint records that";
     }
-    if (!stopsOnRestore() && !writer.history().standby()) {
+    // The planner would write a missing role record again, and so destroy that evidence.
+    if (!stopsOnRestore() && !writer.history().standby() && !gate.hasLostRoleRecord()) {
       return null;
     }
     RaftSample sample = source.raftSample();
@@ -289,9 +290,9 @@ public final class Mirror implements AutoCloseable {
     String why =
         missing ? "the source was a standby, and has lost its copy" : incompleteSource(copy);
     String advice =
-        missing
-            ? "Copy it again, or add --replace to save the target's keys and overwrite them"
-            : "Let the copy finish, or promote the source with picsou promote --lost --allow-incomplete";
+        "Let a copy into the source finish. If its primary is lost, promote the target if it has a"
+            + " complete copy, and the source only otherwise"
+            + (missing ? ". To save the target's keys and overwrite them, add --replace" : "");
     context.log("%s; waiting. %s".formatted(why, advice));
     context.setOutage(chain, why);
     long writtenAt = writer.checkpointWrittenAt();

@@ -1,8 +1,10 @@
 package io.picsou.rsm.etcd.mirror;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.history.HistoryGate;
@@ -13,9 +15,14 @@ import io.picsou.rsm.etcd.internal.history.KeyEvidence;
 import io.picsou.rsm.etcd.internal.history.MirrorHistory;
 import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.SideBySide;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -25,6 +32,9 @@ import java.util.function.BiConsumer;
 final class MirrorGate {
   /** Reads each page at the then current revision, which no compaction can remove. */
   private static final long CURRENT_REVISION = 0;
+
+  private static final List<ByteString> ROLE_PREFIXES =
+      List.of(KeyRange.ROLES, ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX + "role/"));
 
   private final KeyRange range;
   private final MirrorContext context;
@@ -50,17 +60,58 @@ final class MirrorGate {
     this.rescueDirectory = rescueDirectory;
   }
 
-  /** Returns why the source's cluster ID or revision contradicts the checkpoint, or null. */
+  /**
+   * Returns why the source's cluster ID, revision or role record contradicts the target, or null.
+   */
   String replacement() throws InterruptedException {
     ResponseHeader header = source.header();
     MirrorCheckpoint checkpoint = target.checkpoint();
     if (!Long.toHexString(header.getClusterId()).equals(checkpoint.cluster())) {
       return "it has another cluster ID";
     }
-    return header.getRevision() < checkpoint.revision().revision()
-        ? "it went back from revision %s to %s"
-            .formatted(checkpoint.revision().revision(), header.getRevision())
-        : null;
+    if (header.getRevision() < checkpoint.revision().revision()) {
+      return "it went back from revision %s to %s"
+          .formatted(checkpoint.revision().revision(), header.getRevision());
+    }
+    return hasLostRoleRecord() ? "its role record is gone" : null;
+  }
+
+  /** Returns whether the source had a role record for the mirrored keys, and has none now. */
+  boolean hasLostRoleRecord() throws InterruptedException {
+    RoleRecord standby = roleRecord(target.readRoleRecord());
+    if (standby == null || standby.upstream().id().isEmpty()) {
+      return false;
+    }
+    for (ByteString prefix : ROLE_PREFIXES) {
+      try {
+        for (KeyValue each :
+            source
+                .range("reading role records", KeyInterval.ofPrefix(prefix).request().build())
+                .getKvsList()) {
+          RoleRecord record = roleRecord(each);
+          if (record == null || record.scope().overlaps(Scope.ofPrefix(range.prefix()))) {
+            return false;
+          }
+        }
+      } catch (RsmException e) {
+        if (!Requests.isDenied(e)) {
+          throw e;
+        }
+        if (prefix.equals(KeyRange.ROLES)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Returns null if the key is absent or unreadable. The planner reports the latter. */
+  private static RoleRecord roleRecord(KeyValue stored) {
+    try {
+      return RoleRecord.parse(stored.getValue().toStringUtf8());
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
   }
 
   /** Compares a sample, which may be null, with the stored evidence. */
@@ -97,10 +148,10 @@ final class MirrorGate {
         file = rescue.commit();
       }
     } catch (RsmException e) {
-      if (!probable) {
+      if (!probable || compare(CURRENT_REVISION, (key, value) -> {}).losesKeys()) {
         throw e;
       }
-      // The file is only a precaution here, and an ordinary outage must heal without it.
+      // The source has newer values of all these keys, so the file is only a precaution.
       context.log("warning: continuing without a rescue file; check that --rescue-dir is writable");
       return;
     }

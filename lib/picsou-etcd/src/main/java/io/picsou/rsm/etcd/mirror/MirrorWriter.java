@@ -94,6 +94,11 @@ final class MirrorWriter implements AutoCloseable {
     history = MirrorHistory.parse(storedHistory, checkpoint.lease());
   }
 
+  /** Reads the target's role record, which has version 0 if it is absent. */
+  KeyValue readRoleRecord() throws InterruptedException {
+    return cluster.get("reading the role record", KeyRange.ROLES.concat(range.toPrefix()), 0);
+  }
+
   /** Returns the evidence as last read or set. */
   MirrorHistory history() {
     return history;

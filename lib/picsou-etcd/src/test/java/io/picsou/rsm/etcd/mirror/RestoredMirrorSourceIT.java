@@ -181,6 +181,9 @@ class RestoredMirrorSourceIT {
     restore();
     overtakeAndCompact();
     hideRestoreFromRaft();
+    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false, true);
+    assertThatThrownBy(() -> MirrorRun.sync(settings, unwritable))
+        .hasMessageContaining("--rescue-dir");
     assertThat(MirrorRun.sync(settings, fail)).anyMatch(line -> line.contains("precaution"));
     assertEqual();
     assertThat(rescued()).contains("shop/order/0 paid", "shop/order/4 paid");
@@ -199,9 +202,13 @@ class RestoredMirrorSourceIT {
   }
 
   @Test
-  void aWipeStopsTheMirror() throws Exception {
+  void aWipeIsRecognizedByTheMissingRoleRecord() throws Exception {
     order();
     both.from.wipe();
+    source.close();
+    source = both.from.client(0);
+    overtakeAndCompact();
+    hideRestoreFromRaft();
     assertStops();
   }
 
