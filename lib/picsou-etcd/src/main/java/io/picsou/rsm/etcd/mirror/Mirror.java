@@ -261,7 +261,8 @@ public final class Mirror implements AutoCloseable {
         ("%s was restored from a backup or wiped (%s). Replication has stopped, so that %s keeps the"
                 + " data that its source has lost. To keep that data, run: picsou promote --lost %s%s"
                 + "%nTo save it to a rescue file and overwrite it instead, run the mirror once with"
-                + " --replace")
+                + " --replace. Do that too if the source was not restored, because a key that a"
+                + " client has deleted in the target looks the same")
             .formatted(
                 from,
                 reason,

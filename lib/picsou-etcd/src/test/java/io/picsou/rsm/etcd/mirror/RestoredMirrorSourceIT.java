@@ -190,6 +190,20 @@ class RestoredMirrorSourceIT {
   }
 
   @Test
+  void aDeletionInTheTargetThatLooksLikeARestoreHasAWayForward() throws Exception {
+    order();
+    both.target.delete("shop/order/0");
+    source.delete("shop/order/4");
+    overtakeAndCompact();
+    assertThatThrownBy(() -> MirrorRun.sync(settings, fail))
+        .hasMessageContaining("--replace. Do that too if the source was not restored");
+
+    MirrorRun.sync(MirrorRun.replacing(settings), fail);
+    assertEqual();
+    assertThat(rescued()).contains("superseded delete shop/order/0");
+  }
+
+  @Test
   void aCheckpointOfAnOlderReleaseWithoutADigestIsVerified() throws Exception {
     backUpAndOrder();
     both.target.delete("picsou/mirror/picsou/history/shop/");
