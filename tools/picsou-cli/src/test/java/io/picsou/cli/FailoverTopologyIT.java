@@ -96,6 +96,19 @@ class FailoverTopologyIT {
   }
 
   @Test
+  void aStandbyKeepsItsDataIfThePrimaryIsRebuiltFromItsBackup() {
+    mirror(0, a, b);
+    Etcdctl.save(clusterB, directory.resolve("backup"));
+    clientA.put("/x/2", "after the backup");
+    mirror(0, a, b);
+    clusterA.restore(directory.resolve("backup"), true);
+    assertThat(mirror(1, a, b, "--on-restore=fail")).contains("picsou promote --lost " + b);
+    picsou(0, "promote", "--lost", b);
+    mirror(0, b, a, "--replace");
+    assertThat(clientA.content("/")).isEqualTo(clientB.content("/")).containsKey("/x/2");
+  }
+
+  @Test
   void aSecondStandbyIsNotOverwrittenForItsLowerEpoch() {
     try (EtcdCluster clusterC = EtcdCluster.start(directory.resolve("c"), 1)) {
       String c = clusterC.endpoints();
@@ -135,7 +148,7 @@ class FailoverTopologyIT {
     for (int i = 0; i < 5; i++) {
       clientA.put("/x/1", "after the restore " + i);
     }
-    assertThat(mirror(1, b, a)).contains("is a standby of");
+    assertThat(mirror(1, b, a)).contains("is a standby of", "If " + a + " has lost no data");
     picsou(0, "promote", "--lost", b);
     mirror(0, b, a, "--replace");
     assertThat(rescueFile()).content().doesNotContain("diverged delete");

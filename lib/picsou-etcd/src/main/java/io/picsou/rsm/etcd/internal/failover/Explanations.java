@@ -126,7 +126,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   + " existing pair, add --replace.")
               .formatted(source.scope());
       case OTHER_UPSTREAM -> otherUpstream(observed.target().checkpoint());
-      case TARGET_DIVERGED -> swapped(observed) + targetDiverged(observed.differences());
+      case TARGET_DIVERGED -> alternative(observed) + targetDiverged(observed.differences());
       case SOURCE_DIVERGED ->
           ("%s is the primary, but it lacks writes to %s. To save them to a rescue file and make %s"
                   + " a standby, run: %s --replace")
@@ -185,11 +185,22 @@ record Explanations(Site source, Site target, Operator operator) {
         .formatted(targetName(), upstream, sourceName(), operator.promoteLostCommand(target));
   }
 
-  private String swapped(Observation observed) {
-    return observed.source().isStandbyOf(observed.target())
-        ? "%s is a standby of %s. To resume that replication, run: %s%n"
-            .formatted(sourceName(), targetName(), operator.replicateCommand(target, source))
-        : "";
+  /**
+   * Returns a line on how to keep the target's writes, if the roles suggest it, or else nothing.
+   */
+  private String alternative(Observation observed) {
+    ClusterState from = observed.source();
+    ClusterState to = observed.target();
+    if (from.isStandbyOf(to)) {
+      return "%s is a standby of %s. If %2$s has lost no data, resume that replication with: %s%n"
+          .formatted(sourceName(), targetName(), operator.replicateCommand(target, source));
+    }
+    if (to.checkpoint() != null && to.hasSameIdAs(from)) {
+      return ("One of %s and %s was restored from a backup of the other. To keep the data of the"
+              + " standby %2$s, run: %s%n")
+          .formatted(sourceName(), targetName(), operator.promoteLostCommand(target));
+    }
+    return "";
   }
 
   String targetDiverged(Differences differences) {

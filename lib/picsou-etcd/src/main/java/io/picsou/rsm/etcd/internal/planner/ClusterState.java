@@ -272,7 +272,7 @@ public record ClusterState(
   }
 
   /** Returns whether one of the clusters was restored from a backup of the other. */
-  boolean hasSameIdAs(ClusterState other) {
+  public boolean hasSameIdAs(ClusterState other) {
     return record() != null && id().equals(other.id());
   }
 
