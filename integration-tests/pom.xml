@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.picsou</groupId>
     <artifactId>picsou</artifactId>
-    <version>1.0.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>integration-tests</artifactId>
   <description>Tests of the built plugins and the command with real servers, and checks of the architecture, the public API and the docs.</description>

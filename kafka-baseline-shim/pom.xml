@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.picsou</groupId>
     <artifactId>picsou</artifactId>
-    <version>1.0.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>kafka-baseline-shim</artifactId>
   <description>Plain Kafka producer and consumer shims: the baseline to compare with, no Connect.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.picsou</groupId>
     <artifactId>picsou</artifactId>
-    <version>1.0.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>picsou-connect-sink</artifactId>
   <description>The Kafka Connect sink connectors and their plugin archive.</description>

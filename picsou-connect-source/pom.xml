@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.picsou</groupId>
     <artifactId>picsou</artifactId>
-    <version>1.0.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>picsou-connect-source</artifactId>
   <description>The Kafka Connect source connectors and their plugin archive.</description>

@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.."
 
 class_path=tools/picsou-cli/target/class-path
 [ -f "$class_path" ] || die "there is no build; run make dist"
-version=$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' pom.xml)
+version=$(sed -n 's|^ *<revision>\(.*\)</revision>$|\1|p' pom.xml)
 name=picsou-$version
 
 if [ -z "$dist" ]; then

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.picsou</groupId>
     <artifactId>picsou</artifactId>
-    <version>1.0.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>picsou-connect-config</artifactId>
@@ -51,4 +51,40 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Provides the commit for version.properties. A build outside a clone reports none. -->
+      <id>clone</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../../.git</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>io.github.git-commit-id</groupId>
+            <artifactId>git-commit-id-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>revision</goal>
+                </goals>
+                <configuration>
+                  <!-- Git runs in the parent of this directory. Given .git, the plugin would take a worktree for its main clone. -->
+                  <dotGitDirectory>${project.basedir}/src</dotGitDirectory>
+                  <useNativeGit>true</useNativeGit>
+                  <includeOnlyProperties>
+                    <property>git.commit.id</property>
+                    <property>git.dirty</property>
+                  </includeOnlyProperties>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

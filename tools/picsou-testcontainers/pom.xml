@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.picsou</groupId>
     <artifactId>picsou</artifactId>
-    <version>1.0.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>picsou-testcontainers</artifactId>
@@ -54,14 +54,10 @@
         <artifactId>flatten-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>standalone-pom</id>
+            <id>installed-pom</id>
             <phase>process-resources</phase>
-            <goals>
-              <goal>flatten</goal>
-            </goals>
             <configuration>
               <flattenMode>oss</flattenMode>
-              <outputDirectory>${project.build.directory}</outputDirectory>
               <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>
             </configuration>
           </execution>

@@ -11,6 +11,7 @@ import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.shim.ShimCommand;
 import io.picsou.cli.sim.SimCommand;
 import io.picsou.cli.status.StatusCommand;
+import io.picsou.connect.config.PluginVersion;
 import java.io.PrintWriter;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
@@ -23,7 +24,7 @@ import picocli.CommandLine.ScopeType;
     name = "picsou",
     description = "Replicates the committed log of one replicated state machine to another.",
     mixinStandardHelpOptions = true,
-    version = "picsou 1.0.0",
+    versionProvider = Picsou.Version.class,
     scope = ScopeType.INHERIT,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -58,6 +59,13 @@ public final class Picsou {
       scope = ScopeType.INHERIT,
       description = "Log more to standard error. Repeat it for debug output.")
   private boolean[] verbose = {};
+
+  static final class Version implements CommandLine.IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {"picsou " + PluginVersion.current()};
+    }
+  }
 
   private Picsou() {}
 

@@ -2,6 +2,7 @@ package io.picsou.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.connect.config.PluginVersion;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LauncherIT {
   private static final Path SCRIPT = Path.of("..", "..", "picsou").toAbsolutePath().normalize();
+  private static final String VERSION = "picsou " + PluginVersion.current() + "\n";
 
   @TempDir private Path directory;
   private Path root;
@@ -63,7 +65,7 @@ class LauncherIT {
   @Test
   void runsTheCommandFromAnywhereAndPassesItsExitCodeOn() throws Exception {
     assertThat(launch(root.resolve("picsou"), Map.of(), "--version"))
-        .isEqualTo(new Result(0, "picsou 1.0.0" + System.lineSeparator()));
+        .isEqualTo(new Result(0, VERSION));
     assertThat(launch(root.resolve("picsou"), Map.of(), "run", "no such file").exitCode())
         .isEqualTo(2);
   }
@@ -72,7 +74,7 @@ class LauncherIT {
   @Test
   void runsThroughASymbolicLink() throws Exception {
     Path link = Files.createSymbolicLink(directory.resolve("link"), root.resolve("picsou"));
-    assertThat(launch(link, Map.of(), "--version").output()).startsWith("picsou 1.0.0");
+    assertThat(launch(link, Map.of(), "--version").output()).isEqualTo(VERSION);
   }
 
   @Tag("slow")
@@ -80,7 +82,7 @@ class LauncherIT {
   void runsWhereCdPrintsAndSearchesOtherFolders() throws Exception {
     Path script = directory.relativize(root.resolve("picsou"));
     assertThat(launch(script, Map.of("CDPATH", "."), "--version"))
-        .isEqualTo(new Result(0, "picsou 1.0.0" + System.lineSeparator()));
+        .isEqualTo(new Result(0, VERSION));
   }
 
   @Test

@@ -41,7 +41,7 @@ class TestingPageTest {
 
   @ParameterizedTest
   @CsvSource({
-    "picsou-testcontainers, (?m)^  <version>(.*)</version>",
+    "picsou-testcontainers, <revision>(.*)</revision>",
     "jetcd-core, <jetcd.version>(.*)</jetcd.version>",
     "netty-bom, <netty.version>(.*)</netty.version>",
     "junit-jupiter, <junit.version>(.*)</junit.version>"

@@ -3,12 +3,9 @@ package io.picsou.bench.compare;
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The machine and the build on which a comparison ran.
@@ -25,14 +22,14 @@ public record Environment(
     String picsou,
     String commit) {
   private static final String UNKNOWN = "unknown";
-  private static final int GIT_SECONDS = 5;
 
   /**
    * Describes this machine at this moment.
    *
-   * @param version the version of the command
+   * @param version the version of the command, which has the commit after a plus sign
    */
   public static Environment here(String version) {
+    String[] parts = version.split("\\+", 2);
     return new Environment(
         Instant.now().toString(),
         cpuModel(),
@@ -40,8 +37,8 @@ public record Environment(
         totalMegabytes(),
         System.getProperty("os.name") + " " + System.getProperty("os.version"),
         System.getProperty("java.vm.name") + " " + System.getProperty("java.vm.version"),
-        version,
-        findCommit());
+        parts[0],
+        parts.length == 1 ? UNKNOWN : parts[1].replace(".dirty", "+"));
   }
 
   private static String cpuModel() {
@@ -61,38 +58,5 @@ public record Environment(
     return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
         ? system.getTotalMemorySize() / 1_000_000
         : 0;
-  }
-
-  private static String findCommit() {
-    String commit = git("rev-parse", "--short=12", "HEAD");
-    if (commit.isEmpty()) {
-      return UNKNOWN;
-    }
-    return git("status", "--porcelain", "--untracked-files=no").isEmpty() ? commit : commit + "+";
-  }
-
-  /** Runs git in the directory of the build, and returns its output, or "" if it fails. */
-  private static String git(String... arguments) {
-    try {
-      Path built =
-          Path.of(Environment.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      String[] command = new String[arguments.length + 3];
-      command[0] = "git";
-      command[1] = "-C";
-      command[2] = (Files.isDirectory(built) ? built : built.getParent()).toString();
-      System.arraycopy(arguments, 0, command, 3, arguments.length);
-      Process process =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      String answer =
-          new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
-      return process.waitFor(GIT_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0
-          ? answer
-          : "";
-    } catch (IOException | URISyntaxException e) {
-      return "";
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return "";
-    }
   }
 }
