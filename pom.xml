@@ -576,8 +576,19 @@
                 <compilerArgs>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*</arg>
-                  <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+                  <!-- These checks are off:
+                       AddressSelection: tests name the IPv4 loopback address on purpose.
+                       AnnotateFormatMethod, ImmutableEnumChecker: they need Error Prone's annotations as a dependency.
+                       BadImport: we import ConfigDef.Type, as Kafka does.
+                       CanonicalDuration: timeouts are easier to compare in one unit.
+                       StringSplitter: its remedy is Guava, which several modules do not have. -->
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:AddressSelection:OFF -Xep:AnnotateFormatMethod:OFF -Xep:ImmutableEnumChecker:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:StringSplitter:OFF</arg>
+                  <!-- These warnings are off:
+                       classfile: libraries refer to annotations that they do not ship.
+                       processing: no annotation needs a processor.
+                       serial: nothing uses Java serialization.
+                       try: locks are held for a block without being used in it, and tests close resources early. -->
+                  <arg>-Xlint:all,-classfile,-processing,-serial,-try</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -591,6 +602,19 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <!-- Warnings are errors on the JDK that CI uses. A newer JDK has new warnings, which must not stop a user's build. -->
+      <id>no-warnings</id>
+      <activation>
+        <jdk>[17,18)</jdk>
+        <property>
+          <name>!unchecked</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -11,6 +11,11 @@
   <artifactId>integration-tests</artifactId>
   <description>Tests of the built plugins and the command with real servers, and checks of the architecture, the public API and the docs.</description>
 
+  <properties>
+    <!-- This module has only tests, so it has no jar. -->
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>
@@ -91,6 +96,12 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>

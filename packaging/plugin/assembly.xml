@@ -56,7 +56,6 @@
       <useProjectArtifact>true</useProjectArtifact>
       <!-- What the worker brings itself; libraries draw it in again although ours is provided. -->
       <excludes>
-        <exclude>org.apache.kafka:*</exclude>
         <exclude>org.slf4j:*</exclude>
       </excludes>
     </dependencySet>

@@ -92,7 +92,7 @@ class LauncherIT {
     String[] classPath = System.getProperty("java.class.path").split(File.pathSeparator, -1);
     for (String jar : classPath) {
       if (jar.endsWith(".jar")) {
-        Files.createSymbolicLink(lib.resolve(Path.of(jar).getFileName()), Path.of(jar));
+        Files.copy(Path.of(jar), lib.resolve(Path.of(jar).getFileName()));
       }
     }
     jarOf(Path.of("target", "classes"), lib.resolve("picsou-cli.jar"));

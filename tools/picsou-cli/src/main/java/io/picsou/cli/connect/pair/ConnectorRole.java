@@ -72,7 +72,6 @@ public enum ConnectorRole {
   private final boolean onSendingSide;
   private final String type;
 
-  @SuppressWarnings("ImmutableEnumChecker") // The set is immutable.
   private final Set<String> defined;
 
   /**
