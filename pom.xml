@@ -79,6 +79,9 @@
     <archunit.version>1.4.1</archunit.version>
     <bytebuddy.version>1.17.7</bytebuddy.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <!-- picsou-testcontainers is also tested with this version. -->
+    <testcontainers.oldest.version>1.21.4</testcontainers.oldest.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
 
     <!-- Newer releases of these two do not run on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -306,6 +309,11 @@
         <groupId>org.tukaani</groupId>
         <artifactId>xz</artifactId>
         <version>${xz.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
       </dependency>
       <!-- Transitive only: pinned so that the class path converges. -->
       <dependency>

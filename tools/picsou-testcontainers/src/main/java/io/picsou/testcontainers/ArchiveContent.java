@@ -9,7 +9,8 @@ import java.util.Collections;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.ArchiveEntry;
+import org.apache.commons.compress.archivers.ArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.testcontainers.images.builder.Transferable;
@@ -57,8 +58,9 @@ record ArchiveContent(Path archive) implements Transferable {
 
   private void transferTarGz(TarArchiveOutputStream out, String destination) throws IOException {
     try (InputStream file = Files.newInputStream(archive);
-        TarArchiveInputStream tar = new TarArchiveInputStream(new GZIPInputStream(file))) {
-      for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+        ArchiveInputStream<?> tar = new TarArchiveInputStream(new GZIPInputStream(file))) {
+      // The tar stream's own getNextEntry is missing from Testcontainers 1.21's commons-compress.
+      for (ArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
         if (!entry.isDirectory()) {
           write(out, relocate(entry.getName(), destination), tar);
         }
