@@ -51,11 +51,13 @@
     <netty.version>4.2.17.Final</netty.version>
     <zstd.version>1.5.7-28</zstd.version>
     <kafka.version>3.7.0</kafka.version>
-    <!-- The plugins are compiled against the version above, and also tested in a worker of this version. -->
+    <!-- The plugins are compiled against the version above, and also tested in a worker of this version. The command ships it. -->
     <kafka.newest.version>4.4.0</kafka.newest.version>
     <!-- The versions that these two Kafka releases ship. Test workers keep them, next to the plugins' own. -->
     <kafka.zstd.version>1.5.5-6</kafka.zstd.version>
     <kafka.newest.zstd.version>1.5.7-17</kafka.newest.zstd.version>
+    <kafka.jackson.version>2.16.2</kafka.jackson.version>
+    <kafka.newest.jackson.version>2.21.7</kafka.newest.jackson.version>
     <scala.version>2.13.12</scala.version>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- The version that this jetcd depends on. Only tests use it. -->
@@ -63,7 +65,7 @@
     <jmx-exporter.version>1.0.1</jmx-exporter.version>
     <slf4j.version>1.7.36</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.16.2</jackson.version>
+    <jackson.version>2.21.7</jackson.version>
     <prometheus.version>1.4.3</prometheus.version>
     <progressbar.version>0.10.1</progressbar.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

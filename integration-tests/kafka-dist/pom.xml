@@ -15,6 +15,7 @@
     separate processes and for the local container image. On no module's class path.</description>
 
   <properties>
+    <jackson.version>${kafka.jackson.version}</jackson.version>
     <zstd.version>${kafka.zstd.version}</zstd.version>
   </properties>
 

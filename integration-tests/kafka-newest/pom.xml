@@ -18,7 +18,7 @@
   <properties>
     <kafka.version>${kafka.newest.version}</kafka.version>
     <!-- What that Kafka has. -->
-    <jackson.version>2.21.7</jackson.version>
+    <jackson.version>${kafka.newest.jackson.version}</jackson.version>
     <scala.version>2.13.18</scala.version>
     <zstd.version>${kafka.newest.zstd.version}</zstd.version>
   </properties>

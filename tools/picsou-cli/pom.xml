@@ -12,6 +12,11 @@
   <artifactId>picsou-cli</artifactId>
   <description>The picsou command: mirror, connect, run, status, log, demo, sim and shim.</description>
 
+  <properties>
+    <!-- The command ships the newest client. The benchmarks run it with the older one, which matches their brokers. -->
+    <kafka.version>${kafka.newest.version}</kafka.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>

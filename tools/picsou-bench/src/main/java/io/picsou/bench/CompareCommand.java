@@ -116,7 +116,7 @@ final class CompareCommand implements Callable<Integer> {
     ObjectMapper mapper =
         JsonMapper.builder()
             .enable(SerializationFeature.INDENT_OUTPUT)
-            .serializationInclusion(JsonInclude.Include.NON_NULL)
+            .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
             .build();
     if (file != null) {
       mapper.writeValue(file.toFile(), result);

@@ -51,7 +51,10 @@ public final class WorkerMetrics implements Shown {
     } catch (NoSuchMethodException e) {
       return NOTHING;
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.warn("The worker rejected the task's metrics; they are available only over JMX", e);
+      // The runner implements the older API, but the command puts the newer one on its class path.
+      if (!(e.getCause() instanceof AbstractMethodError)) {
+        LOG.warn("The worker rejected the task's metrics; they are available only over JMX", e);
+      }
       return NOTHING;
     }
   }
