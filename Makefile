@@ -23,7 +23,10 @@ build:                   ## jars and plugin archives, unpacked in build/plugins,
 	$(MVN) -DskipTests package
 	scripts/unpack-plugins.sh
 
-dist: build              ## build/dist: the picsou command for any machine with Java 17, the plugin archives, picsou-testcontainers, and checksums
+# It starts from scratch, so that no file of an earlier build gets into the release. The marker makes `make test` run the checks later.
+dist:                    ## build/dist: the picsou command for any machine with Java 17, the plugin archives, picsou-testcontainers, SBOMs and checksums
+	$(MVN) -T2 -Dunchecked -Psbom -DskipTests clean package; status=$$?; mkdir -p target; touch target/unchecked; exit $$status
+	scripts/unpack-plugins.sh
 	scripts/dist.sh
 
 format:                  ## rewrites the sources in the project's format

@@ -481,6 +481,11 @@
           <version>9.0.2</version>
         </plugin>
         <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.1</version>
+        </plugin>
+        <plugin>
           <groupId>org.xolstice.maven.plugins</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>
@@ -625,6 +630,40 @@
       <properties>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
       </properties>
+    </profile>
+    <profile>
+      <!-- A module that is released as an archive lists its libraries in target/sbom.json. The launcher skips this too. -->
+      <id>sbom</id>
+      <activation>
+        <property>
+          <name>!unchecked</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.cyclonedx</groupId>
+              <artifactId>cyclonedx-maven-plugin</artifactId>
+              <executions>
+                <execution>
+                  <phase>package</phase>
+                  <goals>
+                    <goal>makeBom</goal>
+                  </goals>
+                  <configuration>
+                    <projectType>application</projectType>
+                    <includeProvidedScope>false</includeProvidedScope>
+                    <outputFormat>json</outputFormat>
+                    <outputName>sbom</outputName>
+                    <skipAttach>true</skipAttach>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
   </profiles>
 </project>

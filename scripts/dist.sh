@@ -1,16 +1,38 @@
 #!/usr/bin/env bash
 # dist.sh [DIRECTORY] collects the files of a release from a finished build, by default in build/dist:
-# picsou-VERSION.tar.gz, which runs the picsou command with Java alone; the two plugin archives; the jar and the POM of
-# picsou-testcontainers; and SHA256SUMS. A DIRECTORY that is given must not exist yet.
+# picsou-VERSION.tar.gz, which runs the picsou command with Java alone and includes the plugins; the two plugin archives; an
+# SBOM for each archive; the jar and the POM of picsou-testcontainers; and SHA256SUMS. A DIRECTORY that is given must not exist yet.
 set -euo pipefail
 unset CDPATH
 dist="${1:+$(realpath -m "$1")}"
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
+# property NAME prints a property of the root POM.
+property() {
+  sed -n "s|^ *<$1>\(.*\)</$1>\$|\1|p" pom.xml
+}
+
+# collect_sbom MODULE NAME
+collect_sbom() {
+  if [ -f "$1/target/sbom.json" ]; then
+    cp "$1/target/sbom.json" "$dist/$2.cdx.json"
+  else
+    say "$2 gets no SBOM, because this build has none; make dist builds a complete release"
+  fi
+}
+
+# Packs the same files into the same bytes, whatever the order, times, owners and umask on this machine.
+pack() {
+  "$tar" -C "$dist" -c --format=gnu --sort=name --mtime="$(property project.build.outputTimestamp)" \
+    --owner=0 --group=0 --numeric-owner --mode='a=rX,u+w,a-s' "$name" | gzip -n >"$dist/$name.tar.gz"
+}
+
+tar=$(command -v gtar || echo tar)
+[[ "$("$tar" --version)" == *GNU* ]] || die "a reproducible archive needs GNU tar; install it as tar or gtar"
 class_path=tools/picsou-cli/target/class-path
 [ -f "$class_path" ] || die "there is no build; run make dist"
-version=$(sed -n 's|^ *<revision>\(.*\)</revision>$|\1|p' pom.xml)
+version=$(property revision)
 name=picsou-$version
 
 if [ -z "$dist" ]; then
@@ -18,17 +40,19 @@ if [ -z "$dist" ]; then
   rm -rf "$dist"
 fi
 [ ! -e "$dist" ] || die "$dist exists already"
-mkdir -p "$dist/$name/lib" "$dist/$name/examples"
+mkdir -p "$dist/$name/lib" "$dist/$name/plugins"
 IFS=: read -ra jars <<<"$(<"$class_path")"
 cp "tools/picsou-cli/target/picsou-cli-$version.jar" "${jars[@]}" "$dist/$name/lib/"
-cp picsou LICENSE ./*.md "$dist/$name/"
-cp -r docs "$dist/$name/"
-cp -r examples/. "$dist/$name/examples/"
+cp -r picsou LICENSE NOTICE README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs examples "$dist/$name/"
+collect_sbom tools/picsou-cli "$name"
+[ ! -f "$dist/$name.cdx.json" ] || cp "$dist/$name.cdx.json" "$dist/$name/sbom.cdx.json"
 for module in picsou-connect-source picsou-connect-sink; do
   cp "$module/target/$module-$version-plugin.zip" "$dist/"
+  cp "$module/target/$module-$version-plugin.zip" "$dist/$name/plugins/"
+  collect_sbom "$module" "$module-$version"
 done
 cp "tools/picsou-testcontainers/target/picsou-testcontainers-$version".{jar,pom} "$dist/"
-tar -C "$dist" -czf "$dist/$name.tar.gz" "$name"
+pack
 rm -r "${dist:?}/$name"
-(cd "$dist" && sha256sum -- * >SHA256SUMS)
+(cd "$dist" && export LC_ALL=C && sha256sum -- * >SHA256SUMS)
 ls -lh "$dist"

@@ -19,7 +19,7 @@ export DOCKER_HOST
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/picsou/picsou" "$work/connect/plugins"
-tar -xzf "$archive" -C "$work/picsou/picsou" --strip-components 1
+tar -xzf "$archive" -C "$work/picsou/picsou" --strip-components 1 --exclude '*-plugin.zip'
 for plugin in "$PWD"/build/dist/*-plugin.zip; do
   (cd "$work/connect/plugins" && jar xf "$plugin")
 done

@@ -41,6 +41,11 @@
           <groupId>io.vertx</groupId>
           <artifactId>*</artifactId>
         </exclusion>
+        <!-- The worker provides it, so it must not get into the plugin archives. -->
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>

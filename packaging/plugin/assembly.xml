@@ -9,26 +9,32 @@
     <format>zip</format>
   </formats>
   <baseDirectory>${project.artifactId}-${project.version}</baseDirectory>
+  <!-- The modes are explicit, so that the archive does not depend on the builder's umask. -->
   <files>
     <file>
       <source>${maven.multiModuleProjectDirectory}/packaging/plugin/manifest.json</source>
       <filtered>true</filtered>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>${project.basedir}/README.md</source>
       <outputDirectory>doc</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
       <outputDirectory>doc</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${maven.multiModuleProjectDirectory}/packaging/plugin/NOTICE</source>
+      <source>${maven.multiModuleProjectDirectory}/NOTICE</source>
       <outputDirectory>doc</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>${maven.multiModuleProjectDirectory}/packaging/plugin/assets/picsou.svg</source>
       <outputDirectory>assets</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
   </files>
   <fileSets>
@@ -36,10 +42,14 @@
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/docs</directory>
       <outputDirectory>doc/docs</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/examples</directory>
       <outputDirectory>doc/examples</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/examples/connect</directory>
@@ -47,17 +57,16 @@
       <includes>
         <include>*/*-${plugin.type}*.json</include>
       </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>
       <scope>runtime</scope>
       <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
       <useProjectArtifact>true</useProjectArtifact>
-      <!-- What the worker brings itself; libraries draw it in again although ours is provided. -->
-      <excludes>
-        <exclude>org.slf4j:*</exclude>
-      </excludes>
     </dependencySet>
   </dependencySets>
 </assembly>

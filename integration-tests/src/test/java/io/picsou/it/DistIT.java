@@ -3,6 +3,8 @@ package io.picsou.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import java.io.IOException;
@@ -17,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that the files of {@code make dist} work without Maven and without the sources. */
 @Tag("slow")
@@ -48,8 +52,9 @@ class DistIT {
       write("source", "EtcdSource", "topic=a", "rsm.id=a", "etcd.endpoints=" + a.endpoint(0));
       write("sink", "EtcdSink", "topics=a", "etcd.endpoints=" + b.endpoint(0));
 
-      run(picsou, "run", "source", "sink", "--until-idle=1");
+      String output = run(picsou, "run", "source", "sink", "--until-idle=1");
 
+      assertThat(output).doesNotContain("Exception");
       assertThat(to.content()).containsEntry("kept", "value").doesNotContainKey("deleted");
     }
   }
@@ -103,6 +108,67 @@ class DistIT {
         .content()
         .doesNotContain("<parent>", "${")
         .containsOnlyOnce("<groupId>io.picsou</groupId>");
+  }
+
+  @Test
+  void theSameBuildGivesTheSameChecksums() throws Exception {
+    String script = ROOT.resolve("scripts/dist.sh").toString();
+
+    run("env", "TZ=Asia/Tokyo", "sh", "-c", "umask 077; exec \"$0\" again", script);
+
+    assertThat(WORK.resolve("again/SHA256SUMS"))
+        .hasSameTextualContentAs(ROOT.resolve("build/dist/SHA256SUMS"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "picsou, .tar.gz, tar -tzf",
+    "picsou-connect-source, -plugin.zip, jar -tf",
+    "picsou-connect-sink, -plugin.zip, jar -tf"
+  })
+  void theSbomListsTheLibrariesOfItsArchive(String name, String suffix, String list)
+      throws Exception {
+    Path dist = ROOT.resolve("build/dist");
+    Path archive = only(dist, name + "-[0-9]*" + suffix);
+    List<String> expected =
+        components(only(dist, name + "-[0-9]*.cdx.json")).map(DistIT::jarName).toList();
+
+    String files = run("sh", "-c", list + " \"$0\"", archive.toString());
+
+    assertThat(files.lines().filter(file -> file.endsWith(".jar")))
+        .map(jar -> jar.replaceAll(".*/|-linux-\\w+", ""))
+        .containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @Test
+  void theNoticeNamesEveryThirdPartyLibrary() throws IOException {
+    Path home = Path.of(picsou).getParent();
+    List<String> libraries =
+        components(home.resolve("sbom.cdx.json"))
+            .filter(component -> !component.path("group").asText().equals("io.picsou"))
+            .map(component -> component.path("name").asText())
+            .toList();
+
+    assertThat(Files.readString(home.resolve("NOTICE")).split("[\\s,]+")).containsAll(libraries);
+  }
+
+  @Test
+  void theCommandShipsTheNewestKafkaClient() throws IOException {
+    Path newest = Path.of(System.getProperty("picsou.it.newest-kafka-libs"));
+
+    assertThat(only(Path.of(picsou).resolveSibling("lib"), "kafka-clients-*"))
+        .hasSameBinaryContentAs(only(newest, "kafka-clients-*"));
+  }
+
+  /** Returns the module that an SBOM describes, and its libraries. */
+  private static Stream<JsonNode> components(Path file) throws IOException {
+    JsonNode sbom = new ObjectMapper().readTree(file.toFile());
+    return Stream.concat(
+        Stream.of(sbom.at("/metadata/component")), sbom.path("components").valueStream());
+  }
+
+  private static String jarName(JsonNode component) {
+    return component.path("name").asText() + "-" + component.path("version").asText() + ".jar";
   }
 
   @Test
