@@ -1,20 +1,25 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
-.PHONY: test test-all build dist format docs api install images up down compose-check clean
+.NOTPARALLEL:
+.PHONY: test test-all check build dist format docs api install install-all images up down compose-check clean
 
 MVN := mvn -B -ntp
 
-test: install            ## formatting, static checks, the public API, unit tests, and the main paths with real servers
-	scripts/check-shell.sh
-	$(MVN) -T2 $(if $(wildcard target/unchecked),clean) verify -DskipTests
-	$(MVN) -T2 verify -DexcludedGroups=slow $(SEED) $(BUILT)
+test: check              ## the checks, unit tests, and the main paths with real servers; needs no root
+	scripts/main-tests.sh $(MVN) -T2 verify $(SEED) $(BUILT)
 
-test-all: test           ## then everything else: long rounds, benchmarks, every version, containers
-	scripts/install-kubernetes.sh
+# The random tests run only once, because the longer run includes the seeds of the short one.
+test-all: install-all check  ## also long rounds, benchmarks, every version, containers; needs root
+	$(MVN) -T2 verify -DexcludedGroups='slow|random' $(BUILT)
 	scripts/with-containers.sh $(MVN) -T2 verify -Dgroups='slow|random' -Dpicsou.rounds=5 -Dpicsou.histories=1000 $(SEED) $(BUILT)
 	scripts/with-containers.sh scripts/compose.sh check
 
-# Later Maven runs reuse what the first run of `make test` has compiled and checked.
-BUILT := -Dmaven.compiler.useIncrementalCompilation=false -Dspotless.check.skip -Denforcer.skip -Dprotoc.skip
+check: install           ## formatting, static checks and ShellCheck, without tests
+	scripts/check-shell.sh
+	$(MVN) -T2 $(if $(wildcard target/unchecked),clean) verify -DskipTests
+
+# Later Maven runs reuse what `make check` has compiled, checked and packed.
+BUILT := -Dmaven.compiler.useIncrementalCompilation=false -Dspotless.check.skip -Denforcer.skip -Dprotoc.skip \
+  -Dassembly.skipAssembly -Dcyclonedx.skip -Dmdep.analyze.skip
 
 # Continuous integration derives the seeds of random tests from the commit, so that a failure can be reproduced.
 SEED := $(if $(CI),-Dpicsou.first=$(shell printf %d 0x$$(git rev-parse HEAD | cut -c1-7)))
@@ -32,16 +37,19 @@ dist:                    ## build/dist: the picsou command for any machine with 
 format:                  ## rewrites the sources in the project's format
 	$(MVN) -q spotless:apply
 
-docs:                    ## rewrites docs/configuration.md from the connectors' definitions
-	$(MVN) -q -pl integration-tests -am test -Dtest=ConfigurationDocTest \
+docs:                    ## rewrites docs/configuration.md and docs/commands.md from the code
+	$(MVN) -q -pl integration-tests -am test -Dtest=ConfigurationDocTest,CommandsDocTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 
 api:                     ## adds new public types and members to integration-tests/public-api.txt
 	$(MVN) -q -pl integration-tests -am test -Dtest=PublicApiTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.api.write=true
 
-install:                 ## what the tests need on a Debian machine; only what is missing
+install:                 ## etcd and ShellCheck in the user's cache, unless they are on PATH
 	scripts/install-tools.sh
+
+install-all:             ## also what test-all needs; installs missing Debian packages as root
+	scripts/install-tools.sh --all
 
 images: dist             ## picsou:VERSION with the command, and picsou-connect:VERSION with Kafka Connect and the plugins
 	scripts/release-images.sh

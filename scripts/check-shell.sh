@@ -5,7 +5,7 @@ unset CDPATH
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
-command -v shellcheck >/dev/null || die "there is no shellcheck; run scripts/install-tools.sh"
+directory=$(scripts/install-shellcheck.sh)
 
 scripts=()
 while IFS= read -r -d '' file; do
@@ -15,5 +15,5 @@ while IFS= read -r -d '' file; do
 done < <(find . \( -name .git -o -name target -o -path ./build -o -path ./.picsou \) -prune -o \
   -type f \( -name '*.sh' -o -perm -u+x \) -print0)
 
-shellcheck --external-sources "${scripts[@]}"
+"$directory/shellcheck" --external-sources "${scripts[@]}"
 say "ShellCheck passed ${#scripts[@]} scripts"

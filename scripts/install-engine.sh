@@ -5,12 +5,8 @@ unset CDPATH
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
-engine_answers() {
-  command -v docker >/dev/null && timeout 10 docker info >/dev/null 2>&1
-}
-
 packages=()
-if ! command -v dockerd >/dev/null && ! engine_answers; then
+if ! command -v dockerd >/dev/null && ! running_engine >/dev/null; then
   packages+=(docker.io iptables)
 fi
 if ! docker compose version >/dev/null 2>&1 && ! command -v docker-compose >/dev/null; then

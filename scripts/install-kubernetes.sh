@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # kube-apiserver, kube-controller-manager and kubectl for the tests. Prints the directory that holds them.
-# Debian has no API server, so they come from conda-forge, into .picsou/kubernetes of this checkout.
+# Debian has no API server, so they come from conda-forge, into the user's cache.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."
@@ -8,27 +8,22 @@ cd "$(dirname "$0")/.."
 
 version=1.34
 programs=(kube-apiserver kube-controller-manager kubectl)
-prefix=$PWD/.picsou/kubernetes/usr
+home=$PICSOU_CACHE/programs/kubernetes-$version
 
-# all_in PATH: whether every program is there.
-all_in() {
-  local program
-  for program in "${programs[@]}"; do
-    PATH=$1 command -v "$program" >/dev/null || return 1
-  done
-}
-
-if all_in "$PATH"; then
+absent=$(missing "$PATH" "${programs[@]}")
+if [ -z "$absent" ]; then
   dirname "$(command -v kube-apiserver)"
-  exit 0
+  exit
 fi
-if ! all_in "$prefix/bin"; then
+if [ -n "$(missing "$home/usr/bin" "${programs[@]}")" ]; then
   installer=$(command -v micromamba || command -v mamba || command -v conda) ||
-    die "install micromamba, mamba or conda; or put these on PATH yourself: ${programs[*]}"
-  say "installing Kubernetes $version"
-  rm -rf "$prefix"
-  timeout 900 "$installer" create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
+    die "install micromamba, mamba or conda, or put these programs on PATH: $absent"
+  say "installing Kubernetes $version into $home"
+  rm -rf "$home"
+  mkdir -p "$home"
+  timeout 900 "$installer" create --yes --quiet --prefix "$home/usr" --override-channels --channel conda-forge \
     "kubernetes-server=$version" "kubernetes-client=$version" >&2 </dev/null
-  "$prefix/bin/kube-apiserver" --version >/dev/null || die "$prefix/bin/kube-apiserver does not run on this machine"
 fi
-echo "$prefix/bin"
+"$home/usr/bin/kube-apiserver" --version >/dev/null || die "kube-apiserver does not run; remove $home, and try again"
+link_from_cache kubernetes "$home"
+echo "$home/usr/bin"

@@ -1,76 +1,57 @@
-#!/bin/sh
-# install-programs.sh NAME "PROGRAM..." PACKAGE... makes programs available to the tests: nothing to do where all are on
-# PATH; else Debian's packages are downloaded and unpacked (not installed) into .picsou/NAME of this checkout. So no
-# service is ever started, nothing on the machine changes, and root is needed only where apt has no package lists yet. The
-# tests look on PATH first, then in .picsou/NAME/usr/bin.
-# Prints the directory that holds the programs.
-set -eu
+#!/usr/bin/env bash
+# install-programs.sh NAME "PROGRAM..." PACKAGE... makes programs available to the tests, and prints the directory that holds them.
+# Unless they are on PATH, it downloads Debian's packages and unpacks them into the user's cache. It installs no package and starts
+# no service, so it needs no root.
+set -euo pipefail
 unset CDPATH
+cd "$(dirname "$0")/.."
+. scripts/lib.sh
 
-root=$(cd "$(dirname "$0")/.." && pwd)
 name=$1
-programs=$2
-shift 2
-home="$root/.picsou/$name"
-bin="$home/usr/bin"
+read -ra programs <<<"$2"
+packages=("${@:3}")
+home=$PICSOU_CACHE/programs/$name
 
-fail() {
-  echo "install-$name: $*" >&2
-  exit 1
+# Runs apt-get in the work directory. Its sandbox user cannot write there, which it would warn about.
+apt_get() {
+  (cd "$work" && timeout 600 apt-get -qq -o APT::Sandbox::User="$(id -un)" "$@" </dev/null >>log 2>&1)
 }
 
-as_root() {
-  if [ "$(id -u)" = 0 ]; then
-    "$@"
-  elif command -v sudo >/dev/null 2>&1; then
-    sudo -n "$@"
-  else
-    fail "'$*' needs root and there is no sudo; or put these on PATH yourself: $programs"
-  fi
-}
-
-# all_in PATH: whether every program is there.
-all_in() {
-  for program in $programs; do
-    PATH="$1" command -v "$program" >/dev/null 2>&1 || return 1
-  done
-}
-
-if all_in "$PATH"; then
-  dirname "$(command -v "${programs%% *}")"
-  exit 0
-fi
-if all_in "$bin"; then
-  echo "$bin"
-  exit 0
-fi
-
-command -v apt-get >/dev/null || fail "this is not a Debian machine: put these on PATH yourself: $programs"
-
-mkdir -p "$root/.picsou"
-work=$(mktemp -d "$root/.picsou/$name.XXXXXX")
-trap 'rm -rf "$work"' EXIT
-
+# The machine's package lists may be missing or outdated, and only root may update them. Then it fetches lists of its own.
 download() {
-  # The sandbox user of apt cannot write here, which apt would only warn about.
-  (cd "$work" && apt-get -qq -o APT::Sandbox::User="$(id -un)" download "$@")
+  local own_lists=(-o Dir::State::Lists="$work/lists" -o Dir::Cache="$work/cache")
+  apt_get download "${packages[@]}" && return
+  rm -f "$work"/*.deb
+  mkdir -p "$work/lists/partial" "$work/cache"
+  apt_get "${own_lists[@]}" update && apt_get "${own_lists[@]}" download "${packages[@]}"
 }
 
-# Old lists may name a package version that the mirror has replaced since.
-download "$@" >"$work/log" 2>&1 || {
-  as_root apt-get -qq update >>"$work/log" 2>&1 &&
-    download "$@" >>"$work/log" 2>&1
-} || {
-  cat "$work/log" >&2
-  fail "Debian's packages cannot be downloaded: $*"
+unpack() {
+  local package program
+  for package in "$work"/*.deb; do
+    dpkg -x "$package" "$work/tree"
+  done
+  for program in "${programs[@]}"; do
+    { "$work/tree/usr/bin/$program" --version || "$work/tree/usr/bin/$program" version; } >/dev/null 2>&1 ||
+      die "the packaged $program does not run on this machine; put one on PATH"
+  done
+  rm -rf "$home"
+  mv "$work/tree" "$home"
 }
-for package in "$work"/*.deb; do
-  dpkg -x "$package" "$work/tree"
-done
-rm -rf "$home"
-mv "$work/tree" "$home"
-for program in $programs; do
-  "$bin/$program" --version >/dev/null 2>&1 || "$bin/$program" version >/dev/null 2>&1 ||
-    fail "$bin/$program does not run on this machine"
-done
-echo "$bin"
+
+absent=$(missing "$PATH" "${programs[@]}")
+if [ -z "$absent" ]; then
+  dirname "$(command -v "${programs[0]}")"
+  exit
+fi
+if [ -n "$(missing "$home/usr/bin" "${programs[@]}")" ]; then
+  command -v apt-get >/dev/null || die "there is no apt-get, so put these programs on PATH: $absent"
+  say "unpacking ${packages[*]} into $home"
+  mkdir -p "$PICSOU_CACHE/programs"
+  work=$(mktemp -d "$home.XXXXXX")
+  trap 'rm -rf "$work"' EXIT
+  download || { cat "$work/log" >&2; die "the download failed; put these programs on PATH: $absent"; }
+  unpack
+fi
+link_from_cache "$name" "$home"
+echo "$home/usr/bin"

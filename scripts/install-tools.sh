@@ -1,19 +1,50 @@
 #!/usr/bin/env bash
-# Installs whatever the tests need and a Debian machine lacks: a JDK, Maven, ShellCheck, iproute2, a container engine, etcd
-# and Prometheus.
+# install-tools.sh provides what `make test` needs besides a JDK and Maven: etcd and ShellCheck. It needs no root.
+# install-tools.sh --all also provides what `make test-all` needs, and installs Debian packages as root for that.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
-packages=()
-command -v javac >/dev/null || packages+=(default-jdk-headless)
-command -v mvn >/dev/null || packages+=(maven)
-command -v shellcheck >/dev/null || packages+=(shellcheck)
-{ command -v ip && command -v tc; } >/dev/null || packages+=(iproute2)
-[ ${#packages[@]} -eq 0 ] || install_packages "${packages[@]}"
+# require PROGRAM... names all missing programs at once.
+require() {
+  local absent
+  absent=$(missing "$PATH${JAVA_HOME:+:$JAVA_HOME/bin}" "$@")
+  [ -z "$absent" ] || die "the tests need these programs on PATH: $absent"
+}
 
-scripts/install-engine.sh
-[ -x scripts/install-etcd.sh ] || die "scripts/install-etcd.sh is missing: the etcd tests cannot run"
-scripts/install-etcd.sh
-scripts/install-prometheus.sh
+install_for_test() {
+  if command -v apt-get >/dev/null; then
+    require javac mvn
+  else
+    require javac mvn etcd etcdctl shellcheck
+  fi
+  scripts/install-etcd.sh >/dev/null
+  scripts/install-shellcheck.sh >/dev/null
+}
+
+install_for_test_all() {
+  say "make test-all needs root or passwordless sudo: to install the Debian packages that are missing, to start a container" \
+    "engine and build its images unless one is running and can pull them, and to shape networks. make test needs no root."
+  [ "$(id -u)" -eq 0 ] || sudo -n true 2>/dev/null || die "this user is not root, and has no passwordless sudo"
+  if command -v apt-get >/dev/null; then
+    local packages=()
+    command -v javac >/dev/null || packages+=(default-jdk-headless)
+    command -v mvn >/dev/null || packages+=(maven)
+    command -v git >/dev/null || packages+=(git)
+    [ -z "$(missing "$PATH" ip tc)" ] || packages+=(iproute2)
+    [ ${#packages[@]} -eq 0 ] || install_packages "${packages[@]}"
+    scripts/install-engine.sh
+  else
+    require javac mvn etcd etcdctl shellcheck git ip tc docker prometheus
+  fi
+  scripts/install-prometheus.sh >/dev/null
+  scripts/install-kubernetes.sh >/dev/null
+}
+
+case "$*" in
+  "") ;;
+  --all) install_for_test_all ;;
+  *) die "usage: install-tools.sh [--all]" ;;
+esac
+install_for_test

@@ -1,12 +1,20 @@
 # shellcheck shell=bash
 # What the scripts share. Sourced, never run.
 
-# One place outside the clone, so that a slow image build or a running engine survives `make clean` and a fresh clone.
-# shellcheck disable=SC2034
+# One place outside the clone, so that programs, images and a running engine survive `make clean` and a fresh clone.
 PICSOU_CACHE="${PICSOU_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/picsou}"
+[[ "$PICSOU_CACHE" == /* ]] || PICSOU_CACHE=$PWD/$PICSOU_CACHE
 
 # Debian keeps dockerd and debootstrap where only root looks.
 PATH="$PATH:/usr/sbin:/sbin"
+
+# macOS has no timeout command.
+if ! command -v timeout >/dev/null; then
+  timeout() {
+    shift
+    "$@"
+  }
+fi
 
 say() {
   printf '%s: %s\n' "${0##*/}" "$*" >&2
@@ -15,6 +23,36 @@ say() {
 die() {
   say "$*"
   exit 1
+}
+
+# missing SEARCH_PATH PROGRAM... prints the programs that are not in the search path, on one line.
+missing() {
+  local search_path=$1 program absent=
+  shift
+  for program in "$@"; do
+    PATH=$search_path command -v "$program" >/dev/null || absent+=" $program"
+  done
+  echo "${absent# }"
+}
+
+# link_from_cache NAME DIRECTORY makes DIRECTORY this checkout's .picsou/NAME. Tests look for programs on PATH, and then in
+# .picsou/NAME/usr/bin.
+link_from_cache() {
+  mkdir -p .picsou
+  rm -rf ".picsou/$1"
+  ln -s "$2" ".picsou/$1"
+}
+
+# Prints the DOCKER_HOST of a running container engine: the user's, or the one of start-engine.sh. Fails if none answers.
+running_engine() {
+  local host
+  for host in "${DOCKER_HOST:-unix:///var/run/docker.sock}" "unix://$PICSOU_CACHE/engine/docker.sock"; do
+    if DOCKER_HOST=$host timeout 10 docker version --format '{{.Server.Version}}' >/dev/null 2>&1; then
+      echo "$host"
+      return
+    fi
+  done
+  return 1
 }
 
 # Runs a command as root: directly, or by sudo without a prompt.
@@ -30,16 +68,16 @@ as_root() {
 
 # install_packages PACKAGE... installs Debian packages that are missing; bounded in time.
 install_packages() {
-  local missing=() package
+  local wanted=() package
   for package in "$@"; do
-    dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
+    dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || wanted+=("$package")
   done
-  [ ${#missing[@]} -eq 0 ] && return
-  command -v apt-get >/dev/null || die "please install: ${missing[*]} (only Debian's apt-get is automated)"
-  say "installing ${missing[*]}"
+  [ ${#wanted[@]} -eq 0 ] && return
+  command -v apt-get >/dev/null || die "please install: ${wanted[*]} (only Debian's apt-get is automated)"
+  say "installing these Debian packages, which needs root: ${wanted[*]}"
   as_root timeout 600 apt-get -qq update
   as_root env DEBIAN_FRONTEND=noninteractive timeout 900 \
-    apt-get -qq install -y --no-install-recommends "${missing[@]}" </dev/null >&2
+    apt-get -qq install -y --no-install-recommends "${wanted[@]}" </dev/null >&2
 }
 
 # within SECONDS COMMAND... repeats the command until it succeeds; fails after that many seconds.

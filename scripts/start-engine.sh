@@ -9,10 +9,6 @@ cd "$(dirname "$0")/.."
 engine_dir="$PICSOU_CACHE/engine"
 socket="unix://$engine_dir/docker.sock"
 
-answers() {
-  DOCKER_HOST="$1" timeout 10 docker version --format '{{.Server.Version}}' >/dev/null 2>&1
-}
-
 # A containerd that was killed is still in the list of processes for a moment. dockerd would wait for it.
 forget_dead_containerd() {
   local file="$engine_dir/exec/containerd/containerd.pid" pid
@@ -30,14 +26,9 @@ start() {
     </dev/null >"$engine_dir/log" 2>&1 9>&- &
 }
 
-# The engine whose socket the user named, or the usual one.
-usual="${DOCKER_HOST:-unix:///var/run/docker.sock}"
-for host in "$usual" "$socket"; do
-  if answers "$host"; then
-    echo "$host"
-    exit
-  fi
-done
+if running_engine; then
+  exit
+fi
 [ -z "${DOCKER_HOST:-}" ] || die "DOCKER_HOST=$DOCKER_HOST does not answer; start that engine or unset the variable"
 command -v dockerd >/dev/null || die "no dockerd here; run scripts/install-engine.sh first"
 
@@ -45,9 +36,9 @@ command -v dockerd >/dev/null || die "no dockerd here; run scripts/install-engin
 mkdir -p "$engine_dir"
 exec 9>"$engine_dir/lock"
 flock -w 90 9 || die "another build has been starting the engine for 90 s; see $engine_dir/log"
-if ! answers "$socket"; then
-  say "starting dockerd under $engine_dir"
+if ! running_engine >/dev/null; then
+  say "starting dockerd under $engine_dir, which needs root"
   start
-  within 60 answers "$socket" || { tail -n 20 "$engine_dir/log" >&2; die "dockerd did not answer within 60 s"; }
+  within 60 running_engine || { tail -n 20 "$engine_dir/log" >&2; die "dockerd did not answer within 60 s"; }
 fi
 echo "$socket"

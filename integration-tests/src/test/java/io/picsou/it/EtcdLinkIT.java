@@ -15,8 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@link EtcdLink} as users do: the example connectors with exactly-once support. */
+/**
+ * Runs {@link EtcdLink} as users do: the example connectors with exactly-once support. The tag
+ * "link" adds it to {@code make test} where a container engine is running.
+ */
 @Tag("slow")
+@Tag("link")
 class EtcdLinkIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
