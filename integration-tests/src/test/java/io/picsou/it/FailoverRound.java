@@ -78,7 +78,10 @@ final class FailoverRound {
   private final List<Path> backups = new ArrayList<>();
   private final Map<Integer, String> outside = new HashMap<>();
   private final Map<String, Integer> counts = new TreeMap<>();
+
+  @SuppressWarnings("JdkObsolete") // Commands that overlap append to it from several threads.
   private final StringBuffer story = new StringBuffer();
+
   private int primary;
   private int writes;
 
@@ -234,7 +237,8 @@ final class FailoverRound {
 
   private void restore(int site) {
     bringAllBack();
-    Restore kind = Restore.values()[random.nextInt(Restore.values().length)];
+    List<Restore> kinds = List.of(Restore.values());
+    Restore kind = kinds.get(random.nextInt(kinds.size()));
     Path backup = backups.get(random.nextInt(backups.size()));
     tell("restored: %d, %s, %s".formatted(site, kind, backup.getFileName()));
     count(kind.name());

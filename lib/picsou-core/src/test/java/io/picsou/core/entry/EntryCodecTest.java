@@ -110,8 +110,8 @@ class EntryCodecTest {
     ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
     assertThat(threads.isThreadAllocatedMemoryEnabled()).isTrue();
 
-    for (ByteBuffer body : List.of(forgedKey, forgedPayload, forgedHeader)) {
-      ByteBuffer entry = sealed(body.array());
+    for (byte[] body : List.of(forgedKey.array(), forgedPayload.array(), forgedHeader.array())) {
+      ByteBuffer entry = sealed(body);
       long before = threads.getCurrentThreadAllocatedBytes();
       Throwable failure = catchThrowable(() -> EntryCodec.decodeAt(entry, 0));
       long allocated = threads.getCurrentThreadAllocatedBytes() - before;
