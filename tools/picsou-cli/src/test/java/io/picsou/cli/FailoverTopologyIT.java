@@ -224,6 +224,17 @@ class FailoverTopologyIT {
   }
 
   @Test
+  void aSingleCopyDoesNotWaitForTheRunningMirrorOfAnotherSource() throws IOException {
+    try (EtcdCluster clusterC = EtcdCluster.start(directory.resolve("c"), 1);
+        PicsouProcess service = PicsouProcess.start(directory, List.of("mirror", a, b))) {
+      service.awaitThat("the copy", () -> clientB.content("/").size() == 2);
+      assertThat(mirror(1, clusterC.endpoints(), b, "--replace"))
+          .contains("from another cluster", "Stop it first");
+      assertThat(clientB.content("/")).hasSize(2);
+    }
+  }
+
+  @Test
   void aPrefixDoesNotSelectASinkOfOtherKeys() {
     mirror(0, a, b, "--prefix=/x/");
     try (LogCopy sink = new LogCopy(clusterA, 0, clusterB, EtcdConfig.INCLUDE, "/y/").start()) {

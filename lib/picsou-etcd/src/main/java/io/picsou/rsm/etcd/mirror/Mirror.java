@@ -35,6 +35,9 @@ public final class Mirror implements AutoCloseable {
   /** How long a mirror that must finish waits for a copy into its source that does not advance. */
   private static final long STALLED_COPY_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /** How long a mirror that must finish waits for the lease of another source's mirror to end. */
+  private static final long OTHER_MIRROR_NANOS = Duration.ofSeconds(15).toNanos();
+
   static final String REPLACE_ADVICE =
       ". The mirror has stopped without changing these keys. To save them to a rescue file and make"
           + " the target equal to the source, add --replace";
@@ -373,13 +376,23 @@ public final class Mirror implements AutoCloseable {
   /** Waits until no other instance is active. Returns false if one has reached the goal first. */
   private boolean awaitLeadership(MirrorWriter writer, long goal) throws InterruptedException {
     String reported = null;
+    long ownSourceNanos = System.nanoTime();
     while (isHeldByAnotherInstance(writer.readCheckpoint()) || leaderLease.id() == 0) {
       context.checkStopped();
       MirrorCheckpoint checkpoint = writer.checkpoint();
-      if (isHeldByAnotherInstance(checkpoint)
-          && checkpoint.complete()
-          && checkpoint.revision().revision() >= goal) {
+      boolean awaitsOther = goal != Long.MAX_VALUE && isHeldByAnotherInstance(checkpoint);
+      if (awaitsOther
+          && !checkpoint.cluster().equals(Long.toHexString(source.header().getClusterId()))) {
+        // Its revisions say nothing about the goal.
+        if (System.nanoTime() - ownSourceNanos > OTHER_MIRROR_NANOS) {
+          throw RsmException.fatal(
+              "A running mirror copies these keys from another cluster, %s. Stop it first."
+                  .formatted(String.join(",", checkpoint.from())));
+        }
+      } else if (awaitsOther && checkpoint.complete() && checkpoint.revision().revision() >= goal) {
         return false;
+      } else {
+        ownSourceNanos = System.nanoTime();
       }
       String why = waitReason(checkpoint);
       if (leaderLease.id() == 0 && why != null) {
