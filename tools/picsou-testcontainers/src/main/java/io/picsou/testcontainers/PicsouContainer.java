@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.testcontainers.containers.Network;
@@ -54,6 +55,8 @@ public final class PicsouContainer extends RestartableContainer<PicsouContainer>
    * Runs {@code picsou} in the started container, and waits until it exits.
    *
    * @param listener receives each line of output as soon as it is printed, on another thread
+   * @throws IllegalStateException if the command times out, or the listener has thrown an
+   *     exception. The message has the output.
    */
   public Result run(Consumer<String> listener, List<String> arguments) {
     String execution =
@@ -66,15 +69,25 @@ public final class PicsouContainer extends RestartableContainer<PicsouContainer>
             .getId();
     @SuppressWarnings("JdkObsolete") // Another thread appends to it.
     StringBuffer output = new StringBuffer();
+    // Testcontainers would replace the listener's exception by "Self-suppression not permitted".
+    AtomicReference<Throwable> failure = new AtomicReference<>();
     Consumer<OutputFrame> lines =
         frame -> {
           if (frame.getType() != OutputType.END) {
             output.append(frame.getUtf8String());
-            listener.accept(frame.getUtf8StringWithoutLineEnding());
+            try {
+              listener.accept(frame.getUtf8StringWithoutLineEnding());
+            } catch (RuntimeException | AssertionError e) {
+              failure.compareAndSet(null, e);
+            }
           }
         };
     if (!execute(execution, lines)) {
       throw new IllegalStateException("picsou %s timed out:%n%s".formatted(arguments, output));
+    }
+    if (failure.get() != null) {
+      throw new IllegalStateException(
+          "the listener of picsou %s failed:%n%s".formatted(arguments, output), failure.get());
     }
     long exitCode = getDockerClient().inspectExecCmd(execution).exec().getExitCodeLong();
     return new Result((int) exitCode, output.toString());
