@@ -50,8 +50,11 @@ class EtcdLinkIT {
       assertThat(link.b().get("greeting")).isEqualTo("hello again");
       assertThat(link.b().get("mistake")).isEmpty();
       assertThat(link.failures()).isEmpty();
+      // The log also has entries for the keys that the source itself writes.
+      long last = link.lastEntry();
+      link.awaitEverywhere(last, TIMEOUT);
       assertThatThrownBy(() -> link.awaitEverywhere(100, Duration.ofSeconds(1)))
-          .hasMessageMatching("entry 100 is not .* applied up to [67]; failed tasks: \\[]");
+          .hasMessageMatching("entry 100 is not .* applied up to " + last + "; failed tasks: \\[]");
     }
   }
 

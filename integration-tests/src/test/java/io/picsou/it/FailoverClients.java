@@ -3,7 +3,9 @@ package io.picsou.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.testcontainers.EtcdContainers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +26,9 @@ final class FailoverClients implements AutoCloseable {
 
   /** Without a pause between writes, the clients would take the CPUs from the workers. */
   private static final Duration PAUSE = Duration.ofMillis(20);
+
+  private static final int MAX_ATTEMPTS = 8;
+  private static final Duration BACKOFF = Duration.ofSeconds(1);
 
   private final Map<String, String> expected = new ConcurrentHashMap<>();
   private final List<CompletableFuture<Void>> writers = new ArrayList<>();
@@ -54,20 +59,37 @@ final class FailoverClients implements AutoCloseable {
       for (int i = 0; !stopped; i++) {
         String key = "client/" + client + "/" + random.nextInt(KEYS_PER_CLIENT);
         if (random.nextInt(5) == 0) {
-          etcd.delete(key);
+          retry(() -> etcd.delete(key));
           expected.remove(key);
         } else {
-          put(etcd, key, seed + "." + i);
+          String value = seed + "." + i;
+          retry(() -> put(etcd, key, value));
         }
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
   }
 
-  /** Stops the clients after their current writes. Fails if any write has ever failed. */
+  /** Repeats a write that a leader election has interrupted, as etcd expects of its clients. */
+  private static void retry(Runnable write) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        write.run();
+        return;
+      } catch (StatusRuntimeException e) {
+        if (attempt == MAX_ATTEMPTS || EtcdErrors.isPermanent(e.getStatus())) {
+          throw e;
+        }
+        System.out.println("a client repeats a write: " + e.getMessage());
+        LockSupport.parkNanos(BACKOFF.toNanos());
+      }
+    }
+  }
+
+  /** Stops the clients after their current writes. Fails if a client has given up a write. */
   synchronized void stop() {
     stopped = true;
-    writers.forEach(writer -> writer.orTimeout(30, TimeUnit.SECONDS).join());
+    writers.forEach(writer -> writer.orTimeout(2, TimeUnit.MINUTES).join());
   }
 
   /** Stops the clients, and waits until each cluster has exactly the keys that they wrote. */
