@@ -83,8 +83,8 @@ final class FailoverCommand implements Callable<Integer> {
     if (allowIncomplete && !lost) {
       throw new InvalidConfigurationException(List.of("--allow-incomplete needs --lost"));
     }
-    Scope there = Scope.of(forward.prefixes(), forward.excluded());
-    Scope back = Scope.of(reverse.prefixes(), reverse.excluded());
+    Scope there = forward.keys();
+    Scope back = reverse.keys();
     if (!lost && !there.isSameAs(back)) {
       throw new InvalidConfigurationException(
           List.of(

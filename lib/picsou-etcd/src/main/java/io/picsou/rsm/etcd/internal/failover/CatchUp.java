@@ -215,7 +215,7 @@ final class CatchUp {
       Timer quiet = new Timer();
       long position = -1;
       while (!quiet.exceeds(QUIET_PERIOD)) {
-        long now = checkpoint(null).position();
+        long now = position();
         if (now != position) {
           position = now;
           quiet.reset();
@@ -230,7 +230,12 @@ final class CatchUp {
         Thread.sleep(POLL_MILLIS);
       }
     }
-    replication.finishDrain(() -> checkpoint(null).position());
+    replication.finishDrain(this::position);
+  }
+
+  /** Reads the position in the target's checkpoint. */
+  long position() throws InterruptedException {
+    return checkpoint(null).position();
   }
 
   /** Reads the target's checkpoint. The peer may be null if only the position is needed. */
