@@ -40,6 +40,7 @@ public final class EtcdSourceTask extends LogSourceTask {
         EtcdLogReader.open(
             new EtcdConfig(config).member(replica()),
             config.getString(RsmSettings.ID),
+            config.originalsStrings().getOrDefault("name", ""),
             new EtcdPlace(
                 OffsetFormat.sequence(offset),
                 shift == null ? null : shift.longValue(),

@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.lease.ReadAhead;
 import io.picsou.rsm.etcd.internal.read.EntryBuffer;
 import io.picsou.rsm.etcd.internal.read.LeaseReplicator;
 import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
+import io.picsou.rsm.etcd.internal.snapshot.LogAdmission;
 import io.picsou.rsm.etcd.internal.snapshot.SnapshotCoordinator;
 import io.picsou.rsm.etcd.internal.watch.MemberWatch;
 import io.picsou.rsm.etcd.snapshot.Marker;
@@ -92,7 +93,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private volatile String snapshotOutage;
   private volatile long lastRevision;
 
-  private EtcdLogReader(EtcdConfig config, String rsmId, EtcdPlace after) {
+  private EtcdLogReader(EtcdConfig config, String rsmId, String connector, EtcdPlace after) {
     EtcdMember member = new EtcdMember(config, config.endpoints().get(0));
     this.probeResponder =
         rsmId == null
@@ -102,7 +103,8 @@ public final class EtcdLogReader implements CommittedLogReader {
     this.sequencer = new RevisionSequencer(config, rsmId, after);
     this.lastRevision = sequencer.last().revision();
     boolean resumes = after.sequence() > 0;
-    this.snapshots = rsmId == null ? null : new SnapshotCoordinator(config, rsmId, resumes);
+    this.snapshots =
+        rsmId == null ? null : new SnapshotCoordinator(config, rsmId, connector, resumes);
     this.leases = rsmId == null ? null : new LeaseReplicator(config, rsmId, resumes);
     // A log that begins after a base revision is meant to leave out the keys before it.
     this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
@@ -129,19 +131,28 @@ public final class EtcdLogReader implements CommittedLogReader {
     return open(config, null, new EtcdPlace(afterSequence, null, clusterId, digest));
   }
 
+  /** Like {@link #open(EtcdConfig, String, String, EtcdPlace)}, for a reader outside of Connect. */
+  public static EtcdLogReader open(EtcdConfig config, String rsmId, EtcdPlace after) {
+    return open(config, rsmId, "", after);
+  }
+
   /**
    * Opens a reader. It does not contact etcd yet.
    *
-   * @param rsmId the name of the log, under which its replicas coordinate snapshots
+   * @param rsmId the name of the log, under which its replicas coordinate snapshots. A reader
+   *     without an offset fails if a log with other settings has that name in the cluster
+   * @param connector the name of the connector that runs the reader. Only the connector that has
+   *     begun a log may change its settings
    * @param after the {@link #place} of the last entry that was read before
    * @throws ConfigException if the configuration names more than one member
    */
-  public static EtcdLogReader open(EtcdConfig config, String rsmId, EtcdPlace after) {
+  public static EtcdLogReader open(
+      EtcdConfig config, String rsmId, String connector, EtcdPlace after) {
     if (config.endpoints().size() != 1) {
       throw new ConfigException(
           EtcdConfig.ENDPOINTS, config.endpoints(), "a source reads one member: name exactly one");
     }
-    return new EtcdLogReader(config, rsmId, after);
+    return new EtcdLogReader(config, rsmId, connector, after);
   }
 
   /**
@@ -228,6 +239,9 @@ public final class EtcdLogReader implements CommittedLogReader {
    */
   private boolean fetch(Duration timeout) throws InterruptedException {
     try {
+      if (snapshots != null && !isAdmitted(timeout)) {
+        return false;
+      }
       if (needsSnapshotStart && !seekToSnapshot(timeout)) {
         return false;
       }
@@ -235,7 +249,7 @@ public final class EtcdLogReader implements CommittedLogReader {
         if (snapshotsEnabled) {
           startupChecked =
               startupChecked || snapshots.resume(sequencer.last().revision(), sequencer.shift());
-          if (!startupChecked && System.nanoTime() - openedNanos < STARTUP_CHECK_TIMEOUT_NANOS) {
+          if (!startupChecked && delaysWatch()) {
             return false;
           }
           snapshots.registration().writeIfRequested();
@@ -270,6 +284,33 @@ public final class EtcdLogReader implements CommittedLogReader {
       failure = e;
       return false;
     }
+  }
+
+  /** Returns whether the log's name is known not to belong to another log. */
+  private boolean isAdmitted(Duration timeout) throws InterruptedException {
+    LogAdmission admission = snapshots.admission();
+    if (admission.isAdmitted()) {
+      return true;
+    }
+    admission.check();
+    snapshotOutage = admission.outage();
+    if (snapshotOutage != null) {
+      pause(timeout);
+    } else if (!admission.isAdmitted() && !delaysWatch()) {
+      // The member does not respond. Only the watch reports that, and fails if it lasts too long.
+      if (watch.next(sequencer.last(), timeout) != null) {
+        watch.reset();
+      }
+    }
+    return admission.isAdmitted();
+  }
+
+  private boolean delaysWatch() {
+    return snapshotsEnabled && System.nanoTime() - openedNanos < STARTUP_CHECK_TIMEOUT_NANOS;
+  }
+
+  private void pause(Duration timeout) throws InterruptedException {
+    closed.await(Math.min(timeout.toNanos(), SNAPSHOT_POLL_NANOS), TimeUnit.NANOSECONDS);
   }
 
   private void recordRaftPosition() throws InterruptedException {
@@ -337,7 +378,7 @@ public final class EtcdLogReader implements CommittedLogReader {
       snapshotOutage = e.getMessage();
     }
     if (revision == 0) {
-      closed.await(Math.min(timeout.toNanos(), SNAPSHOT_POLL_NANOS), TimeUnit.NANOSECONDS);
+      pause(timeout);
       return false;
     }
     sequencer.skipTo(revision);

@@ -67,6 +67,11 @@ public record SinkKeys(String prefix, String log) {
     return key("sources/");
   }
 
+  /** Returns the key that records, in the source cluster, which connector has the log's name. */
+  public ByteString owner() {
+    return key("owner/");
+  }
+
   private ByteString key(String kind) {
     return ByteString.copyFromUtf8(prefix + kind + log);
   }
