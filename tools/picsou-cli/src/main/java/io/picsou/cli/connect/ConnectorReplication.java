@@ -241,11 +241,13 @@ final class ConnectorReplication implements Replication {
           "Another connector writes to etcd of %s: %s. Delete the connectors of its link first."
               .formatted(direction.to().name(), String.join(", ", others)));
     }
+    workers.refuseTakenResources(direction);
     workers.validate(direction);
   }
 
   @Override
   public void removeConnectors() throws InterruptedException {
+    session.logNames().reserve();
     for (PairConnectors each : registered) {
       each.remove(workers);
     }

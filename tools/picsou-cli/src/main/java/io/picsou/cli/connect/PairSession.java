@@ -41,6 +41,7 @@ final class PairSession implements Operator, AutoCloseable {
   private final Side lost;
   private final Map<Side, EtcdRequests> clusters = new HashMap<>();
   private final Map<Side, String> outages = new HashMap<>();
+  private final LogNames logNames = new LogNames(this);
   private Promotion promotion = new Promotion(Set.of());
 
   /**
@@ -69,6 +70,10 @@ final class PairSession implements Operator, AutoCloseable {
     return workers;
   }
 
+  LogNames logNames() {
+    return logNames;
+  }
+
   Duration timeout() {
     return timeout;
   }
@@ -89,7 +94,12 @@ final class PairSession implements Operator, AutoCloseable {
     MirrorEnd end = side.etcd();
     Scope scope = direction.keys();
     return Site.ofSink(
-        side.name(), etcd(side), end.config(), end.addresses(), scope, pair.other(side).name());
+        side.name(),
+        etcd(side),
+        end.config(),
+        end.addresses(),
+        scope,
+        direction.pair().log(pair.other(side)));
   }
 
   private EtcdRequests etcd(Side side) {

@@ -107,6 +107,18 @@ final class PairWorkers {
         .toList();
   }
 
+  /** Fails if a link would take the topic or the ports of another one. */
+  void refuseTakenResources(ConnectMirror mirror) throws InterruptedException {
+    for (ConnectorRole source : List.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE)) {
+      Map<String, Map<String, String>> registered = new HashMap<>();
+      workers
+          .get(mirror.sideOf(source))
+          .connectors()
+          .forEach((name, each) -> registered.put(name, ConnectCluster.settings(each)));
+      Neighbors.check(mirror, source, registered);
+    }
+  }
+
   /** A new check of both sides. */
   Preflight preflight() {
     return new Preflight(workers);

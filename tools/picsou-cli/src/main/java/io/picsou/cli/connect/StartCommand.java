@@ -57,7 +57,8 @@ final class StartCommand implements Callable<Integer> {
       if (!scope.equals(Scope.ALL)) {
         session.say("The pair replicates " + scope + " only.");
       }
-      Executor executor = session.executor(wanted, rescue.directory(), false);
+      Executor executor =
+          session.executor(session.logNames().forStart(wanted, replace), rescue.directory(), false);
       if (rescue.dryRun()) {
         executor.dryRun(request);
       } else {

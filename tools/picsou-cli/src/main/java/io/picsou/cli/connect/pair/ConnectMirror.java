@@ -136,6 +136,17 @@ public record ConnectMirror(
     return title(from, to) + "-" + role;
   }
 
+  /** Returns the name of the log, which is the setting {@code rsm.id}. */
+  public String log() {
+    return pair.log(from);
+  }
+
+  /** Returns a copy in which the log that is read from a side has another name. */
+  public ConnectMirror withLog(Side side, String log) {
+    return new ConnectMirror(
+        pair.withLog(side, log), from, to, id, generation, baseRevision, replace);
+  }
+
   /** Returns the side whose workers run a connector. */
   public Side sideOf(ConnectorRole role) {
     return role.isOnSendingSide() ? from : to;
@@ -191,7 +202,7 @@ public record ConnectMirror(
   }
 
   private Map<String, String> etcd(ConnectorRole role) {
-    Map<String, String> settings = new HashMap<>(Map.of("rsm.id", from.name()));
+    Map<String, String> settings = new HashMap<>(Map.of("rsm.id", log()));
     if (!role.isSource()) {
       settings.put(EtcdConfig.FOREIGN_KEYS, replace ? "replace" : "fail");
       return settings;
@@ -218,7 +229,7 @@ public record ConnectMirror(
                 LINK,
                 id,
                 "picsou.sending.cluster",
-                from.name(),
+                log(),
                 "picsou.sending.replicas",
                 replicas(from),
                 "picsou.receiving.cluster",
