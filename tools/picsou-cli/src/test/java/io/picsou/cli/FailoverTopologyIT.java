@@ -140,6 +140,35 @@ class FailoverTopologyIT {
   }
 
   @Test
+  void aDeletionInAnUnfinishedCopyIsSavedButAKeyThatWasNeverCopiedIsNot() throws IOException {
+    interruptCopyBefore("/y/1");
+    clientB.delete("/x/1");
+    mirror(0, a, b, "--replace");
+    assertThat(rescueFile()).content().contains("diverged delete /x/1").doesNotContain("/y/1");
+  }
+
+  @Test
+  void allMissingKeysOfAnUnfinishedCopyAreSavedIfItsHistoryIsCompacted() throws IOException {
+    interruptCopyBefore("/y/1");
+    clientB.compact(clientB.delete("/x/1"));
+    mirror(0, a, b, "--replace");
+    assertThat(rescueFile()).content().contains("superseded delete /x/1", "superseded delete /y/1");
+  }
+
+  /** Leaves B as a mirror does that is killed before it has copied the last key. */
+  private void interruptCopyBefore(String lastKey) {
+    mirror(0, a, b);
+    Map.Entry<String, String> checkpoint =
+        clientB.content("picsou/mirror/").entrySet().stream()
+            .filter(each -> each.getValue().contains(" copied=all "))
+            .findFirst()
+            .orElseThrow();
+    String unfinished = checkpoint.getValue().replace("copied=all", "copied=<" + lastKey);
+    clientB.txn(
+        List.of(EtcdClient.deleteOp(lastKey), EtcdClient.putOp(checkpoint.getKey(), unfinished)));
+  }
+
+  @Test
   void keysThatARestoreHasLostAreNotTakenForDeleted() throws IOException {
     Etcdctl.save(clusterA, directory.resolve("backup"));
     clientA.put("/x/2", "after the backup");

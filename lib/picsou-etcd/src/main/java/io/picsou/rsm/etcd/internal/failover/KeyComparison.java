@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
+import io.picsou.rsm.etcd.internal.planner.Deletions;
 import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -27,9 +28,6 @@ final class KeyComparison {
   private final Site other;
   private final KeyPages primaryPages;
   private final KeyPages otherPages;
-
-  /** A revision of the other site that cannot be read, or 0. */
-  private long unreadableRevision;
 
   /** Receives the keys that must be saved. */
   interface Saver {
@@ -59,14 +57,15 @@ final class KeyComparison {
    */
   SideBySide at(long primaryRevision, long otherRevision) {
     return new SideBySide(
-        reader(primary, primaryPages, primaryRevision), reader(other, otherPages, otherRevision));
+        reader(primary, primaryPages, primaryRevision, /* keysOnly= */ false),
+        reader(other, otherPages, otherRevision, /* keysOnly= */ false));
   }
 
-  private Page.Reader reader(Site site, KeyPages pages, long revision) {
+  private Page.Reader reader(Site site, KeyPages pages, long revision, boolean keysOnly) {
     return pages.at(
         revision,
         site.scope().keys().without(site.reserved().prefixes()),
-        /* keysOnly= */ false,
+        keysOnly,
         site.root().size(),
         this::isReplicated);
   }
@@ -96,6 +95,9 @@ final class KeyComparison {
       throws InterruptedException {
     // Without a shared history, keys that only the primary has are of no interest.
     boolean readAllPrimaryKeys = !baseline.equals(Baseline.NONE);
+    Deletions deletions = baseline.deletions();
+    PastKeys past =
+        new PastKeys(reader(other, pages(other), deletions.proofRevision(), /* keysOnly= */ true));
     List<String> examples = new ArrayList<>();
     long diverged = 0;
     long notDiverged = 0;
@@ -107,8 +109,8 @@ final class KeyComparison {
       Verdict verdict = baseline.classify(key, keys.sourceItem(), keys.targetItem());
       if (verdict == Verdict.DIVERGED
           && keys.targetItem() == null
-          && !isProvenDeleted(key, baseline)) {
-        verdict = Verdict.POSSIBLY_DELETED;
+          && deletions.proofRevision() > 0) {
+        verdict = deletions.verdictAfter(past.lookUp(keys.rest()));
       }
       if (verdict != Verdict.EXPENDABLE) {
         saver.save(verdict, key, keys.targetItem());
@@ -123,20 +125,5 @@ final class KeyComparison {
       }
     }
     return new Differences(diverged, examples, notDiverged);
-  }
-
-  /** Returns whether the other site's history has a missing key, if the baseline asks for that. */
-  private boolean isProvenDeleted(ByteString key, Baseline baseline) throws InterruptedException {
-    long revision = baseline.deletions().proofRevision();
-    if (revision == 0) {
-      return true;
-    }
-    try {
-      return revision != unreadableRevision
-          && other.etcd().get("reading a deleted key", key, revision).getVersion() > 0;
-    } catch (LostPlaceException e) {
-      unreadableRevision = revision;
-      return false;
-    }
   }
 }

@@ -21,15 +21,31 @@ import java.util.List;
  * @param possibleUpTo it had no key that the primary created after this revision
  * @param proofRevision a revision of the other cluster at which a key must have existed for its
  *     deletion to be certain, or 0 if no proof is needed. A restore makes keys vanish as well
+ * @param unfinishedCopy whether the other cluster may lack any key because it was never copied.
+ *     Only the proof can then show a deletion
  */
 public record Deletions(
-    List<KeyIntervals> keys, long certainUpTo, long possibleUpTo, long proofRevision) {
+    List<KeyIntervals> keys,
+    long certainUpTo,
+    long possibleUpTo,
+    long proofRevision,
+    boolean unfinishedCopy) {
   /** The clusters have no common history. */
-  static final Deletions NONE = new Deletions(List.of(), 0, 0, 0);
+  static final Deletions NONE = new Deletions(List.of(), 0, 0, 0, false);
 
   private static final long ANY = Long.MAX_VALUE;
 
-  /** Classifies a key of the primary that the other cluster lacks. */
+  /** What the other cluster's history shows about a key at the proof revision. */
+  public enum Proof {
+    EXISTED,
+    ABSENT,
+    UNREADABLE
+  }
+
+  /**
+   * Classifies a key of the primary that the other cluster lacks. If there is a proof revision,
+   * {@link Verdict#DIVERGED} is provisional, and {@link #verdictAfter} decides.
+   */
   Verdict classify(ByteString key, Page.Item atPrimary) {
     // A cluster deletes leased keys by itself once their clients have left.
     if (atPrimary.leased()
@@ -38,6 +54,18 @@ public record Deletions(
       return Verdict.EXPENDABLE;
     }
     return atPrimary.created() <= certainUpTo ? Verdict.DIVERGED : Verdict.POSSIBLY_DELETED;
+  }
+
+  /** Returns the final verdict on a missing key that was looked up at the proof revision. */
+  public Verdict verdictAfter(Proof proof) {
+    if (proof == Proof.EXISTED) {
+      return Verdict.DIVERGED;
+    }
+    if (!unfinishedCopy) {
+      return Verdict.POSSIBLY_DELETED;
+    }
+    // An interrupted copy must be repeatable without consent.
+    return proof == Proof.ABSENT ? Verdict.EXPENDABLE : Verdict.SUPERSEDED;
   }
 
   /**
@@ -76,7 +104,9 @@ public record Deletions(
     boolean exact =
         checkpoint.completeness() == Completeness.COMPLETE
             && (other.record() != null || other.hasOwnCheckpoint());
-    return exact ? of(other, revision, 0) : NONE;
+    return exact
+        ? of(other, revision, 0)
+        : new Deletions(sharedKeys(other), ANY, 0, checkpoint.writtenAt(), true);
   }
 
   private static Deletions ofFormerPrimary(ClusterState primary, ClusterState other) {
@@ -121,21 +151,27 @@ public record Deletions(
   }
 
   private static Deletions of(ClusterState other, long certainUpTo, long possibleUpTo) {
-    List<KeyIntervals> keys =
-        other.record() == null
-            ? List.of(other.scope().keys())
-            : other.records().stream().map(each -> each.scope().keys()).toList();
-    return new Deletions(keys, certainUpTo, possibleUpTo, 0);
+    return new Deletions(sharedKeys(other), certainUpTo, possibleUpTo, 0, false);
+  }
+
+  private static List<KeyIntervals> sharedKeys(ClusterState other) {
+    return other.record() == null
+        ? List.of(other.scope().keys())
+        : other.records().stream().map(each -> each.scope().keys()).toList();
   }
 
   /** Makes certainty depend on a proof at a revision, which is 0 if it is not known. */
   private Deletions ifProvenAt(long revision) {
     return new Deletions(
-        keys, revision == 0 ? 0 : certainUpTo, Math.max(certainUpTo, possibleUpTo), revision);
+        keys,
+        revision == 0 ? 0 : certainUpTo,
+        Math.max(certainUpTo, possibleUpTo),
+        revision,
+        false);
   }
 
   /** Returns the rule for a standby that has applied further revisions. */
   Deletions advancedTo(long revision) {
-    return certainUpTo == 0 ? this : new Deletions(keys, revision, 0, 0);
+    return certainUpTo == 0 || unfinishedCopy ? this : new Deletions(keys, revision, 0, 0, false);
   }
 }

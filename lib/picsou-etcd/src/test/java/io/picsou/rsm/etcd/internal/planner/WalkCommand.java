@@ -298,7 +298,9 @@ final class WalkCommand {
 
   private Differences compare(Side side, Baseline baseline, BiConsumer<String, Verdict> listener) {
     WalkCluster primary = side == Side.TARGET ? source : target;
-    Revision here = (side == Side.TARGET ? target : source).now();
+    WalkCluster other = side == Side.TARGET ? target : source;
+    Revision here = other.now();
+    Deletions deletions = baseline.deletions();
     Revision there = primary.at(baseline.primaryRevision());
     long diverged = 0;
     long others = 0;
@@ -309,11 +311,21 @@ final class WalkCommand {
           ? item != null
           : item == null || !item.value().equals(atPrimary.value())) {
         Verdict verdict = baseline.classify(ByteString.copyFromUtf8(key), atPrimary, item);
+        if (verdict == Verdict.DIVERGED && item == null && deletions.proofRevision() > 0) {
+          verdict = deletions.verdictAfter(proof(other.at(deletions.proofRevision()), key));
+        }
         listener.accept(key, verdict);
         diverged += verdict.needsConsent() ? 1 : 0;
         others += verdict.needsConsent() ? 0 : 1;
       }
     }
     return new Differences(diverged, List.of(), others);
+  }
+
+  private static Deletions.Proof proof(Revision past, String key) {
+    if (past == null) {
+      return Deletions.Proof.UNREADABLE;
+    }
+    return WalkCluster.item(past, key) == null ? Deletions.Proof.ABSENT : Deletions.Proof.EXISTED;
   }
 }

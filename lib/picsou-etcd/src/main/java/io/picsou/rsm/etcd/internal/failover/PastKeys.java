@@ -1,0 +1,45 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.planner.Deletions.Proof;
+import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.Page;
+import java.util.List;
+
+/**
+ * Tells whether keys existed at an earlier revision of a cluster. It reads that revision at most
+ * once, page by page, so the keys must be looked up in ascending order. Not thread-safe.
+ */
+final class PastKeys {
+  private final Page.Reader reader;
+  private Page page = new Page(List.of(), /* last= */ false);
+  private int position;
+  private boolean compacted;
+
+  PastKeys(Page.Reader reader) {
+    this.reader = reader;
+  }
+
+  /** Looks up a key, without the prefix that the reader strips. */
+  Proof lookUp(ByteString suffix) throws InterruptedException {
+    while (!compacted) {
+      for (; position < page.items().size(); position++) {
+        int order = KeyInterval.ORDER.compare(page.items().get(position).rest(), suffix);
+        if (order >= 0) {
+          return order == 0 ? Proof.EXISTED : Proof.ABSENT;
+        }
+      }
+      if (page.last()) {
+        return Proof.ABSENT;
+      }
+      try {
+        page = reader.next();
+        position = 0;
+      } catch (LostPlaceException e) {
+        compacted = true;
+      }
+    }
+    return Proof.UNREADABLE;
+  }
+}
