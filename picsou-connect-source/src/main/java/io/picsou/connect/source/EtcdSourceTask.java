@@ -1,5 +1,6 @@
 package io.picsou.connect.source;
 
+import io.picsou.connect.source.internal.checks.MessageLimit;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.CommittedLogReader;
@@ -45,7 +46,8 @@ public final class EtcdSourceTask extends LogSourceTask {
                 OffsetFormat.sequence(offset),
                 shift == null ? null : shift.longValue(),
                 (String) offset.get(EtcdSourceConnector.CLUSTER_ID),
-                (String) offset.get(EtcdSourceConnector.DIGEST)));
+                (String) offset.get(EtcdSourceConnector.DIGEST)),
+            MessageLimit.maxEntryBytes(config));
     return etcd;
   }
 

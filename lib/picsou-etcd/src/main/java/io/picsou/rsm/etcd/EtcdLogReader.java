@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd;
 
+import io.picsou.rsm.etcd.internal.read.RevisionSizeLimit;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
@@ -55,6 +56,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private final long openedNanos = System.nanoTime();
   private final MemberWatch watch;
   private final RevisionSequencer sequencer;
+  private final RevisionSizeLimit sizeLimit;
 
   /** Null for a log without a name. */
   private final ReverseLinkProbe.Responder probeResponder;
@@ -93,13 +95,14 @@ public final class EtcdLogReader implements CommittedLogReader {
   private volatile String snapshotOutage;
   private volatile long lastRevision;
 
-  private EtcdLogReader(EtcdConfig config, String rsmId, String connector, EtcdPlace after) {
+  private EtcdLogReader(
+      EtcdConfig config, String rsmId, String connector, EtcdPlace after, long maxRecordBytes) {
     EtcdMember member = new EtcdMember(config, config.endpoints().get(0));
     this.probeResponder =
         rsmId == null
             ? null
             : new ReverseLinkProbe.Responder(member, config.appliedPrefix(), rsmId);
-    this.watch = new MemberWatch(config, member, after.clusterId());
+    this.watch = new MemberWatch(config, member, after.clusterId(), this::checkSize);
     this.sequencer = new RevisionSequencer(config, rsmId, after);
     this.lastRevision = sequencer.last().revision();
     boolean resumes = after.sequence() > 0;
@@ -110,6 +113,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
     this.snapshotsEnabled = snapshots != null && config.snapshotsEnabled();
     this.failsOnRestore = config.failsOnRestore();
+    this.sizeLimit = new RevisionSizeLimit(config, snapshotsEnabled, maxRecordBytes);
   }
 
   /** Like {@link #open(EtcdConfig, long, String, String)}, without a digest. */
@@ -148,11 +152,23 @@ public final class EtcdLogReader implements CommittedLogReader {
    */
   public static EtcdLogReader open(
       EtcdConfig config, String rsmId, String connector, EtcdPlace after) {
+    return open(config, rsmId, connector, after, Long.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #open(EtcdConfig, String, String, EtcdPlace)}, for entries that become Kafka
+   * records.
+   *
+   * @param maxRecordBytes how large the payload and the headers of one record may be. A snapshot
+   *     replaces a revision that needs more, unless snapshots are disabled
+   */
+  public static EtcdLogReader open(
+      EtcdConfig config, String rsmId, String connector, EtcdPlace after, long maxRecordBytes) {
     if (config.endpoints().size() != 1) {
       throw new ConfigException(
           EtcdConfig.ENDPOINTS, config.endpoints(), "a source reads one member: name exactly one");
     }
-    return new EtcdLogReader(config, rsmId, connector, after);
+    return new EtcdLogReader(config, rsmId, connector, after, maxRecordBytes);
   }
 
   /**
@@ -392,6 +408,7 @@ public final class EtcdLogReader implements CommittedLogReader {
    * must be retried.
    */
   private boolean accept(RevisionEvents revision) throws InterruptedException {
+    checkSize(revision);
     Entry entry;
     try {
       entry = snapshots == null ? sequencer.next(revision) : entryOfNamedLog(revision);
@@ -404,6 +421,15 @@ public final class EtcdLogReader implements CommittedLogReader {
     ready.add(
         new EntryBuffer.Item(entry, sequencer.offset(watch.clusterId()), revision.revision()));
     return true;
+  }
+
+  private void checkSize(RevisionEvents revision) {
+    try {
+      sizeLimit.check(revision);
+    } catch (LostPlaceException e) {
+      snapshots.abandonHistory();
+      throw e;
+    }
   }
 
   private Entry entryOfNamedLog(RevisionEvents revision) throws InterruptedException {

@@ -185,6 +185,11 @@ public final class SnapshotCoordinator implements AutoCloseable {
     return new LostPlaceException("a snapshot was started with a different key filter", why);
   }
 
+  /** Records that the reader gives up a revision that it could read, and needs a snapshot. */
+  public void abandonHistory() {
+    abandonedHistory = true;
+  }
+
   /** See {@link SnapshotChunkReader#read}. */
   public SnapshotPart readChunk(long revision, Marker marker, boolean withLeases)
       throws InterruptedException {
