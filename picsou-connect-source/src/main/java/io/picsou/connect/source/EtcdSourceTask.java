@@ -1,7 +1,7 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.source.internal.checks.MessageLimit;
 import io.picsou.connect.config.RsmSettings;
+import io.picsou.connect.source.internal.checks.MessageLimit;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.etcd.EtcdConfig;

@@ -1,6 +1,5 @@
 package io.picsou.rsm.etcd;
 
-import io.picsou.rsm.etcd.internal.read.RevisionSizeLimit;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
@@ -12,6 +11,7 @@ import io.picsou.rsm.etcd.internal.lease.ReadAhead;
 import io.picsou.rsm.etcd.internal.read.EntryBuffer;
 import io.picsou.rsm.etcd.internal.read.LeaseReplicator;
 import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
+import io.picsou.rsm.etcd.internal.read.RevisionSizeLimit;
 import io.picsou.rsm.etcd.internal.snapshot.LogAdmission;
 import io.picsou.rsm.etcd.internal.snapshot.SnapshotCoordinator;
 import io.picsou.rsm.etcd.internal.watch.MemberWatch;

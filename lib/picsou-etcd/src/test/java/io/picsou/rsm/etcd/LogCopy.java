@@ -31,6 +31,7 @@ public final class LogCopy implements AutoCloseable {
   private volatile boolean stopped = true;
   private volatile String outage;
   private String connector = "";
+  private long maxRecordBytes = Long.MAX_VALUE;
   private Thread thread;
 
   /** Creates the replication. If {@code to} is null, it only reads. */
@@ -71,6 +72,12 @@ public final class LogCopy implements AutoCloseable {
     return this;
   }
 
+  /** Limits the entries as Kafka limits its records. */
+  LogCopy withRecordsOf(long bytes) {
+    maxRecordBytes = bytes;
+    return this;
+  }
+
   public LogCopy start() {
     stopped = false;
     failure = null;
@@ -83,7 +90,7 @@ public final class LogCopy implements AutoCloseable {
   private void run() {
     NavigableMap<Long, EtcdPlace> places = new TreeMap<>(Map.of(offset.sequence(), offset));
     EtcdApplier applier = null;
-    try (EtcdLogReader reader = EtcdLogReader.open(source, log, connector, offset)) {
+    try (EtcdLogReader reader = EtcdLogReader.open(source, log, connector, offset, maxRecordBytes)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
       carry(reader, applier, places);
     } catch (InterruptedException | RuntimeException | Error e) {
