@@ -309,7 +309,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
         case WRITTEN -> updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), lastAccepted);
         case MOVED -> onMoved();
         case REFUSED -> {} // The next check finds the foreign write, or the next request is
-                           // smaller.
+          // smaller.
       }
       if (revisions.isInSteps() && lastAccepted > applied && System.nanoTime() - deadline > 0) {
         throw new UnansweredException("still applying entry " + (applied + 1) + " in steps");

@@ -86,6 +86,9 @@ public final class EtcdLogReader implements CommittedLogReader {
   /** Whether history was lost, so that the next entry must be the start of a snapshot. */
   private boolean needsSnapshotStart;
 
+  /** Why that snapshot has to replace a revision that could be read, or null. */
+  private LostPlaceException oversized;
+
   /** How the cluster is known to have lost revisions that were read, or null. */
   private String historyRewritten;
 
@@ -389,7 +392,7 @@ public final class EtcdLogReader implements CommittedLogReader {
       snapshotOutage = revision == 0 ? snapshots.outage() : null;
     } catch (RsmException e) {
       if (!e.retriable()) {
-        throw e;
+        throw oversized == null ? e : RevisionSizeLimit.withoutSnapshot(oversized, e);
       }
       snapshotOutage = e.getMessage();
     }
@@ -400,6 +403,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     sequencer.skipTo(revision);
     leases.skip();
     needsSnapshotStart = false;
+    oversized = null;
     return true;
   }
 
@@ -428,6 +432,7 @@ public final class EtcdLogReader implements CommittedLogReader {
       sizeLimit.check(revision);
     } catch (LostPlaceException e) {
       snapshots.abandonHistory();
+      oversized = e;
       throw e;
     }
   }

@@ -95,6 +95,17 @@ public final class RevisionSizeLimit {
     }
   }
 
+  /** Returns the error for a revision that needs a snapshot, which then cannot be taken. */
+  public static RsmException withoutSnapshot(LostPlaceException oversized, RsmException failure) {
+    return new RsmException(
+        ("%s. The snapshot is needed because %s. Records can hold up to %d bytes if you raise"
+                + " producer.override.max.request.size and producer.override.buffer.memory of the"
+                + " source connectors on both sides, and max.message.bytes of their topics")
+            .formatted(failure.getMessage(), oversized.reason(), EntryCodec.MAX_ENTRY_BYTES),
+        false,
+        failure);
+  }
+
   private static long payloadBytes(Event event) {
     long bytes = 1L + CodedOutputStream.computeBytesSizeNoTag(event.getKv().getKey());
     return event.getType() == Event.EventType.DELETE
