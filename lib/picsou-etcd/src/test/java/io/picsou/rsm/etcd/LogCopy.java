@@ -90,7 +90,8 @@ public final class LogCopy implements AutoCloseable {
   private void run() {
     NavigableMap<Long, EtcdPlace> places = new TreeMap<>(Map.of(offset.sequence(), offset));
     EtcdApplier applier = null;
-    try (EtcdLogReader reader = EtcdLogReader.open(source, log, connector, offset, maxRecordBytes)) {
+    try (EtcdLogReader reader =
+        EtcdLogReader.open(source, log, connector, offset, maxRecordBytes)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
       carry(reader, applier, places);
     } catch (InterruptedException | RuntimeException | Error e) {
