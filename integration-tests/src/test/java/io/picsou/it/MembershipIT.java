@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -22,15 +23,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Changes the members of a pair while a client writes. By default the standby grows once. With
- * {@code -Dpicsou.membership=full}, the primary then grows and shrinks, and both kinds of failover
- * follow, each after an interrupted change. {@code -Dpicsou.membership.eos=disabled} runs the
- * worker without exactly-once support.
+ * Changes the members of a pair while a client writes. {@code -Dpicsou.membership} selects the
+ * {@link Sequence}, and {@code -Dpicsou.membership.eos=disabled} runs the worker without
+ * exactly-once support.
  */
 @Tag("slow")
 class MembershipIT {
   private static final Path WORK = TestFiles.workDirectory(MembershipIT.class);
-  private static final boolean FULL = "full".equals(System.getProperty("picsou.membership"));
+  private static final Sequence SEQUENCE =
+      Sequence.valueOf(System.getProperty("picsou.membership", "short").toUpperCase(Locale.ROOT));
   private static final int PORTS = 5;
   private static final List<String> CONNECTORS =
       List.of("etcd-source", "picsou-sink", "picsou-source", "etcd-sink");
@@ -43,6 +44,15 @@ class MembershipIT {
   private EtcdCluster b;
   private ConnectProcess worker;
 
+  private enum Sequence {
+    /** Some changes are refused, and then the standby grows. */
+    SHORT,
+    /** The standby grows, the primary grows and shrinks, and the pair fails over. */
+    FULL,
+    /** Each kind of failover follows an interrupted change. */
+    INTERRUPTED
+  }
+
   @Test
   void membersChangeWithoutANewCopy() throws Exception {
     Path plugins = WORK.resolve("plugins");
@@ -51,7 +61,8 @@ class MembershipIT {
     Map<String, String> support =
         Map.of(
             "exactly.once.source.support", System.getProperty("picsou.membership.eos", "enabled"));
-    try (EtcdCluster first = EtcdCluster.start(WORK.resolve("a"), FULL ? 3 : 1);
+    try (EtcdCluster first =
+            EtcdCluster.start(WORK.resolve("a"), SEQUENCE == Sequence.FULL ? 3 : 1);
         EtcdCluster second = EtcdCluster.start(WORK.resolve("b"), 1);
         KafkaProcess kafka = KafkaProcess.start(WORK.resolve("kafka"));
         ConnectProcess process =
@@ -64,20 +75,53 @@ class MembershipIT {
       writePairFile();
       connect(0, "start", "a", "b");
 
-      resize(b, 3);
-      assertRefusalsAndDryRunsChangeNothing();
-      applyChange("the standby grows to 3");
-      if (FULL) {
-        resize(a, 5);
-        applyChange("the primary grows to 5");
-        resize(a, 3);
-        applyChange("the primary shrinks to 3");
-      }
-      client.assertEachKeyWasWrittenOnce(b);
-      if (FULL) {
-        failOver();
+      switch (SEQUENCE) {
+        case SHORT -> growStandby();
+        case FULL -> resizeBothAndFailOver();
+        case INTERRUPTED -> failOverDuringChanges();
       }
     }
+  }
+
+  private void growStandby() throws IOException {
+    resize(b, 2);
+    assertRefusalsAndDryRunsChangeNothing();
+    applyChange("the standby grows to 2");
+    client.assertEachKeyWasWrittenOnce(b);
+  }
+
+  private void resizeBothAndFailOver() throws IOException {
+    resize(b, 3);
+    applyChange("the standby grows to 3");
+    resize(a, 5);
+    applyChange("the primary grows to 5");
+    resize(a, 3);
+    applyChange("the primary shrinks to 3");
+    client.assertEachKeyWasWrittenOnce(b);
+    connect(0, "failover", "b");
+    assertReplicates(b, a);
+  }
+
+  private void failOverDuringChanges() throws IOException {
+    resize(b, 2);
+    interruptChange("a", "b");
+    connect(0, "stop");
+    client.stop();
+    assertThat(connect(0, "failover", "b")).contains("Handing the link over", "a has all");
+    assertReplicates(b, a);
+
+    resize(a, 2);
+    resize(b, 1);
+    interruptChange("b", "a");
+    connect(0, "failover", "a", "--lost");
+    assertReplicates(a, b);
+  }
+
+  private void assertReplicates(EtcdCluster primary, EtcdCluster standby) {
+    client.writeTo(primary);
+    client.awaitReplicationTo(standby);
+    client.stop();
+    await().untilAsserted(() -> client.assertHasAll(standby));
   }
 
   private void assertRefusalsAndDryRunsChangeNothing() throws IOException {
@@ -88,7 +132,7 @@ class MembershipIT {
     assertThat(connect(1, "failover", "b", "--lost", "--dry-run")).contains("Undo that change");
     writePairFile();
     assertThat(connect(0, "start", "a", "b", "--dry-run"))
-        .contains("Would change in a-to-b-picsou-source: tasks.max from '1' to '3'.");
+        .contains("Would change in a-to-b-picsou-source: tasks.max from '1' to '2'.");
     client.awaitReplicationTo(b);
   }
 
@@ -125,24 +169,6 @@ class MembershipIT {
           assertThat(standby.get("picsou/applied/state/a").getValue().toStringUtf8())
               .isEqualTo("v1 complete");
         });
-  }
-
-  private void failOver() throws IOException {
-    resize(b, 1);
-    interruptChange("a", "b");
-    connect(0, "stop");
-    assertThat(connect(0, "failover", "b")).contains("Handing the link over", "a has all");
-    client.writeTo(b);
-    client.awaitReplicationTo(a);
-
-    client.stop();
-    resize(a, 1);
-    interruptChange("b", "a");
-    connect(0, "failover", "a", "--lost");
-    client.writeTo(a);
-    client.awaitReplicationTo(b);
-    client.stop();
-    await().untilAsserted(() -> client.assertHasAll(b));
   }
 
   /** Ends a change when only the standby's connectors are ready for the new members. */

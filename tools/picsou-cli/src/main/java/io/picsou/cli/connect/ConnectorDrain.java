@@ -19,9 +19,6 @@ import java.util.Optional;
  * workers and the link work. Not thread-safe.
  */
 final class ConnectorDrain {
-  /** How long the link may make no progress before the source's topic is given up. */
-  static final Duration LINK_TIMEOUT = Duration.ofSeconds(20);
-
   /** How long the sink may make no progress before it is restarted, which happens once. */
   private static final Duration SINK_IDLE = Duration.ofSeconds(3);
 
@@ -83,8 +80,14 @@ final class ConnectorDrain {
     Map<String, String> connection = link.settings(ConnectorRole.ETCD_SINK);
     connection.keySet().removeIf(key -> !Side.isEtcdConnection(key));
     settings.putAll(connection);
-    if (!ConnectCluster.hasSettings(sink, settings)) {
+    if (ConnectCluster.hasSettings(sink, settings)) {
+      return;
+    }
+    try {
       workers.change(link, ConnectorRole.ETCD_SINK, settings);
+    } catch (RsmException e) {
+      // The old settings may still work. If they do not, the drain reports it.
+      workers.say("The sink keeps its connection settings: " + e.getMessage());
     }
   }
 

@@ -40,6 +40,12 @@ final class ConnectorReplication implements Replication {
   /** If a restarted task is going to fail again, it does so within this time. */
   private static final Duration PROBATION = Duration.ofSeconds(6);
 
+  /** How long the link may make no progress before a promotion gives up the source's topic. */
+  private static final Duration PROMOTION_LINK_TIMEOUT = Duration.ofSeconds(20);
+
+  /** A handover waits less long, because it reads the undelivered entries from etcd again. */
+  private static final Duration HANDOVER_LINK_TIMEOUT = Duration.ofSeconds(10);
+
   private static final long POLL_MILLIS = 300;
 
   /** As the value of the snapshot marker, this requests a snapshot. */
@@ -180,7 +186,9 @@ final class ConnectorReplication implements Replication {
     if (overwrites || steps.isEmpty()) {
       return;
     }
-    refuseOtherKeys(request instanceof Request.PromoteLost);
+    if (!link.id().isEmpty() || !(request instanceof Request.Replicate)) {
+      refuseOtherKeys(request instanceof Request.PromoteLost);
+    }
     if (!steps.contains(new Step.ResumeConnectors())) {
       return;
     }
@@ -292,7 +300,7 @@ final class ConnectorReplication implements Replication {
   }
 
   @Override
-  public void resumeConnectors(Position position) throws InterruptedException {
+  public boolean resumeConnectors(Position position) throws InterruptedException {
     applied = position;
     if (update == null) {
       for (ConnectorRole role : ConnectorRole.values()) {
@@ -301,11 +309,10 @@ final class ConnectorReplication implements Replication {
     } else {
       Map<ConnectorRole, JsonNode> found = workers.find(link);
       if (!update.wasPlannedFor(found)) {
-        throw RsmException.fatal(
-            "Another command has just changed the connectors. Repeat this command.");
+        return false;
       }
       if (update.needsHandover()) {
-        ConnectorDrain oldTopics = newDrain();
+        ConnectorDrain oldTopics = newDrain(HANDOVER_LINK_TIMEOUT);
         handedOverAfter =
             new Handover(workers, update, oldTopics, position, this::requestSnapshot).run(found);
       }
@@ -315,6 +322,7 @@ final class ConnectorReplication implements Replication {
       }
     }
     resumed = true;
+    return true;
   }
 
   /** Requests a snapshot, unless that would hide that the source was restored or wiped. */
@@ -337,8 +345,8 @@ final class ConnectorReplication implements Replication {
                             .addFailure(Requests.put(keys.snapshotMarker(), BEGIN))))));
   }
 
-  private ConnectorDrain newDrain() {
-    return new ConnectorDrain(workers, link, ConnectorDrain.LINK_TIMEOUT, session.timeout());
+  private ConnectorDrain newDrain(Duration linkTimeout) {
+    return new ConnectorDrain(workers, link, linkTimeout, session.timeout());
   }
 
   @Override
@@ -406,7 +414,7 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public boolean beginDrain() throws InterruptedException {
-    drain = newDrain();
+    drain = newDrain(PROMOTION_LINK_TIMEOUT);
     drain.begin(observedLink());
     return true;
   }

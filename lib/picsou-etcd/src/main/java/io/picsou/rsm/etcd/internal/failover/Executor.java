@@ -300,7 +300,7 @@ public final class Executor {
       if (replication.needsExclusiveAccess()) {
         ownConnectors();
       }
-      replication.resumeConnectors(catchUp::position);
+      StaleObservationException.throwUnless(replication.resumeConnectors(catchUp::position));
       releaseConnectors();
     } else if (step instanceof Step.AwaitCopy) {
       catchUp.awaitCopy();

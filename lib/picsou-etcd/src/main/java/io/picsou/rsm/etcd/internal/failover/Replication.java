@@ -82,8 +82,12 @@ public interface Replication {
   /**
    * Updates the configuration of each connector that is out of date, and then starts the connector
    * if it is stopped or has failed.
+   *
+   * @return false if another command has changed the connectors since they were observed
    */
-  default void resumeConnectors(Position applied) throws InterruptedException {}
+  default boolean resumeConnectors(Position applied) throws InterruptedException {
+    return true;
+  }
 
   /**
    * Returns the operations that reset the target's checkpoint to the start of a new copy. The
