@@ -125,7 +125,7 @@ final class PairSession implements Operator, AutoCloseable {
   /** The link in the role record of a direction's target. Empty if that cannot be read. */
   Set<String> recordedLinks(ConnectMirror direction) throws InterruptedException {
     try {
-      Site site = site(direction, direction.to());
+      Site site = site(logNames.current(direction, true), direction.to());
       String stored =
           site.etcd().get("reading the role record", site.recordKey(), 0).getValue().toStringUtf8();
       return stored.isEmpty() ? Set.of() : Set.of(RoleRecord.parse(stored).upstream().link());
