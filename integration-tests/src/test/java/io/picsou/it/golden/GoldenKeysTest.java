@@ -19,6 +19,7 @@ import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.snapshot.LogOwner;
 import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
 import io.picsou.rsm.etcd.snapshot.Marker;
 import java.io.IOException;
@@ -120,6 +121,15 @@ class GoldenKeysTest {
 
     assertThat(MirrorHistory.parse(stored, lease).format(lease)).isEqualTo(stored);
     assertThat(MirrorHistory.parse(stored, lease).newestCreated()).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesSince110")
+  void theOwnerOfALogIsRead(Path release) throws IOException {
+    ByteString stored = last(values(release, "steps-a", LOG.owner()));
+
+    assertThat(LogOwner.parse(stored).value()).isEqualTo(stored);
+    assertThat(LogOwner.parse(stored).baseRevision()).isEqualTo(1);
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.picsou.rsm.etcd.internal.records.PartialEntry.State;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ class PartialEntryTest {
         random.nextLong(1, 1L << random.nextInt(1, 59)),
         random.nextInt(100_000_000),
         random.nextInt(),
-        State.values()[random.nextInt(State.values().length)]);
+        List.of(State.values()).get(random.nextInt(State.values().length)));
   }
 
   @Test
