@@ -35,19 +35,13 @@ public final class StandbyApplier implements EntryApplier {
 
     /** Returns whether another applier has advanced the checkpoint since the last call. */
     boolean wasOvertaken();
-
-    /** Returns a number that changes with every transaction, even with one step of an entry. */
-    long progress();
-
-    /** Returns the last pending entry whose steps another applier has begun, or 0. */
-    long yieldedSequence();
   }
 
   private final Shared applier;
   private final long takeoverTimeoutNanos;
   private final LongSupplier nanoTime;
   private boolean active = true;
-  private long observedProgress;
+  private long observedSequence;
 
   /** The last sequence number of the frame that this standby is waiting for. */
   private long awaitedSequence;
@@ -86,41 +80,35 @@ public final class StandbyApplier implements EntryApplier {
    */
   @Override
   public void apply(Frame frame) throws InterruptedException {
-    awaitActiveApplier(applier.yieldedSequence());
-    awaitActiveApplier(frame.last());
+    if (!active && frame.last() > applier.applied()) {
+      awaitActiveApplier(frame);
+    }
     if (active) {
-      try {
-        applier.apply(frame);
-      } finally {
-        standByIfOvertaken();
-      }
+      applier.apply(frame);
+      standByIfOvertaken();
     }
   }
 
-  /** Returns if this applier is active or takes over, or if the entry is applied. */
-  private void awaitActiveApplier(long sequence) throws InterruptedException {
-    if (active || sequence <= applier.applied()) {
-      return;
-    }
+  private void awaitActiveApplier(Frame frame) throws InterruptedException {
     long now = nanoTime.getAsLong();
     if (now - lastRefreshNanos >= REFRESH_INTERVAL_NANOS) {
       lastRefreshNanos = now;
       applier.refresh();
     }
-    if (applier.progress() != observedProgress || sequence != awaitedSequence) {
-      observedProgress = applier.progress();
-      awaitedSequence = sequence;
+    if (applier.applied() != observedSequence || frame.last() != awaitedSequence) {
+      observedSequence = applier.applied();
+      awaitedSequence = frame.last();
       lastProgressNanos = now;
     }
-    if (sequence <= applier.applied()) {
+    if (frame.last() <= observedSequence) {
       return;
     }
     if (now - lastProgressNanos < takeoverTimeoutNanos) {
       throw new UnansweredException(
-          "another replica applies the log, up to entry " + applier.applied());
+          "another replica applies the log, up to entry " + observedSequence);
     }
     LOG.info(
-        "No other replica has applied entry {}; this replica takes over", applier.applied() + 1);
+        "No other replica has applied entry {}; this replica takes over", observedSequence + 1);
     active = true;
   }
 
@@ -128,7 +116,7 @@ public final class StandbyApplier implements EntryApplier {
     if (applier.wasOvertaken() && active) {
       LOG.info("Another replica applies the log, up to entry {}; standing by", applier.applied());
       active = false;
-      observedProgress = applier.progress();
+      observedSequence = applier.applied();
       lastProgressNanos = nanoTime.getAsLong();
       lastRefreshNanos = lastProgressNanos;
     }
@@ -136,22 +124,14 @@ public final class StandbyApplier implements EntryApplier {
 
   @Override
   public void flush() throws InterruptedException {
-    awaitActiveApplier(applier.yieldedSequence());
-    try {
-      applier.flush();
-    } finally {
-      standByIfOvertaken();
-    }
+    applier.flush();
+    standByIfOvertaken();
   }
 
   @Override
   public void keepUp() throws InterruptedException {
-    awaitActiveApplier(applier.yieldedSequence());
-    try {
-      applier.keepUp();
-    } finally {
-      standByIfOvertaken();
-    }
+    applier.keepUp();
+    standByIfOvertaken();
   }
 
   @Override

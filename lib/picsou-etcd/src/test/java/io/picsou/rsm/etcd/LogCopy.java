@@ -30,8 +30,6 @@ public final class LogCopy implements AutoCloseable {
   private volatile Throwable failure;
   private volatile boolean stopped = true;
   private volatile String outage;
-  private String connector = "";
-  private long maxRecordBytes = Long.MAX_VALUE;
   private Thread thread;
 
   /** Creates the replication. If {@code to} is null, it only reads. */
@@ -61,21 +59,8 @@ public final class LogCopy implements AutoCloseable {
   LogCopy with(EtcdCluster from, int member, EtcdCluster to, String... more) {
     LogCopy next = new LogCopy(log, from, member, to, more);
     next.offset = offset;
-    next.connector = connector;
     next.entries.putAll(entries);
     return next;
-  }
-
-  /** Names the connector that runs the reader. */
-  LogCopy of(String name) {
-    connector = name;
-    return this;
-  }
-
-  /** Limits the entries as Kafka limits its records. */
-  LogCopy withRecordsOf(long bytes) {
-    maxRecordBytes = bytes;
-    return this;
   }
 
   public LogCopy start() {
@@ -90,8 +75,7 @@ public final class LogCopy implements AutoCloseable {
   private void run() {
     NavigableMap<Long, EtcdPlace> places = new TreeMap<>(Map.of(offset.sequence(), offset));
     EtcdApplier applier = null;
-    try (EtcdLogReader reader =
-        EtcdLogReader.open(source, log, connector, offset, maxRecordBytes)) {
+    try (EtcdLogReader reader = EtcdLogReader.open(source, log, offset)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
       carry(reader, applier, places);
     } catch (InterruptedException | RuntimeException | Error e) {

@@ -305,19 +305,17 @@ class SnapshotIT {
     awaitEqual();
   }
 
-  /** Both have offsets and belong to one connector, so the later settings count. */
   @Tag("slow")
   @Test
   void sourcesWithDifferentKeyFiltersDoNotFightForever() {
     fill(5, 10);
-    copy.start();
-    awaitEqual();
+    copy = new LogCopy(from, 0, to, EtcdConfig.SNAPSHOT_INTERVAL, "300").start();
     try (LogCopy other =
-        copy.with(from, 0, null, EtcdConfig.SNAPSHOT_INTERVAL, "300", EtcdConfig.EXCLUDE, "x/")) {
+        new LogCopy(from, 0, null, EtcdConfig.SNAPSHOT_INTERVAL, "300", EtcdConfig.EXCLUDE, "x/")) {
       other.start();
       Awaitility.await().until(() -> copy.failure() != null || other.failure() != null);
-      assertThat(other.failure()).isNull();
-      assertThat(copy.failure()).hasMessageContaining("selects different keys");
+      Throwable failure = copy.failure() == null ? other.failure() : copy.failure();
+      assertThat(failure).hasMessageContaining("selects different keys");
     }
   }
 

@@ -130,8 +130,7 @@ public final class TopicLog {
           "%s is entry %d, but entry %d belongs there: entries are missing in the topic. It must"
                   .formatted(RecordDecoder.describe(record), sequence, last + 1)
               + " have one writer, neither compaction nor skipped records; rewrite it from the"
-              + " log. If the topic has the entries, check the settings transforms and"
-              + " errors.tolerance, by which the worker drops records.");
+              + " log.");
     }
     nextOffset = record.kafkaOffset() + 1;
     if (entries.last() > last) {

@@ -4,12 +4,9 @@ import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
@@ -75,7 +72,7 @@ public enum ConnectorRole {
   private final boolean onSendingSide;
   private final String type;
 
-  private final ConfigDef definition;
+  private final Set<String> defined;
 
   /**
    * @param type the connector's class name
@@ -86,10 +83,10 @@ public enum ConnectorRole {
     this.type = type;
     this.onSendingSide = onSendingSide;
     this.source = type.contains(".source.");
-    this.definition =
+    this.defined =
         Stream.concat(installed(SourceConnector.class), installed(SinkConnector.class))
             .filter(each -> each.type().getName().equals(type))
-            .map(each -> each.get().config())
+            .map(each -> Set.copyOf(each.get().config().names()))
             .findFirst()
             .orElseThrow(() -> new IllegalStateException(type + " is not on the class path"));
   }
@@ -108,7 +105,7 @@ public enum ConnectorRole {
 
   /** Whether it uses the etcd cluster of its side. */
   boolean usesEtcd() {
-    return defines(EtcdConfig.ENDPOINTS);
+    return defined.contains(EtcdConfig.ENDPOINTS);
   }
 
   /** Returns the value of {@code connector.class}. */
@@ -121,36 +118,9 @@ public enum ConnectorRole {
     return onSendingSide ? Side.SENT_TOPIC : Side.RECEIVED_TOPIC;
   }
 
-  /** The setting of the connector that names its topic. */
-  public String topicKey() {
-    return source ? "topic" : "topics";
-  }
-
   /** Whether a setting is the connector's own, not one of Connect's. */
   boolean defines(String key) {
-    return definition.configKeys().containsKey(key);
-  }
-
-  /** The connector's own settings. */
-  Set<String> settingNames() {
-    return definition.names();
-  }
-
-  /** The prefixes of Connect's own settings that the pair file may contain. */
-  static List<String> passedPrefixes() {
-    return Stream.of(SOURCE_PREFIXES, SINK_PREFIXES, COMMON_PREFIXES)
-        .flatMap(List::stream)
-        .toList();
-  }
-
-  /** Returns a setting's value, or else its default. It is empty if there is neither. */
-  public String effectiveValue(Map<String, String> settings, String key) {
-    String value = settings.getOrDefault(key, "").strip();
-    ConfigDef.ConfigKey defined = definition.configKeys().get(key);
-    if (!value.isEmpty() || defined == null || !defined.hasDefault()) {
-      return value;
-    }
-    return Objects.toString(ConfigDef.convertToString(defined.defaultValue, defined.type), "");
+    return defined.contains(key);
   }
 
   /** Returns true if a setting in the pair file applies to this connector. */
@@ -158,7 +128,7 @@ public enum ConnectorRole {
     if (key.equals(Side.LOCAL_RECEIVER_ADDRESSES)) {
       return this == PICSOU_SOURCE; // A side's senders have no use for its own receivers.
     }
-    return defines(key)
+    return defined.contains(key)
         || (source ? SOURCE_PREFIXES : SINK_PREFIXES).stream().anyMatch(key::startsWith)
         || (COMMON_PREFIXES.stream().anyMatch(key::startsWith)
             && SINK_PREFIXES.stream().noneMatch(key::startsWith));
