@@ -24,8 +24,8 @@ import java.util.concurrent.locks.LockSupport;
 final class FailoverClients implements AutoCloseable {
   private static final int KEYS_PER_CLIENT = 300;
 
-  /** Without a pause between writes, the clients would take the CPUs from the workers. */
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  /** With a shorter pause, the clients outrun the link when all servers share two CPUs. */
+  private static final Duration PAUSE = Duration.ofMillis(150);
 
   private static final int MAX_ATTEMPTS = 8;
   private static final Duration BACKOFF = Duration.ofSeconds(1);
