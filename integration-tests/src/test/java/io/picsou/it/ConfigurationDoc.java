@@ -58,7 +58,8 @@ final class ConfigurationDoc {
         `org.apache.kafka.connect.converters.ByteArrayConverter`.
       * Set `header.converter` to `org.apache.kafka.connect.storage.StringConverter`, or keep Connect's default.
       * Sources need the default `errors.tolerance=none`. With `errors.tolerance=all`, sinks skip records
-        that other producers wrote to their topic.
+        that other producers wrote to their topic. A sink [fails](connect-clusters.md#dropped-records) if the
+        worker drops records of its log.
       * Sinks must read committed records only: `consumer.override.isolation.level=read_committed`.
       * Sources need the default `transaction.boundary=poll`, because a receiver acknowledges entries when
         their transaction commits.

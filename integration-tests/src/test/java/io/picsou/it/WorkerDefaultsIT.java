@@ -58,17 +58,32 @@ class WorkerDefaultsIT {
                   assertThat(WORK.resolve("worker-json.log"))
                       .content()
                       .contains("topic missing", "Kafka answers, but has no such partition."));
+      assertThat(worker.rest().failures("sink")).isEmpty();
     }
   }
 
-  /** Follows the steps in docs/troubleshooting.md for replacing a damaged topic. */
+  /**
+   * Follows the steps in docs/troubleshooting.md for replacing a damaged topic. At first the sink
+   * has the worker's converter, which sends every record to the dead letter queue.
+   */
   private static void assertTheLogCanBeWrittenToANewTopic(
       KafkaProcess kafka, ConnectRest rest, Path log) {
     kafka.createTopic("log2", 1);
     rest.reset("source");
     rest.put("source", source(log, Map.of("value.converter", BYTES, "topic", "log2")));
     rest.resume("source");
-    rest.put("sink", sink(Map.of("topics", "log2", "value.converter", BYTES)));
+    Map<String, String> tolerant =
+        sink(
+            Map.of(
+                "topics", "log2",
+                "errors.tolerance", "all",
+                "errors.deadletterqueue.topic.name", "dead-letters",
+                "errors.deadletterqueue.topic.replication.factor", "1"));
+    rest.put("sink", tolerant);
+    assertThat(rest.awaitFailure("sink"))
+        .contains("has dropped the records of log2-0 from offset 0", "value.converter");
+    tolerant.put("value.converter", BYTES);
+    rest.put("sink", tolerant);
     await()
         .atMost(Duration.ofSeconds(180))
         .untilAsserted(() -> assertThat(WORK.resolve("b.log")).hasSameBinaryContentAs(log));

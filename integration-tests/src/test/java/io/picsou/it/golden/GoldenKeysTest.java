@@ -14,10 +14,12 @@ import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.lease.TtlTable;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.snapshot.LogOwner;
 import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
 import io.picsou.rsm.etcd.snapshot.Marker;
 import java.io.IOException;
@@ -119,6 +121,27 @@ class GoldenKeysTest {
 
     assertThat(MirrorHistory.parse(stored, lease).format(lease)).isEqualTo(stored);
     assertThat(MirrorHistory.parse(stored, lease).newestCreated()).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesSince110")
+  void theOwnerOfALogIsRead(Path release) throws IOException {
+    ByteString stored = last(values(release, "steps-a", LOG.owner()));
+
+    assertThat(LogOwner.parse(stored).value()).isEqualTo(stored);
+    assertThat(LogOwner.parse(stored).baseRevision()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesSince110")
+  void theRecordOfAPartialEntryIsRead(Path release) throws IOException {
+    String stored = values(release, "steps-b", LOG.partial()).get(0).toStringUtf8();
+    PartialEntry partial = PartialEntry.parse(stored);
+
+    assertThat(partial).hasToString(stored);
+    assertThat(partial.sequence()).isEqualTo(1);
+    assertThat(partial.done()).isBetween(1, 99);
+    assertThat(values(release, "steps-b", LOG.state())).startsWith(SinkKeys.INCOMPLETE);
   }
 
   @ParameterizedTest

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceTask;
 
@@ -64,6 +65,7 @@ public final class Recorder {
     if (since110) {
       recorder.compressedWire();
       recorder.changeDataCapture();
+      recorder.withKeysOf("steps", recorder::steps);
     }
   }
 
@@ -151,6 +153,18 @@ public final class Recorder {
     Tasks.applyToEtcd(b.endpoint, log, () -> b.etcd.get("/shop/z").getVersion() > 0);
     picsou("promote", "--lost", b.endpoint);
     recordARestore(settings, lastOffset(log));
+  }
+
+  /** A transaction whose keys do not fit into one request to the target with their conditions. */
+  private void steps(Cluster a, Cluster b) {
+    Map<String, String> settings = Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", a.endpoint);
+    a.etcd.txn(
+        IntStream.range(0, 100)
+            .mapToObj(i -> EtcdClient.putOp("/shop/" + i + "x".repeat(10_000), "v"))
+            .toList());
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, null)) {
+      Tasks.applyToEtcd(b.endpoint, source.first(1), () -> b.etcd.count("/shop/") == 100);
+    }
   }
 
   /** An offset with another digest is what a source sees after a restore. */

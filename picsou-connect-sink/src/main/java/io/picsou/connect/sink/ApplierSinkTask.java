@@ -6,6 +6,7 @@ import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
 import io.picsou.connect.sink.internal.apply.ResumeOffsetSearch;
 import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
+import io.picsou.connect.sink.internal.topic.DroppedRecordDetector;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
@@ -57,6 +58,7 @@ abstract class ApplierSinkTask extends SinkTask {
   private AbstractConfig config;
   private RecordDecoder decoder;
   private RecordFilter filter;
+  private DroppedRecordDetector dropped;
   private TopicLog log;
   private ResumeOffsetSearch search;
 
@@ -111,6 +113,8 @@ abstract class ApplierSinkTask extends SinkTask {
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
     decoder = new RecordDecoder(config.getString(RsmSettings.ID));
+    dropped = new DroppedRecordDetector(context, props, nanoTime);
+    context = dropped.context();
     filter = new RecordFilter(context, props);
     context.timeout(POLL_TIMEOUT.toMillis());
     reset();
@@ -119,6 +123,7 @@ abstract class ApplierSinkTask extends SinkTask {
   }
 
   private void reset() {
+    dropped.reset();
     log = new TopicLog(FRAME_BYTES);
     search = new ResumeOffsetSearch();
     idlePosition = 0;
@@ -137,6 +142,7 @@ abstract class ApplierSinkTask extends SinkTask {
 
   @Override
   public final void put(Collection<SinkRecord> batch) {
+    dropped.onPut(batch);
     Collection<SinkRecord> records = filter.apply(batch);
     context.timeout(POLL_TIMEOUT.toMillis());
     try {
@@ -149,7 +155,7 @@ abstract class ApplierSinkTask extends SinkTask {
         taskMetrics.succeeded(applier.applied());
       }
       throttle.reset();
-      taskMetrics.setStallReason(null);
+      taskMetrics.setStallReason(dropped.problem());
       setPaused(false);
     } catch (SetBackException e) {
       LOG.warn("{}. The task does that automatically", e.getMessage());
@@ -230,11 +236,12 @@ abstract class ApplierSinkTask extends SinkTask {
    *
    * <p>The seek is skipped if the target has at least as many entries as the topic has offsets.
    * That is only an estimate when records hold several entries or sequence numbers are timestamps.
-   * The next new record then reveals any gap.
+   * The next new record then reveals any gap. If the worker may drop records, the seek is never
+   * skipped, because its first poll may have dropped some unnoticed.
    */
   private void rewindIdle(long applied) {
     long now = nanoTime.getAsLong();
-    if (idlePosition > applied) {
+    if (idlePosition > (dropped.isActive() ? 0 : applied)) {
       long offset = search.rewindIdle(idlePosition, now);
       if (offset != ResumeOffsetSearch.NO_OFFSET) {
         context.offset(log.partition(), Math.max(offset, filter.linkStartOffset()));
@@ -318,6 +325,7 @@ abstract class ApplierSinkTask extends SinkTask {
   @Override
   public final Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
+    dropped.onPreCommit(currentOffsets);
     if (log.isUninitialized()) {
       currentOffsets.values().forEach(each -> idlePosition = each.offset());
     }

@@ -7,6 +7,7 @@ import io.picsou.connect.sink.internal.link.Sender;
 import io.picsou.connect.sink.internal.link.SnapshotStartSearch;
 import io.picsou.connect.sink.internal.link.StallMonitor;
 import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
+import io.picsou.connect.sink.internal.topic.DroppedRecordDetector;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
@@ -55,6 +56,7 @@ public final class PicsouSinkTask extends SinkTask {
   private Duration stallTimeout;
   private RecordDecoder decoder;
   private RecordFilter filter;
+  private DroppedRecordDetector dropped;
   private TopicLog log;
   private HistoryReplay replay;
   private StallMonitor stall;
@@ -95,12 +97,15 @@ public final class PicsouSinkTask extends SinkTask {
     link = PicsouSinkConnector.link(config);
     stallTimeout = PicsouSinkConnector.stallTimeout(config);
     decoder = new RecordDecoder(link.link().sending().id());
+    dropped = new DroppedRecordDetector(context, props, nanoTime);
+    context = dropped.context();
     filter = new RecordFilter(context, props);
     reset();
     taskMetrics.start(context, props);
   }
 
   private void reset() {
+    dropped.reset();
     log = new TopicLog(link.options().batching().batchBytes());
     stall = new StallMonitor(link.link().id(), stallTimeout);
     rewinder = new IdlePartitionRewinder();
@@ -118,6 +123,7 @@ public final class PicsouSinkTask extends SinkTask {
 
   @Override
   public void put(Collection<SinkRecord> batch) {
+    dropped.onPut(batch);
     Collection<SinkRecord> records = filter.apply(batch);
     try {
       if (replay != null && replay.ownsBatch()) {
@@ -222,13 +228,15 @@ public final class PicsouSinkTask extends SinkTask {
     long now = nanoTime.getAsLong();
     taskMetrics.acknowledged(current.quacked(), log.last());
     stall.check(current, log.last(), now);
-    taskMetrics.setStallReason(stall.reason(current, now));
+    String reason = stall.reason(current, now);
+    taskMetrics.setStallReason(reason == null ? dropped.problem() : reason);
     replay.startIfRequested(now);
   }
 
   @Override
   public Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
+    dropped.onPreCommit(currentOffsets);
     Sender current = sender;
     if (current == null) {
       rewinder.setPositions(currentOffsets);

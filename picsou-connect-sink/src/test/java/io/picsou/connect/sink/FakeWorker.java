@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.TimestampType;
@@ -36,6 +37,9 @@ public final class FakeWorker implements SinkTaskContext {
 
   /** How many entries a record packs. */
   int pack = 1;
+
+  /** The records that a converter or a transform drops. */
+  Predicate<SinkRecord> drops = record -> false;
 
   long position;
   long committed;
@@ -111,7 +115,7 @@ public final class FakeWorker implements SinkTaskContext {
       }
       topic.tailMap(position).values().stream().limit(batch).forEach(records::add);
     }
-    task.put(records);
+    task.put(records.stream().filter(drops.negate()).toList());
     if (!records.isEmpty()) {
       position = records.get(records.size() - 1).kafkaOffset() + 1;
     }

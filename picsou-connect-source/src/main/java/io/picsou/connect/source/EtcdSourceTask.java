@@ -1,6 +1,7 @@
 package io.picsou.connect.source;
 
 import io.picsou.connect.config.RsmSettings;
+import io.picsou.connect.source.internal.checks.MessageLimit;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -40,11 +41,13 @@ public final class EtcdSourceTask extends LogSourceTask {
         EtcdLogReader.open(
             new EtcdConfig(config).member(replica()),
             config.getString(RsmSettings.ID),
+            config.originalsStrings().getOrDefault("name", ""),
             new EtcdPlace(
                 OffsetFormat.sequence(offset),
                 shift == null ? null : shift.longValue(),
                 (String) offset.get(EtcdSourceConnector.CLUSTER_ID),
-                (String) offset.get(EtcdSourceConnector.DIGEST)));
+                (String) offset.get(EtcdSourceConnector.DIGEST)),
+            MessageLimit.maxEntryBytes(config));
     return etcd;
   }
 

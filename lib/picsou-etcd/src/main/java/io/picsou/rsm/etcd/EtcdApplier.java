@@ -5,10 +5,12 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
+import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.internal.apply.BackupAdoption;
 import io.picsou.rsm.etcd.internal.apply.EntryDecoder;
 import io.picsou.rsm.etcd.internal.apply.MergePolicy;
 import io.picsou.rsm.etcd.internal.apply.PendingEntries;
+import io.picsou.rsm.etcd.internal.apply.RevisionApplier;
 import io.picsou.rsm.etcd.internal.apply.SinkReadiness;
 import io.picsou.rsm.etcd.internal.apply.SnapshotChunkApplier;
 import io.picsou.rsm.etcd.internal.apply.SnapshotGuard;
@@ -22,6 +24,7 @@ import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.snapshot.SnapshotPart;
@@ -36,10 +39,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each transaction also advances the checkpoint, a key that holds the last applied sequence
  * number, with a compare-and-swap. Retries and concurrent appliers therefore never apply an entry
- * twice. A revision is never split across transactions, but consecutive revisions share one where
- * possible. They stay pending until the batch is full, or until {@link #flush} or {@link #keepUp}
- * is called. A batch also ends when a key repeats, so that watchers of the target see every change.
- * Only an applier that lags merges such changes. Not thread-safe.
+ * twice. A revision is split across transactions only if the target refuses it as too large.
+ * Consecutive revisions share one where possible. They stay pending until the batch is full, or
+ * until {@link #flush} or {@link #keepUp} is called. A batch also ends when a key repeats, so that
+ * watchers of the target see every change. Only an applier that lags merges such changes. Not
+ * thread-safe.
  */
 public final class EtcdApplier implements StandbyApplier.Shared {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdApplier.class);
@@ -64,6 +68,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** How long one call may spend on deleting stale lease records. */
   private static final long CLEANUP_NANOS = Duration.ofMillis(500).toNanos();
 
+  /** How long one call may apply the steps of an entry before it throws a retriable exception. */
+  private static final long STEPS_SLICE_NANOS = Duration.ofSeconds(5).toNanos();
+
   /** The conflict resolver does not probe the target's request size, so it stays well below it. */
   private static final int MAX_RESOLVER_BYTES = 512 << 10;
 
@@ -78,12 +85,12 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private final boolean tracksAnyLog;
 
   private final EntryDecoder decoder;
-  private final int maxTxnOps;
   private final PendingEntries pending = new PendingEntries();
   private final MergePolicy mergePolicy;
   private final CheckpointedWriter writer;
   private final ForeignKeyGuard foreignKeys;
   private final BackupAdoption backup;
+  private final RevisionApplier revisions;
   private final SnapshotChunkApplier chunks;
   private final TwoWayConflictResolver conflictResolver;
   private final SinkReadiness readiness;
@@ -97,6 +104,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** Whether another applier has moved the checkpoint since {@link #wasOvertaken} was called. */
   private boolean overtaken;
 
+  /** The last entry whose steps this applier has left to another one, or 0. */
+  private long yieldedSequence;
+
   private boolean hasReadLeases;
 
   /** The sequence number of the last entry that was added to the pending batch. */
@@ -108,7 +118,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     this.tracksAnyLog = rsmId.isEmpty();
     ReservedKeys reserved = ReservedKeys.of(config.appliedPrefix());
     this.decoder = new EntryDecoder(target, reserved);
-    this.maxTxnOps = config.getInt(EtcdConfig.TXN_OPS);
+    int maxTxnOps = config.getInt(EtcdConfig.TXN_OPS);
     int txnBytes = Math.min(MAX_RESOLVER_BYTES, config.getInt(EtcdConfig.TXN_BYTES));
     this.mergePolicy = new MergePolicy(config.mergesWhenLagging(), System.nanoTime());
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
@@ -118,6 +128,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
             target, config, checkpoint.key(), sinkKeys.scanned(), scope, timeout);
     this.backup = new BackupAdoption(writer, sinkKeys, scope);
     this.foreignKeys = new ForeignKeyGuard(config, target, writer, checkpoint, rsmId, scope);
+    this.revisions = new RevisionApplier(target, writer, foreignKeys, sinkKeys);
     SnapshotGuard guard = new SnapshotGuard(config, target, writer, checkpoint, foreignKeys);
     this.chunks = new SnapshotChunkApplier(config, writer, foreignKeys, guard, reserved, sinkKeys);
     this.conflictResolver =
@@ -247,6 +258,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     if (entry.sequence() <= applied) {
       return;
     }
+    revisions.reset();
     try {
       LeaseChanges metadata = new LeaseChanges();
       LeaseHeaders.addNotes(entry, metadata);
@@ -284,41 +296,35 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * @param keyRepeats whether the batch ends only because the next entry changes one of its keys
    */
   private void flush(boolean keyRepeats) throws InterruptedException {
+    long deadline = System.nanoTime() + STEPS_SLICE_NANOS;
     while (lastAccepted > applied) {
       long start = System.nanoTime();
-      String what = "the transaction of entries " + (applied() + 1) + "-" + lastAccepted;
-      ChangeSet changes = pending.changes();
-      // The check returns false if it finds that another applier has moved the checkpoint.
-      Outcome outcome = foreignKeys.check(changes) ? write(what, changes) : Outcome.MOVED;
+      boolean hasChanges = !pending.changes().isEmpty();
+      Outcome outcome = revisions.writeNext(pending, lastAccepted);
       mergePolicy.onTransaction(keyRepeats, start, System.nanoTime());
-      if (!changes.isEmpty()) {
+      if (hasChanges) {
         idlePace.wroteChange();
       }
       switch (outcome) {
-        case WRITTEN -> {
-          foreignKeys.onSaved();
-          updateApplied(lastAccepted, lastAccepted);
-        }
-        case MOVED -> updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), applied);
-        case REFUSED -> {} // The next check finds the foreign write.
+        case WRITTEN -> updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), lastAccepted);
+        case MOVED -> onMoved();
+        case REFUSED -> {} // The next check finds the foreign write, or the next request is
+          // smaller.
+      }
+      if (revisions.isInSteps() && lastAccepted > applied && System.nanoTime() - deadline > 0) {
+        throw new UnansweredException("still applying entry " + (applied + 1) + " in steps");
       }
     }
   }
 
-  private Outcome write(String what, ChangeSet changes) throws InterruptedException {
-    try {
-      return writer.write(
-          what,
-          SinkCheckpoint.encode(lastAccepted),
-          changes,
-          foreignKeys.conditions(changes),
-          foreignKeys.saveOperations());
-    } catch (IllegalArgumentException e) {
-      throw new RsmException(
-          "%s has more operations than %s=%d allows; raise it and the target's --max-txn-ops"
-              .formatted(what, EtcdConfig.TXN_OPS, maxTxnOps),
-          false,
-          e);
+  /** Leaves an entry to the applier that has begun its steps, instead of competing for each one. */
+  private void onMoved() throws InterruptedException {
+    updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), applied);
+    if (lastAccepted > applied && revisions.isPartial()) {
+      overtaken = true;
+      yieldedSequence = applied + 1;
+      throw new UnansweredException(
+          "another replica applies entry " + yieldedSequence + " in steps");
     }
   }
 
@@ -352,14 +358,23 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     long deadline = System.nanoTime() + CLEANUP_NANOS;
     ChangeSet none = new ChangeSet();
     while (writer.hasStaleLeases() && applied > 0 && System.nanoTime() - deadline < 0) {
+      if (revisions.isPartial()) {
+        return; // The next step would have to begin the entry again.
+      }
       foreignKeys.refresh();
       String what = "deleting stale lease records";
-      if (writer.write(
-              what, writer.checkpoint().getValue(), none, List.of(), foreignKeys.saveOperations())
-          == Outcome.WRITTEN) {
-        foreignKeys.onSaved();
-      } else {
-        updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), applied);
+      try {
+        if (writer.tryWrite(
+                what, writer.checkpoint().getValue(), none, List.of(), foreignKeys.saveOperations())
+            == Outcome.WRITTEN) {
+          foreignKeys.onSaved();
+        } else {
+          updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), applied);
+        }
+      } catch (TooLargeException e) {
+        if (!e.mayFitNow()) {
+          throw e.fatal();
+        }
       }
     }
   }
@@ -394,6 +409,16 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     boolean result = overtaken;
     overtaken = false;
     return result;
+  }
+
+  @Override
+  public long progress() {
+    return writer.checkpoint().getModRevision();
+  }
+
+  @Override
+  public long yieldedSequence() {
+    return yieldedSequence;
   }
 
   private void readCheckpoint() throws InterruptedException {

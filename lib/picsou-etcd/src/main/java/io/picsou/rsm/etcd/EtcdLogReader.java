@@ -11,6 +11,8 @@ import io.picsou.rsm.etcd.internal.lease.ReadAhead;
 import io.picsou.rsm.etcd.internal.read.EntryBuffer;
 import io.picsou.rsm.etcd.internal.read.LeaseReplicator;
 import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
+import io.picsou.rsm.etcd.internal.read.RevisionSizeLimit;
+import io.picsou.rsm.etcd.internal.snapshot.LogAdmission;
 import io.picsou.rsm.etcd.internal.snapshot.SnapshotCoordinator;
 import io.picsou.rsm.etcd.internal.watch.MemberWatch;
 import io.picsou.rsm.etcd.snapshot.Marker;
@@ -54,6 +56,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private final long openedNanos = System.nanoTime();
   private final MemberWatch watch;
   private final RevisionSequencer sequencer;
+  private final RevisionSizeLimit sizeLimit;
 
   /** Null for a log without a name. */
   private final ReverseLinkProbe.Responder probeResponder;
@@ -83,6 +86,9 @@ public final class EtcdLogReader implements CommittedLogReader {
   /** Whether history was lost, so that the next entry must be the start of a snapshot. */
   private boolean needsSnapshotStart;
 
+  /** Why that snapshot has to replace a revision that could be read, or null. */
+  private LostPlaceException oversized;
+
   /** How the cluster is known to have lost revisions that were read, or null. */
   private String historyRewritten;
 
@@ -92,22 +98,25 @@ public final class EtcdLogReader implements CommittedLogReader {
   private volatile String snapshotOutage;
   private volatile long lastRevision;
 
-  private EtcdLogReader(EtcdConfig config, String rsmId, EtcdPlace after) {
+  private EtcdLogReader(
+      EtcdConfig config, String rsmId, String connector, EtcdPlace after, long maxRecordBytes) {
     EtcdMember member = new EtcdMember(config, config.endpoints().get(0));
     this.probeResponder =
         rsmId == null
             ? null
             : new ReverseLinkProbe.Responder(member, config.appliedPrefix(), rsmId);
-    this.watch = new MemberWatch(config, member, after.clusterId());
+    this.watch = new MemberWatch(config, member, after.clusterId(), this::checkSize);
     this.sequencer = new RevisionSequencer(config, rsmId, after);
     this.lastRevision = sequencer.last().revision();
     boolean resumes = after.sequence() > 0;
-    this.snapshots = rsmId == null ? null : new SnapshotCoordinator(config, rsmId, resumes);
+    this.snapshots =
+        rsmId == null ? null : new SnapshotCoordinator(config, rsmId, connector, resumes);
     this.leases = rsmId == null ? null : new LeaseReplicator(config, rsmId, resumes);
     // A log that begins after a base revision is meant to leave out the keys before it.
     this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
     this.snapshotsEnabled = snapshots != null && config.snapshotsEnabled();
     this.failsOnRestore = config.failsOnRestore();
+    this.sizeLimit = new RevisionSizeLimit(config, snapshotsEnabled, maxRecordBytes);
   }
 
   /** Like {@link #open(EtcdConfig, long, String, String)}, without a digest. */
@@ -129,19 +138,40 @@ public final class EtcdLogReader implements CommittedLogReader {
     return open(config, null, new EtcdPlace(afterSequence, null, clusterId, digest));
   }
 
+  /** Like {@link #open(EtcdConfig, String, String, EtcdPlace)}, for a reader outside of Connect. */
+  public static EtcdLogReader open(EtcdConfig config, String rsmId, EtcdPlace after) {
+    return open(config, rsmId, "", after);
+  }
+
   /**
    * Opens a reader. It does not contact etcd yet.
    *
-   * @param rsmId the name of the log, under which its replicas coordinate snapshots
+   * @param rsmId the name of the log, under which its replicas coordinate snapshots. A reader
+   *     without an offset fails if a log with other settings has that name in the cluster
+   * @param connector the name of the connector that runs the reader. Only the connector that has
+   *     begun a log may change its settings
    * @param after the {@link #place} of the last entry that was read before
    * @throws ConfigException if the configuration names more than one member
    */
-  public static EtcdLogReader open(EtcdConfig config, String rsmId, EtcdPlace after) {
+  public static EtcdLogReader open(
+      EtcdConfig config, String rsmId, String connector, EtcdPlace after) {
+    return open(config, rsmId, connector, after, Long.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #open(EtcdConfig, String, String, EtcdPlace)}, for entries that become Kafka
+   * records.
+   *
+   * @param maxRecordBytes how large the payload and the headers of one record may be. A snapshot
+   *     replaces a revision that needs more, unless snapshots are disabled
+   */
+  public static EtcdLogReader open(
+      EtcdConfig config, String rsmId, String connector, EtcdPlace after, long maxRecordBytes) {
     if (config.endpoints().size() != 1) {
       throw new ConfigException(
           EtcdConfig.ENDPOINTS, config.endpoints(), "a source reads one member: name exactly one");
     }
-    return new EtcdLogReader(config, rsmId, after);
+    return new EtcdLogReader(config, rsmId, connector, after, maxRecordBytes);
   }
 
   /**
@@ -228,6 +258,9 @@ public final class EtcdLogReader implements CommittedLogReader {
    */
   private boolean fetch(Duration timeout) throws InterruptedException {
     try {
+      if (snapshots != null && !isAdmitted(timeout)) {
+        return false;
+      }
       if (needsSnapshotStart && !seekToSnapshot(timeout)) {
         return false;
       }
@@ -235,7 +268,7 @@ public final class EtcdLogReader implements CommittedLogReader {
         if (snapshotsEnabled) {
           startupChecked =
               startupChecked || snapshots.resume(sequencer.last().revision(), sequencer.shift());
-          if (!startupChecked && System.nanoTime() - openedNanos < STARTUP_CHECK_TIMEOUT_NANOS) {
+          if (!startupChecked && delaysWatch()) {
             return false;
           }
           snapshots.registration().writeIfRequested();
@@ -270,6 +303,33 @@ public final class EtcdLogReader implements CommittedLogReader {
       failure = e;
       return false;
     }
+  }
+
+  /** Returns whether the log's name is known not to belong to another log. */
+  private boolean isAdmitted(Duration timeout) throws InterruptedException {
+    LogAdmission admission = snapshots.admission();
+    if (admission.isAdmitted()) {
+      return true;
+    }
+    admission.check();
+    snapshotOutage = admission.outage();
+    if (snapshotOutage != null) {
+      pause(timeout);
+    } else if (!admission.isAdmitted() && !delaysWatch()) {
+      // The member does not respond. Only the watch reports that, and fails if it lasts too long.
+      if (watch.next(sequencer.last(), timeout) != null) {
+        watch.reset();
+      }
+    }
+    return admission.isAdmitted();
+  }
+
+  private boolean delaysWatch() {
+    return snapshotsEnabled && System.nanoTime() - openedNanos < STARTUP_CHECK_TIMEOUT_NANOS;
+  }
+
+  private void pause(Duration timeout) throws InterruptedException {
+    closed.await(Math.min(timeout.toNanos(), SNAPSHOT_POLL_NANOS), TimeUnit.NANOSECONDS);
   }
 
   private void recordRaftPosition() throws InterruptedException {
@@ -332,17 +392,18 @@ public final class EtcdLogReader implements CommittedLogReader {
       snapshotOutage = revision == 0 ? snapshots.outage() : null;
     } catch (RsmException e) {
       if (!e.retriable()) {
-        throw e;
+        throw oversized == null ? e : RevisionSizeLimit.withoutSnapshot(oversized, e);
       }
       snapshotOutage = e.getMessage();
     }
     if (revision == 0) {
-      closed.await(Math.min(timeout.toNanos(), SNAPSHOT_POLL_NANOS), TimeUnit.NANOSECONDS);
+      pause(timeout);
       return false;
     }
     sequencer.skipTo(revision);
     leases.skip();
     needsSnapshotStart = false;
+    oversized = null;
     return true;
   }
 
@@ -351,6 +412,7 @@ public final class EtcdLogReader implements CommittedLogReader {
    * must be retried.
    */
   private boolean accept(RevisionEvents revision) throws InterruptedException {
+    checkSize(revision);
     Entry entry;
     try {
       entry = snapshots == null ? sequencer.next(revision) : entryOfNamedLog(revision);
@@ -363,6 +425,16 @@ public final class EtcdLogReader implements CommittedLogReader {
     ready.add(
         new EntryBuffer.Item(entry, sequencer.offset(watch.clusterId()), revision.revision()));
     return true;
+  }
+
+  private void checkSize(RevisionEvents revision) {
+    try {
+      sizeLimit.check(revision);
+    } catch (LostPlaceException e) {
+      snapshots.abandonHistory();
+      oversized = e;
+      throw e;
+    }
   }
 
   private Entry entryOfNamedLog(RevisionEvents revision) throws InterruptedException {

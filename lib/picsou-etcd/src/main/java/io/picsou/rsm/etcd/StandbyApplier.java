@@ -35,13 +35,19 @@ public final class StandbyApplier implements EntryApplier {
 
     /** Returns whether another applier has advanced the checkpoint since the last call. */
     boolean wasOvertaken();
+
+    /** Returns a number that changes with every transaction, even with one step of an entry. */
+    long progress();
+
+    /** Returns the last pending entry whose steps another applier has begun, or 0. */
+    long yieldedSequence();
   }
 
   private final Shared applier;
   private final long takeoverTimeoutNanos;
   private final LongSupplier nanoTime;
   private boolean active = true;
-  private long observedSequence;
+  private long observedProgress;
 
   /** The last sequence number of the frame that this standby is waiting for. */
   private long awaitedSequence;
@@ -80,35 +86,41 @@ public final class StandbyApplier implements EntryApplier {
    */
   @Override
   public void apply(Frame frame) throws InterruptedException {
-    if (!active && frame.last() > applier.applied()) {
-      awaitActiveApplier(frame);
-    }
+    awaitActiveApplier(applier.yieldedSequence());
+    awaitActiveApplier(frame.last());
     if (active) {
-      applier.apply(frame);
-      standByIfOvertaken();
+      try {
+        applier.apply(frame);
+      } finally {
+        standByIfOvertaken();
+      }
     }
   }
 
-  private void awaitActiveApplier(Frame frame) throws InterruptedException {
+  /** Returns if this applier is active or takes over, or if the entry is applied. */
+  private void awaitActiveApplier(long sequence) throws InterruptedException {
+    if (active || sequence <= applier.applied()) {
+      return;
+    }
     long now = nanoTime.getAsLong();
     if (now - lastRefreshNanos >= REFRESH_INTERVAL_NANOS) {
       lastRefreshNanos = now;
       applier.refresh();
     }
-    if (applier.applied() != observedSequence || frame.last() != awaitedSequence) {
-      observedSequence = applier.applied();
-      awaitedSequence = frame.last();
+    if (applier.progress() != observedProgress || sequence != awaitedSequence) {
+      observedProgress = applier.progress();
+      awaitedSequence = sequence;
       lastProgressNanos = now;
     }
-    if (frame.last() <= observedSequence) {
+    if (sequence <= applier.applied()) {
       return;
     }
     if (now - lastProgressNanos < takeoverTimeoutNanos) {
       throw new UnansweredException(
-          "another replica applies the log, up to entry " + observedSequence);
+          "another replica applies the log, up to entry " + applier.applied());
     }
     LOG.info(
-        "No other replica has applied entry {}; this replica takes over", observedSequence + 1);
+        "No other replica has applied entry {}; this replica takes over", applier.applied() + 1);
     active = true;
   }
 
@@ -116,7 +128,7 @@ public final class StandbyApplier implements EntryApplier {
     if (applier.wasOvertaken() && active) {
       LOG.info("Another replica applies the log, up to entry {}; standing by", applier.applied());
       active = false;
-      observedSequence = applier.applied();
+      observedProgress = applier.progress();
       lastProgressNanos = nanoTime.getAsLong();
       lastRefreshNanos = lastProgressNanos;
     }
@@ -124,14 +136,22 @@ public final class StandbyApplier implements EntryApplier {
 
   @Override
   public void flush() throws InterruptedException {
-    applier.flush();
-    standByIfOvertaken();
+    awaitActiveApplier(applier.yieldedSequence());
+    try {
+      applier.flush();
+    } finally {
+      standByIfOvertaken();
+    }
   }
 
   @Override
   public void keepUp() throws InterruptedException {
-    applier.keepUp();
-    standByIfOvertaken();
+    awaitActiveApplier(applier.yieldedSequence());
+    try {
+      applier.keepUp();
+    } finally {
+      standByIfOvertaken();
+    }
   }
 
   @Override

@@ -314,18 +314,19 @@ class EtcdApplierIT {
   }
 
   @Test
-  void namesTheEntryThatIsTooLargeForTheTarget() throws InterruptedException {
-    String value = "x".repeat(1 << 20);
+  void appliesNothingOfAnEntryWithAValueThatTheTargetCannotHold() throws InterruptedException {
     try (EtcdApplier applier = open("huge")) {
       EtcdRevision revision =
           new EtcdRevision(
               List.of(
-                  one("huge/1", value).operations().get(0),
-                  one("huge/2", value).operations().get(0)));
+                  one("huge/1", "x").operations().get(0),
+                  one("huge/2", "x".repeat(2 << 20)).operations().get(0)));
       applier.apply(frame(1, List.of(revision)));
+      long before = client.revision();
       assertThatThrownBy(applier::flush)
-          .hasMessageContaining("entries 1-1")
+          .hasMessageContaining("the key huge/2 of entry 1")
           .hasMessageContaining("--max-request-bytes");
+      assertThat(client.revision()).isEqualTo(before);
     }
   }
 

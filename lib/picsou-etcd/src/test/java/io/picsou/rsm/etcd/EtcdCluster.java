@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class EtcdCluster implements AutoCloseable {
   private final String token = UUID.randomUUID().toString();
   private final List<Integer> clientPorts;
   private final List<Integer> peerPorts;
-  private final Process[] processes;
+  private Process[] processes;
   private final List<Process> proxies = new ArrayList<>();
 
   private EtcdCluster(
@@ -51,8 +52,8 @@ public final class EtcdCluster implements AutoCloseable {
     this.flags = flags;
     this.clientSettings = clientSettings;
     List<Integer> ports = LocalPorts.next(2 * members);
-    this.clientPorts = ports.subList(0, members);
-    this.peerPorts = ports.subList(members, 2 * members);
+    this.clientPorts = new ArrayList<>(ports.subList(0, members));
+    this.peerPorts = new ArrayList<>(ports.subList(members, 2 * members));
     this.processes = new Process[members];
   }
 
@@ -154,6 +155,58 @@ public final class EtcdCluster implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     return "http://" + address;
+  }
+
+  /** Adds a member to the running cluster, and waits until it serves. */
+  public void addMember() {
+    int member = size();
+    clientPorts.add(LocalPorts.next());
+    peerPorts.add(LocalPorts.next());
+    changeMembers(
+        member,
+        true,
+        () -> Etcdctl.ctl(this, "member", "add", "m" + member, "--peer-urls=" + peerUrl(member)));
+    processes = Arrays.copyOf(processes, member + 1);
+    Etcdctl.delete(data(member));
+    launch(member, "--initial-cluster-state", "existing");
+    awaitReady(member);
+  }
+
+  /** Removes the last member from the running cluster, and ends its process. */
+  public void removeMember() {
+    int member = size() - 1;
+    String line = memberLine(member);
+    changeMembers(
+        member,
+        false,
+        () -> Etcdctl.ctl(this, "member", "remove", line.substring(0, line.indexOf(','))));
+    kill(member);
+    processes = Arrays.copyOf(processes, member);
+    clientPorts.remove(member);
+    peerPorts.remove(member);
+  }
+
+  /** etcd refuses a change until its members have been connected for some seconds. */
+  private void changeMembers(int member, boolean listed, Runnable change) {
+    Awaitility.await("a change of member " + member)
+        .pollInterval(Duration.ofMillis(500))
+        .ignoreExceptions()
+        .until(
+            () -> {
+              if (memberLine(member).isEmpty() == listed) {
+                change.run();
+              }
+              return true;
+            });
+  }
+
+  /** Returns a member's line in etcd's list, or an empty string. */
+  private String memberLine(int member) {
+    return Etcdctl.ctl(this, "member", "list")
+        .lines()
+        .filter(line -> line.contains(peerUrl(member) + ","))
+        .findFirst()
+        .orElse("");
   }
 
   /** Returns the client port of a member. */

@@ -102,7 +102,7 @@ public final class Etcdctl {
     ctl(cluster, "alarm", "disarm");
   }
 
-  private static String ctl(EtcdCluster cluster, String... words) {
+  static String ctl(EtcdCluster cluster, String... words) {
     return ctl(cluster, 0, words);
   }
 

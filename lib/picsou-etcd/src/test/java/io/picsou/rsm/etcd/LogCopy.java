@@ -30,6 +30,8 @@ public final class LogCopy implements AutoCloseable {
   private volatile Throwable failure;
   private volatile boolean stopped = true;
   private volatile String outage;
+  private String connector = "";
+  private long maxRecordBytes = Long.MAX_VALUE;
   private Thread thread;
 
   /** Creates the replication. If {@code to} is null, it only reads. */
@@ -59,8 +61,21 @@ public final class LogCopy implements AutoCloseable {
   LogCopy with(EtcdCluster from, int member, EtcdCluster to, String... more) {
     LogCopy next = new LogCopy(log, from, member, to, more);
     next.offset = offset;
+    next.connector = connector;
     next.entries.putAll(entries);
     return next;
+  }
+
+  /** Names the connector that runs the reader. */
+  LogCopy of(String name) {
+    connector = name;
+    return this;
+  }
+
+  /** Limits the entries as Kafka limits its records. */
+  LogCopy withRecordsOf(long bytes) {
+    maxRecordBytes = bytes;
+    return this;
   }
 
   public LogCopy start() {
@@ -75,7 +90,8 @@ public final class LogCopy implements AutoCloseable {
   private void run() {
     NavigableMap<Long, EtcdPlace> places = new TreeMap<>(Map.of(offset.sequence(), offset));
     EtcdApplier applier = null;
-    try (EtcdLogReader reader = EtcdLogReader.open(source, log, offset)) {
+    try (EtcdLogReader reader =
+        EtcdLogReader.open(source, log, connector, offset, maxRecordBytes)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
       carry(reader, applier, places);
     } catch (InterruptedException | RuntimeException | Error e) {

@@ -85,10 +85,17 @@ class LogLeasesIT {
       client.put(NAME, "v1");
       long lease = client.grant(600);
       client.put("lock", "", lease);
-      LogCopy upgraded = new LogCopy(cluster, 0, null);
+      LogCopy old = new LogCopy(cluster, 0, null, EtcdConfig.ON_COMPACTION, "fail");
+      try (old) {
+        awaitEnd(client, old.start());
+      }
+      LogCopy upgraded = old.with(cluster, 0, null);
       try (upgraded) {
-        awaitEnd(client, upgraded.start());
-        assertThat(entries(upgraded).values()).hasSize(2).allMatch(text -> text.startsWith("[] "));
+        upgraded.start();
+        client.put("lock", "again", lease);
+        await().until(() -> client.count("picsou/applied/owner/a") == 1);
+        awaitEnd(client, upgraded);
+        assertThat(entries(upgraded).values()).hasSize(4).allMatch(text -> text.startsWith("[] "));
       }
       try (LogCopy switching = upgraded.with(cluster, 0, null, EtcdConfig.LEASES, "true").start();
           LogCopy other = upgraded.with(cluster, 0, null)) {

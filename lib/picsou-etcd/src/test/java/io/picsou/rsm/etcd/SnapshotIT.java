@@ -305,17 +305,19 @@ class SnapshotIT {
     awaitEqual();
   }
 
+  /** Both have offsets and belong to one connector, so the later settings count. */
   @Tag("slow")
   @Test
   void sourcesWithDifferentKeyFiltersDoNotFightForever() {
     fill(5, 10);
-    copy = new LogCopy(from, 0, to, EtcdConfig.SNAPSHOT_INTERVAL, "300").start();
+    copy.start();
+    awaitEqual();
     try (LogCopy other =
-        new LogCopy(from, 0, null, EtcdConfig.SNAPSHOT_INTERVAL, "300", EtcdConfig.EXCLUDE, "x/")) {
+        copy.with(from, 0, null, EtcdConfig.SNAPSHOT_INTERVAL, "300", EtcdConfig.EXCLUDE, "x/")) {
       other.start();
       Awaitility.await().until(() -> copy.failure() != null || other.failure() != null);
-      Throwable failure = copy.failure() == null ? other.failure() : copy.failure();
-      assertThat(failure).hasMessageContaining("selects different keys");
+      assertThat(other.failure()).isNull();
+      assertThat(copy.failure()).hasMessageContaining("selects different keys");
     }
   }
 

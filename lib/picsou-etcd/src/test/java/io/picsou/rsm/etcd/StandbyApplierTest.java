@@ -22,9 +22,14 @@ class StandbyApplierTest {
 
   private int transactions;
 
+  /** How many steps of a large entry another replica has written. */
+  private long steps;
+
   private final class Target implements StandbyApplier.Shared {
     private long applied;
     private boolean overtaken;
+    private long seenSteps;
+    private long yielded;
 
     @Override
     public long applied() {
@@ -45,6 +50,7 @@ class StandbyApplierTest {
     @Override
     public void refresh() {
       applied = checkpoint;
+      seenSteps = steps;
     }
 
     @Override
@@ -55,7 +61,25 @@ class StandbyApplierTest {
     }
 
     @Override
-    public void flush() {}
+    public long progress() {
+      return applied + seenSteps;
+    }
+
+    @Override
+    public long yieldedSequence() {
+      return yielded;
+    }
+
+    @Override
+    public void flush() {
+      if (steps != seenSteps) {
+        transactions++;
+        seenSteps = steps;
+        overtaken = true;
+        yielded = applied + 1;
+        throw new UnansweredException("another replica applies the entry in steps");
+      }
+    }
 
     @Override
     public void close() {}
@@ -63,6 +87,22 @@ class StandbyApplierTest {
 
   private StandbyApplier replica(int rank) {
     return new StandbyApplier(new Target(), Duration.ofSeconds(2 + rank), () -> now);
+  }
+
+  @Test
+  void leavesALargeEntryToTheReplicaWhoseStepsContinue() throws InterruptedException {
+    StandbyApplier standby = replica(0);
+    for (int i = 0; i < 20; i++) {
+      steps++;
+      now += STEP.toNanos();
+      assertThatThrownBy(standby::keepUp).isInstanceOf(UnansweredException.class);
+    }
+    assertThat(transactions).isEqualTo(1);
+
+    now += Duration.ofSeconds(2).toNanos();
+    standby.keepUp();
+    standby.apply(entry(1));
+    assertThat(checkpoint).isEqualTo(1);
   }
 
   private static Frame entry(long sequence) {

@@ -1,89 +1,120 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * Applies the entries that are still in the topics of a link whose source cluster is lost. The
- * standby's topic must be drained. The source's topic is drained if its workers and the link work.
- * Not thread-safe.
+ * Applies the entries that are still in the topics of a link, before a promotion without the source
+ * or a {@link Handover}. The standby's topic must be drained. The source's topic is drained if its
+ * workers and the link work. Not thread-safe.
  */
 final class ConnectorDrain {
-  /** How long the link may make no progress before the source's topic is given up. */
-  private static final Duration LINK_TIMEOUT = Duration.ofSeconds(20);
-
   /** How long the sink may make no progress before it is restarted, which happens once. */
   private static final Duration SINK_IDLE = Duration.ofSeconds(3);
 
   private static final long POLL_MILLIS = 300;
 
-  private final PairSession session;
   private final PairWorkers workers;
   private final ConnectMirror link;
-  private final List<PairConnectors> sides;
-  private final boolean allowIncomplete;
+  private final Duration linkTimeout;
+  private final Duration sinkTimeout;
 
   /** The last entry in the source's topic; 0 if that is not known. */
   private long lastAtSource;
 
+  /** Whether a handover was interrupted. It has drained the topics, and must stay stopped. */
+  private boolean isHandingOver;
+
   /**
-   * @param sides the link's connectors at the sides whose workers answer
+   * @param linkTimeout how long to wait for a link that makes no progress
+   * @param sinkTimeout how long to wait for a sink that makes no progress
    */
   ConnectorDrain(
-      PairSession session,
-      ConnectMirror link,
-      List<PairConnectors> sides,
-      boolean allowIncomplete) {
-    this.session = session;
-    this.workers = session.workers();
+      PairWorkers workers, ConnectMirror link, Duration linkTimeout, Duration sinkTimeout) {
+    this.workers = workers;
     this.link = link;
-    this.sides = sides;
-    this.allowIncomplete = allowIncomplete;
+    this.linkTimeout = linkTimeout;
+    this.sinkTimeout = sinkTimeout;
   }
 
-  /** Starts every connector that carries entries from the source's topic to the standby. */
-  void begin() throws InterruptedException {
-    for (PairConnectors side : sides) {
-      try {
-        for (Map.Entry<ConnectorRole, JsonNode> each : side.found().entrySet()) {
-          if (each.getKey() == ConnectorRole.ETCD_SOURCE) {
-            lastAtSource = workers.lastSequence(link, ConnectorRole.ETCD_SOURCE);
-          } else {
-            ConnectorReplication.start(workers, link, each.getKey(), each.getValue());
-          }
-        }
-      } catch (RsmException e) {
-        if (side.side().equals(link.to())) {
-          throw e;
-        }
-        session.say(
-            "Cannot drain the topic at %s: %s".formatted(link.from().name(), e.getMessage()));
+  /**
+   * Starts every connector that carries entries from the source's topic to the standby.
+   *
+   * @param found the link's connectors at the sides whose workers answer
+   */
+  void begin(Map<ConnectorRole, JsonNode> found) throws InterruptedException {
+    isHandingOver = Handover.isUnfinished(link, found);
+    if (isHandingOver) {
+      return;
+    }
+    reconnectSink(found.get(ConnectorRole.ETCD_SINK));
+    for (ConnectorRole role : List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK)) {
+      workers.start(link, role, found.get(role));
+    }
+    try {
+      if (found.containsKey(ConnectorRole.ETCD_SOURCE)) {
+        lastAtSource = workers.lastSequence(link, ConnectorRole.ETCD_SOURCE);
       }
+      if (found.containsKey(ConnectorRole.PICSOU_SINK)) {
+        workers.start(link, ConnectorRole.PICSOU_SINK, found.get(ConnectorRole.PICSOU_SINK));
+      }
+    } catch (RsmException e) {
+      workers.say("Cannot drain the topic at %s: %s".formatted(link.from().name(), e.getMessage()));
     }
   }
 
-  /** Waits until the sink has applied all that was received. */
-  void finish(Position applied) throws InterruptedException {
+  /** Gives the sink the standby's members and login of the pair file, and changes nothing else. */
+  private void reconnectSink(JsonNode sink) throws InterruptedException {
+    Map<String, String> settings = ConnectCluster.settings(sink);
+    settings.keySet().removeIf(key -> key.equals("name") || Side.isEtcdConnection(key));
+    Map<String, String> connection = link.settings(ConnectorRole.ETCD_SINK);
+    connection.keySet().removeIf(key -> !Side.isEtcdConnection(key));
+    settings.putAll(connection);
+    if (ConnectCluster.hasSettings(sink, settings)) {
+      return;
+    }
+    try {
+      workers.change(link, ConnectorRole.ETCD_SINK, settings);
+    } catch (RsmException e) {
+      // The old settings may still work. If they do not, the drain reports it.
+      workers.say("The sink keeps its connection settings: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Stops the receivers, and waits until the sink has applied all that they have received.
+   *
+   * @return why the sink has not, or nothing if it has
+   */
+  Optional<String> finish(Position applied) throws InterruptedException {
+    if (isHandingOver) {
+      return Optional.empty();
+    }
     awaitLink(applied);
     // Without exactly-once support, a connector's offsets are current only after it has stopped.
     workers.stop(link, ConnectorRole.PICSOU_SOURCE);
-    try {
-      long received = workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
-      awaitSink(applied, received);
-      if (lastAtSource > received) {
-        session.say(
-            "Entries %d to %d are still in the topic at %s, because the link does not deliver them."
-                .formatted(received + 1, lastAtSource, link.from().name()));
-      }
-    } finally {
-      // The promotion may still be refused or declined.
+    long received = workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
+    if (lastAtSource > received) {
+      workers.say(
+          "Entries %d to %d are still in the topic at %s, because the link does not deliver them."
+              .formatted(received + 1, lastAtSource, link.from().name()));
+    }
+    return awaitSink(applied, received);
+  }
+
+  /** Resumes the receivers that {@link #finish} has stopped. */
+  void resumeReceivers() throws InterruptedException {
+    if (!isHandingOver) {
       workers.resume(link, ConnectorRole.PICSOU_SOURCE);
     }
   }
@@ -96,8 +127,8 @@ final class ConnectorDrain {
           Math.max(applied.read(), workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE));
       if (current > received) {
         received = current;
-        deadline = System.nanoTime() + LINK_TIMEOUT.toNanos();
-      } else if (System.nanoTime() - deadline > 0) {
+        deadline = System.nanoTime() + linkTimeout.toNanos();
+      } else if (System.nanoTime() - deadline >= 0) {
         return;
       } else {
         Thread.sleep(POLL_MILLIS);
@@ -105,7 +136,7 @@ final class ConnectorDrain {
     }
   }
 
-  private void awaitSink(Position applied, long received) throws InterruptedException {
+  private Optional<String> awaitSink(Position applied, long received) throws InterruptedException {
     long position = applied.read();
     long progressNanos = System.nanoTime();
     boolean restarted = false;
@@ -129,11 +160,11 @@ final class ConnectorDrain {
         continue;
       }
       List<String> failures = sinkFailures();
-      if (!failures.isEmpty() || idle.compareTo(session.timeout()) > 0) {
-        giveUp(received - position, failures);
-        return;
+      if (!failures.isEmpty() || idle.compareTo(sinkTimeout) > 0) {
+        return Optional.of(unapplied(received - position, failures));
       }
     }
+    return Optional.empty();
   }
 
   private List<String> sinkFailures() throws InterruptedException {
@@ -141,19 +172,12 @@ final class ConnectorDrain {
     return sink == null ? List.of() : PairWorkers.failures(Map.of(ConnectorRole.ETCD_SINK, sink));
   }
 
-  private void giveUp(long entries, List<String> failures) {
-    String problem =
-        String.format(
-            Locale.ROOT,
-            "%s has received %,d entries that its sink does not apply. %s",
-            link.to().name(),
-            entries,
-            failures.isEmpty() ? "See picsou status" : String.join(" ", failures));
-    if (!allowIncomplete) {
-      throw RsmException.fatal(
-          "%s%nFix that, or add --allow-incomplete to promote %s without these entries."
-              .formatted(problem, link.to().name()));
-    }
-    session.say(problem);
+  private String unapplied(long entries, List<String> failures) {
+    return String.format(
+        Locale.ROOT,
+        "%s has received %,d entries that its sink does not apply. %s",
+        link.to().name(),
+        entries,
+        failures.isEmpty() ? "See picsou status." : String.join(" ", failures));
   }
 }

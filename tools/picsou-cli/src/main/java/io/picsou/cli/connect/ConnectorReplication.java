@@ -2,9 +2,10 @@ package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
-import io.picsou.cli.connect.pair.ConnectCluster;
+import io.picsou.cli.connect.check.MemberCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.rsm.RsmException;
@@ -13,15 +14,21 @@ import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Connectors;
 import io.picsou.rsm.etcd.internal.planner.Connectors.Presence;
+import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -33,7 +40,16 @@ final class ConnectorReplication implements Replication {
   /** If a restarted task is going to fail again, it does so within this time. */
   private static final Duration PROBATION = Duration.ofSeconds(6);
 
+  /** How long the link may make no progress before a promotion gives up the source's topic. */
+  private static final Duration PROMOTION_LINK_TIMEOUT = Duration.ofSeconds(20);
+
+  /** A handover waits less long, because it reads the undelivered entries from etcd again. */
+  private static final Duration HANDOVER_LINK_TIMEOUT = Duration.ofSeconds(10);
+
   private static final long POLL_MILLIS = 300;
+
+  /** As the value of the snapshot marker, this requests a snapshot. */
+  private static final ByteString BEGIN = ByteString.copyFromUtf8("begin");
 
   private final PairSession session;
   private final PairWorkers workers;
@@ -46,11 +62,21 @@ final class ConnectorReplication implements Replication {
   /** The link in the direction of the request: the registered one, or the wanted one. */
   private ConnectMirror link;
 
-  private boolean created;
   private boolean resumed;
   private long restartedNanos;
   private boolean restarted;
   private ConnectorDrain drain;
+
+  /** The role record of the target at the last observation, or null. */
+  private RoleRecord targetRecord;
+
+  /** What the last plan changes in the registered link; null if it does not resume that link. */
+  private LinkUpdate update;
+
+  /** The entry after which this command has moved the link to new topics; -1 if it has not. */
+  private long handedOverAfter = -1;
+
+  private Position applied;
 
   /**
    * @param wanted the link to create if a new copy is needed
@@ -93,7 +119,9 @@ final class ConnectorReplication implements Replication {
         sending == null ? "" : sending.setting(ConnectorRole.ETCD_SOURCE, EtcdConfig.BASE_REVISION);
     long baseRevision = base.matches("[0-9]{1,18}") ? Long.parseLong(base) : 0;
     if (reader == Step.Side.SOURCE) {
-      link = new ConnectMirror(wanted.pair(), wanted.from(), wanted.to(), id, baseRevision, false);
+      link =
+          new ConnectMirror(wanted.pair(), wanted.from(), wanted.to(), id, 0, baseRevision, false);
+      targetRecord = target.record();
     }
     return new Connectors(
         oneLink ? atSource : Presence.ONE,
@@ -137,6 +165,78 @@ final class ConnectorReplication implements Replication {
     return "";
   }
 
+  /** The connectors of the link at the last observation, at the sides whose workers answer. */
+  private Map<ConnectorRole, JsonNode> observedLink() {
+    Map<ConnectorRole, JsonNode> found = new EnumMap<>(ConnectorRole.class);
+    registered.stream()
+        .filter(each -> each.direction().from().equals(link.from()))
+        .filter(each -> each.link().equals(link.id()))
+        .forEach(each -> found.putAll(each.found()));
+    return found;
+  }
+
+  @Override
+  public void checkPlan(Request request, List<Step> steps) throws InterruptedException {
+    update = null;
+    boolean overwrites =
+        request instanceof Request.Replicate replicate
+            && (replicate.trigger() == Request.Trigger.NEW_COPY
+                || (replicate.discardedEpoch() != 0
+                    && steps.contains(new Step.CreateConnectors())));
+    if (overwrites || steps.isEmpty()) {
+      return;
+    }
+    if (!link.id().isEmpty() || !(request instanceof Request.Replicate)) {
+      refuseOtherKeys(request instanceof Request.PromoteLost);
+    }
+    if (!steps.contains(new Step.ResumeConnectors())) {
+      return;
+    }
+    // An address of another cluster can also make the planner choose a new copy.
+    for (PairConnectors each : registered) {
+      if (each.direction().from().equals(link.from()) && !each.etcdEndpoints().isEmpty()) {
+        MemberCheck.run(each.side(), each.etcdEndpoints());
+      }
+    }
+    if (!steps.contains(new Step.CreateConnectors())) {
+      update = LinkUpdate.plan(workers, link, observedLink());
+      update.check(!steps.contains(new Step.Validate(Step.Side.SOURCE)));
+    }
+  }
+
+  /**
+   * Fails if the pair file selects other keys than the standby has got from its link.
+   *
+   * @param allowsFewer whether a part of those keys is acceptable
+   */
+  private void refuseOtherKeys(boolean allowsFewer) {
+    if (targetRecord == null
+        || targetRecord.role() != RoleRecord.Role.STANDBY
+        || targetRecord.upstream().link().isEmpty()) {
+      return;
+    }
+    Scope copied = targetRecord.scope();
+    if (!copied.contains(link.keys()) || (!allowsFewer && !copied.isSameAs(link.keys()))) {
+      throw LinkUpdate.refusal(
+          link,
+          "%s is a standby for %s, but %s and %s now select %s."
+              .formatted(
+                  link.to().name(), copied, EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE, link.keys()));
+    }
+  }
+
+  @Override
+  public void describeChanges() {
+    if (update != null) {
+      update.describe();
+    }
+  }
+
+  @Override
+  public boolean needsExclusiveAccess() {
+    return update != null && update.needsHandover();
+  }
+
   @Override
   public void validate(Step.Side reader) throws InterruptedException {
     ConnectMirror direction = direction(reader);
@@ -149,11 +249,13 @@ final class ConnectorReplication implements Replication {
           "Another connector writes to etcd of %s: %s. Delete the connectors of its link first."
               .formatted(direction.to().name(), String.join(", ", others)));
     }
+    workers.refuseTakenResources(direction);
     workers.validate(direction);
   }
 
   @Override
   public void removeConnectors() throws InterruptedException {
+    session.logNames().reserve();
     for (PairConnectors each : registered) {
       each.remove(workers);
     }
@@ -165,15 +267,13 @@ final class ConnectorReplication implements Replication {
     SinkKeys keys = session.site(wanted, wanted.to()).sinkKeys();
     // The new log begins after this deletion. A source that reads it would lose its position.
     writeToSource(Requests.delete(keys.sourceName()));
-    long begin =
-        writeToSource(Requests.put(keys.snapshotMarker(), ByteString.copyFromUtf8("begin")));
+    long begin = writeToSource(Requests.put(keys.snapshotMarker(), BEGIN));
     link =
         ConnectMirror.withNewId(wanted.pair(), wanted.from(), wanted.to(), false)
             .startingAfter(begin - 1);
     for (ConnectorRole role : PairConnectors.CREATION_ORDER) {
       workers.create(link, role);
     }
-    created = true;
     return new Link(link.id(), link.baseRevision());
   }
 
@@ -200,38 +300,53 @@ final class ConnectorReplication implements Replication {
   }
 
   @Override
-  public void resumeConnectors() throws InterruptedException {
-    Map<ConnectorRole, JsonNode> found = created ? Map.of() : workers.find(link);
-    for (ConnectorRole role : ConnectorRole.values()) {
-      JsonNode connector = found.get(role);
-      if (connector == null) {
+  public boolean resumeConnectors(Position position) throws InterruptedException {
+    applied = position;
+    if (update == null) {
+      for (ConnectorRole role : ConnectorRole.values()) {
         workers.resume(link, role);
-        continue;
       }
-      boolean outdated = !workers.isCurrent(link, role, connector);
-      if (outdated) {
-        workers.change(link, role);
+    } else {
+      Map<ConnectorRole, JsonNode> found = workers.find(link);
+      if (!update.wasPlannedFor(found)) {
+        return false;
       }
-      if (start(workers, link, role, connector) || outdated) {
+      if (update.needsHandover()) {
+        ConnectorDrain oldTopics = newDrain(HANDOVER_LINK_TIMEOUT);
+        handedOverAfter =
+            new Handover(workers, update, oldTopics, position, this::requestSnapshot).run(found);
+      }
+      if (update.needsHandover() || update.applyInPlace(found)) {
         restarted = true;
         restartedNanos = System.nanoTime();
       }
     }
     resumed = true;
+    return true;
   }
 
-  /** Starts a connector that is stopped or has failed. Returns false if it runs already. */
-  static boolean start(
-      PairWorkers workers, ConnectMirror link, ConnectorRole role, JsonNode connector)
-      throws InterruptedException {
-    if (ConnectCluster.isStopped(connector)) {
-      workers.resume(link, role);
-    } else if (!PairWorkers.failures(Map.of(role, connector)).isEmpty()) {
-      workers.restart(link, role);
-    } else {
-      return false;
-    }
-    return true;
+  /** Requests a snapshot, unless that would hide that the source was restored or wiped. */
+  private void requestSnapshot() throws InterruptedException {
+    SinkKeys keys = session.site(wanted, wanted.to()).sinkKeys();
+    Compare.Builder restored =
+        Compare.newBuilder()
+            .setKey(keys.snapshotMarker())
+            .setTarget(Compare.CompareTarget.VALUE)
+            .setResult(Compare.CompareResult.EQUAL)
+            .setValue(RestoreGuard.RESTORED);
+    writeToSource(
+        Requests.nested(
+            TxnRequest.newBuilder()
+                .addCompare(Requests.exists(keys.sourceName()))
+                .addSuccess(
+                    Requests.nested(
+                        TxnRequest.newBuilder()
+                            .addCompare(restored)
+                            .addFailure(Requests.put(keys.snapshotMarker(), BEGIN))))));
+  }
+
+  private ConnectorDrain newDrain(Duration linkTimeout) {
+    return new ConnectorDrain(workers, link, linkTimeout, session.timeout());
   }
 
   @Override
@@ -244,7 +359,7 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public void requireRunning() throws InterruptedException {
-    workers.awaitAllReplicas(link);
+    workers.awaitAllReplicas(link, Math.max(0, handedOverAfter));
     long deadline = System.nanoTime() + session.timeout().plus(PROBATION).toNanos();
     while (true) {
       Map<ConnectorRole, JsonNode> found = workers.find(link);
@@ -254,16 +369,29 @@ final class ConnectorReplication implements Replication {
       boolean running =
           found.size() == ConnectorRole.values().length
               && found.values().stream().allMatch(ConnectorReplication::isRunning);
-      if (running && !restartedWithin(PROBATION)) {
+      if (running && !restartedWithin(PROBATION) && hasDelivered()) {
         return;
       }
       if (System.nanoTime() - deadline > 0) {
         throw RsmException.fatal(
-            "Not all tasks of the link are running after %d s. See picsou status."
-                .formatted(session.timeout().toSeconds()));
+            "%s after %d s. See picsou status."
+                .formatted(
+                    running
+                        ? "The link has delivered no entry"
+                        : "Not all tasks of the link are running",
+                    session.timeout().toSeconds()));
       }
       Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  /**
+   * Equal keys do not show that the link works after a handover, because the source may be idle.
+   */
+  private boolean hasDelivered() throws InterruptedException {
+    return handedOverAfter < 0
+        || applied.read() > handedOverAfter
+        || workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE) > handedOverAfter;
   }
 
   private static boolean isRunning(JsonNode connector) {
@@ -286,15 +414,25 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public boolean beginDrain() throws InterruptedException {
-    List<PairConnectors> forward =
-        registered.stream().filter(each -> each.link().equals(link.id())).toList();
-    drain = new ConnectorDrain(session, link, forward, allowIncomplete);
-    drain.begin();
+    drain = newDrain(PROMOTION_LINK_TIMEOUT);
+    drain.begin(observedLink());
     return true;
   }
 
   @Override
-  public void finishDrain(Position applied) throws InterruptedException {
-    drain.finish(applied);
+  public void finishDrain(Position position) throws InterruptedException {
+    Optional<String> problem;
+    try {
+      problem = drain.finish(position);
+    } finally {
+      // The promotion may still be refused or declined.
+      drain.resumeReceivers();
+    }
+    if (problem.isPresent() && !allowIncomplete) {
+      throw RsmException.fatal(
+          "%s%nFix that, or add --allow-incomplete to promote %s without these entries."
+              .formatted(problem.get(), link.to().name()));
+    }
+    problem.ifPresent(session::say);
   }
 }

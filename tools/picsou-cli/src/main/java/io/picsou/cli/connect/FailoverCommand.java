@@ -66,7 +66,9 @@ final class FailoverCommand implements Callable<Integer> {
     try (PairSession session = options.open(pair, lost ? old : null)) {
       session.use(skip.promotion());
       Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();
-      Executor executor = session.executor(forward, rescue.directory(), allowIncomplete);
+      Executor executor =
+          session.executor(
+              session.logNames().current(forward, lost), rescue.directory(), allowIncomplete);
       Promotions promotions = new Promotions(List.of(executor), session);
       if (!rescue.dryRun()) {
         promotions.run(promotion);
@@ -83,8 +85,8 @@ final class FailoverCommand implements Callable<Integer> {
     if (allowIncomplete && !lost) {
       throw new InvalidConfigurationException(List.of("--allow-incomplete needs --lost"));
     }
-    Scope there = Scope.of(forward.prefixes(), forward.excluded());
-    Scope back = Scope.of(reverse.prefixes(), reverse.excluded());
+    Scope there = forward.keys();
+    Scope back = reverse.keys();
     if (!lost && !there.isSameAs(back)) {
       throw new InvalidConfigurationException(
           List.of(
@@ -96,7 +98,8 @@ final class FailoverCommand implements Callable<Integer> {
   private void reverse(PairSession session, ConnectMirror reverse) throws InterruptedException {
     Request.Replicate request =
         new Request.Replicate(lost ? Consent.LOST : Consent.NONE, Trigger.START, 0);
-    Executor executor = session.executor(reverse, rescue.directory(), false);
+    Executor executor =
+        session.executor(session.logNames().forStart(reverse, false), rescue.directory(), false);
     try {
       if (rescue.dryRun()) {
         executor.dryRun(request);

@@ -53,6 +53,12 @@ record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, Jso
         ConnectMirror.LINK);
   }
 
+  /** The members that the side's etcd connector uses; empty if that connector is missing. */
+  String etcdEndpoints() {
+    return setting(
+        isSourceSide() ? ConnectorRole.ETCD_SOURCE : ConnectorRole.ETCD_SINK, EtcdConfig.ENDPOINTS);
+  }
+
   /** A setting of a connector; empty if either is missing. */
   String setting(ConnectorRole role, String key) {
     return found.containsKey(role)
@@ -69,12 +75,8 @@ record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, Jso
     if (found.isEmpty() || (!link().isEmpty() && ownLinks.contains(link()))) {
       return false;
     }
-    String endpoints =
-        setting(
-            isSourceSide() ? ConnectorRole.ETCD_SOURCE : ConnectorRole.ETCD_SINK,
-            EtcdConfig.ENDPOINTS);
     String receivers = setting(ConnectorRole.PICSOU_SINK, Side.RECEIVER_ADDRESSES);
-    return !overlap(endpoints, side.settings().get(EtcdConfig.ENDPOINTS))
+    return !overlap(etcdEndpoints(), side.settings().get(EtcdConfig.ENDPOINTS))
         || (!receivers.isEmpty() && !overlap(receivers, direction.to().receiverAddresses()));
   }
 

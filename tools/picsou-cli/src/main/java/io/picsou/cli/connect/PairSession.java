@@ -12,8 +12,10 @@ import io.picsou.rsm.etcd.internal.failover.Operator;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import io.picsou.runner.InvalidConfigurationException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -39,6 +41,7 @@ final class PairSession implements Operator, AutoCloseable {
   private final Side lost;
   private final Map<Side, EtcdRequests> clusters = new HashMap<>();
   private final Map<Side, String> outages = new HashMap<>();
+  private final LogNames logNames = new LogNames(this);
   private Promotion promotion = new Promotion(Set.of());
 
   /**
@@ -67,6 +70,10 @@ final class PairSession implements Operator, AutoCloseable {
     return workers;
   }
 
+  LogNames logNames() {
+    return logNames;
+  }
+
   Duration timeout() {
     return timeout;
   }
@@ -85,9 +92,14 @@ final class PairSession implements Operator, AutoCloseable {
   /** The etcd cluster of a side, with the keys that a direction replicates. */
   Site site(ConnectMirror direction, Side side) {
     MirrorEnd end = side.etcd();
-    Scope scope = Scope.of(direction.prefixes(), direction.excluded());
+    Scope scope = direction.keys();
     return Site.ofSink(
-        side.name(), etcd(side), end.config(), end.addresses(), scope, pair.other(side).name());
+        side.name(),
+        etcd(side),
+        end.config(),
+        end.addresses(),
+        scope,
+        direction.pair().log(pair.other(side)));
   }
 
   private EtcdRequests etcd(Side side) {
@@ -107,6 +119,19 @@ final class PairSession implements Operator, AutoCloseable {
     if (same) {
       throw RsmException.fatal(
           "Both sides of %s name the same etcd cluster.".formatted(pair.file()));
+    }
+  }
+
+  /** The link in the role record of a direction's target. Empty if that cannot be read. */
+  Set<String> recordedLinks(ConnectMirror direction) throws InterruptedException {
+    try {
+      Site site = site(logNames.current(direction, true), direction.to());
+      String stored =
+          site.etcd().get("reading the role record", site.recordKey(), 0).getValue().toStringUtf8();
+      return stored.isEmpty() ? Set.of() : Set.of(RoleRecord.parse(stored).upstream().link());
+    } catch (RsmException | InvalidConfigurationException | IllegalArgumentException e) {
+      say("Cannot read the role record of %s: %s".formatted(direction.to().name(), e.getMessage()));
+      return Set.of();
     }
   }
 

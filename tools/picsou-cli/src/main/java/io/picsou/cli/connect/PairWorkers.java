@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.picsou.cli.connect.check.AcceptedSettings;
 import io.picsou.cli.connect.check.Finding;
 import io.picsou.cli.connect.check.Preflight;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -44,6 +46,16 @@ final class PairWorkers {
     pair.sides()
         .forEach(side -> workers.put(side, new ConnectCluster(side, login.security(), out)));
     this.out = out;
+  }
+
+  PairWorkers(Map<Side, ConnectCluster> workers, Consumer<String> out) {
+    this.workers.putAll(workers);
+    this.out = out;
+  }
+
+  /** Prints one line. */
+  void say(String line) {
+    out.accept(line);
   }
 
   /**
@@ -95,6 +107,18 @@ final class PairWorkers {
         .toList();
   }
 
+  /** Fails if a link would take the topic or the ports of another one. */
+  void refuseTakenResources(ConnectMirror mirror) throws InterruptedException {
+    for (ConnectorRole source : List.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE)) {
+      Map<String, Map<String, String>> registered = new HashMap<>();
+      workers
+          .get(mirror.sideOf(source))
+          .connectors()
+          .forEach((name, each) -> registered.put(name, ConnectCluster.settings(each)));
+      Neighbors.check(mirror, source, registered);
+    }
+  }
+
   /** A new check of both sides. */
   Preflight preflight() {
     return new Preflight(workers);
@@ -123,14 +147,8 @@ final class PairWorkers {
     }
   }
 
-  /** Whether a registered connector has the settings that {@link #change} would give it. */
-  boolean isCurrent(ConnectMirror mirror, ConnectorRole role, JsonNode connector)
-      throws InterruptedException {
-    return ConnectCluster.hasSettings(connector, accepted(mirror, role));
-  }
-
   /** A connector's settings without the defaults that its workers forbid. */
-  private Map<String, String> accepted(ConnectMirror mirror, ConnectorRole role)
+  Map<String, String> accepted(ConnectMirror mirror, ConnectorRole role)
       throws InterruptedException {
     return AcceptedSettings.negotiate(workers.get(mirror.sideOf(role)), mirror, role).settings();
   }
@@ -138,22 +156,55 @@ final class PairWorkers {
   /** The highest entry sequence in the committed offsets of a source connector; 0 if none. */
   long lastSequence(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     long last = 0;
-    for (JsonNode each : workers.get(mirror.sideOf(role)).offsets(mirror.name(role))) {
-      last = Math.max(last, each.path("offset").path("seq").asLong());
+    for (JsonNode offset : offsets(mirror, role).values()) {
+      last = Math.max(last, SourceOffsets.sequence(offset));
     }
     return last;
+  }
+
+  /** The committed offsets of a source connector, by source partition. */
+  Map<JsonNode, JsonNode> offsets(ConnectMirror mirror, ConnectorRole role)
+      throws InterruptedException {
+    Map<JsonNode, JsonNode> offsets = new LinkedHashMap<>();
+    for (JsonNode each : workers.get(mirror.sideOf(role)).offsets(mirror.name(role))) {
+      if (each.path("offset").isObject()) {
+        offsets.put(each.path("partition"), each.path("offset"));
+      }
+    }
+    return offsets;
+  }
+
+  /**
+   * Gives every replica of a stopped source connector the same offset, and deletes the offsets of
+   * former replicas.
+   *
+   * @param offset JSON's null to start at the beginning of the log
+   */
+  void moveReplicas(ConnectMirror mirror, ConnectorRole role, JsonNode offset)
+      throws InterruptedException {
+    Map<JsonNode, JsonNode> offsets = new LinkedHashMap<>();
+    Map<String, String> settings = mirror.settings(role);
+    String log = settings.getOrDefault("rsm.id", settings.get("picsou.sending.cluster"));
+    for (int replica = 0; replica < mirror.sideOf(role).replicas(); replica++) {
+      offsets.put(SourceOffsets.partition(log, replica), offset);
+    }
+    offsets(mirror, role).keySet().forEach(each -> offsets.putIfAbsent(each, NullNode.instance));
+    workers.get(mirror.sideOf(role)).alterOffsets(mirror.name(role), offsets);
+    say("set the offsets of", mirror, role);
   }
 
   /**
    * Waits until each replica has written to its partition, or a task has failed. One replica is
    * enough for the first copy, but a link stalls later if the others cannot write. Workers without
    * exactly-once support commit offsets late, so this ends when such a task would have failed.
+   *
+   * @param after the entry after which the topics begin
    */
-  void awaitAllReplicas(ConnectMirror mirror) throws InterruptedException {
+  void awaitAllReplicas(ConnectMirror mirror, long after) throws InterruptedException {
     long end = System.nanoTime() + FIRST_RECORD_TIMEOUT.toNanos();
     for (int round = 0; System.nanoTime() - end < 0; round++) {
-      if ((haveWritten(mirror, ConnectorRole.ETCD_SOURCE)
-              && haveWritten(mirror, ConnectorRole.PICSOU_SOURCE))
+      if ((haveWritten(mirror, ConnectorRole.ETCD_SOURCE, after)
+              && haveWritten(mirror, ConnectorRole.PICSOU_SOURCE, after))
           || !failures(find(mirror)).isEmpty()) {
         return;
       }
@@ -164,14 +215,18 @@ final class PairWorkers {
     }
   }
 
-  private boolean haveWritten(ConnectMirror mirror, ConnectorRole source)
+  private boolean haveWritten(ConnectMirror mirror, ConnectorRole source, long after)
       throws InterruptedException {
     Side side = mirror.sideOf(source);
     if (side.replicas() == 1) {
       return true;
     }
     JsonNode offsets = workers.get(side).offsets(mirror.name(source));
-    return !offsets.isArray() || offsets.size() >= side.replicas();
+    return !offsets.isArray()
+        || offsets.findValues("offset").stream()
+                .filter(offset -> SourceOffsets.sequence(offset) > after)
+                .count()
+            >= side.replicas();
   }
 
   /** Restarts all tasks of a connector, not only those that have failed. */
@@ -194,27 +249,24 @@ final class PairWorkers {
     say("registered", mirror, role);
   }
 
-  /** Updates a connector to the settings of the pair file. */
-  void change(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    ConnectCluster cluster = workers.get(mirror.sideOf(role));
-    refuseOtherTopic(mirror, role, cluster.connectors().get(mirror.name(role)));
-    cluster.change(mirror.name(role), accepted(mirror, role));
+  /** Replaces the settings of a connector. */
+  void change(ConnectMirror mirror, ConnectorRole role, Map<String, String> settings)
+      throws InterruptedException {
+    workers.get(mirror.sideOf(role)).change(mirror.name(role), settings);
     say("changed the settings of", mirror, role);
   }
 
-  /** The entries that a sink has not read from the old topic would be lost. */
-  private static void refuseOtherTopic(
-      ConnectMirror mirror, ConnectorRole role, JsonNode connector) {
-    if (connector == null) {
-      return;
+  /** Starts a connector that is stopped or has failed. Returns false if it runs already. */
+  boolean start(ConnectMirror mirror, ConnectorRole role, JsonNode connector)
+      throws InterruptedException {
+    if (ConnectCluster.isStopped(connector)) {
+      resume(mirror, role);
+    } else if (!failures(Map.of(role, connector)).isEmpty()) {
+      restart(mirror, role);
+    } else {
+      return false;
     }
-    String topic = ConnectCluster.settings(connector).get(role.isSource() ? "topic" : "topics");
-    if (!mirror.topic(role).equals(topic)) {
-      throw RsmException.fatal(
-          ("%s uses topic %s, but the pair file now gives %s. A link cannot change its topics."
-                  + " Undo the change, or make a new copy with picsou connect start --replace")
-              .formatted(mirror.name(role), topic, mirror.topic(role)));
-    }
+    return true;
   }
 
   /** Resumes a stopped connector. */
@@ -224,7 +276,7 @@ final class PairWorkers {
   }
 
   /** Restarts a connector and its tasks, but only those that have failed. */
-  void restart(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
+  private void restart(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     workers.get(mirror.sideOf(role)).restart(mirror.name(role), true);
     say("restarted", mirror, role);
   }

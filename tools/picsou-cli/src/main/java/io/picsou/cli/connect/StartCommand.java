@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
     description = {
       "Registers the four connectors that replicate FROM to TO, and waits until TO has all keys.",
       "If the connectors exist, it applies the settings of the file, and starts those that are"
-          + " stopped or have failed.",
+          + " stopped or have failed. That includes a change of the members of either side, which"
+          + " needs no new copy.",
       "It changes nothing if TO has writes that FROM never had, unless --replace allows that."
     })
 final class StartCommand implements Callable<Integer> {
@@ -52,11 +53,12 @@ final class StartCommand implements Callable<Integer> {
             replace ? Trigger.NEW_COPY : Trigger.START,
             discardedEpoch);
     try (PairSession session = options.open(wanted.pair(), null)) {
-      Scope scope = Scope.of(wanted.prefixes(), wanted.excluded());
+      Scope scope = wanted.keys();
       if (!scope.equals(Scope.ALL)) {
         session.say("The pair replicates " + scope + " only.");
       }
-      Executor executor = session.executor(wanted, rescue.directory(), false);
+      Executor executor =
+          session.executor(session.logNames().forStart(wanted, replace), rescue.directory(), false);
       if (rescue.dryRun()) {
         executor.dryRun(request);
       } else {

@@ -14,7 +14,10 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code picsou connect stop}: stops replication. It does not need the etcd clusters. */
+/**
+ * {@code picsou connect stop}: stops replication. It asks etcd only if the addresses in the pair
+ * file do not show that the connectors are the pair's own.
+ */
 @Command(
     name = "stop",
     description = {
@@ -66,7 +69,8 @@ final class StopCommand implements Callable<Integer> {
       PairConnectors connectors = session.find(direction, side);
       if (connectors == null) {
         problems.add(session.outage(side));
-      } else if (connectors.areForeign(ownLinks)) {
+      } else if (connectors.areForeign(ownLinks)
+          && connectors.areForeign(session.recordedLinks(direction))) {
         throw RsmException.fatal(connectors.foreignMessage());
       } else if (!connectors.found().isEmpty()) {
         ownLinks.add(connectors.link());

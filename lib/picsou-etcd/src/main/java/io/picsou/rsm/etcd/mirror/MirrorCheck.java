@@ -9,6 +9,8 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.PartialEntry;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -138,7 +140,7 @@ public final class MirrorCheck implements AutoCloseable {
         Standbys.sinkCheckpoints(target, EtcdConfig.DEFAULT_APPLIED_PREFIX, targetRevision);
     if (checkpoint == null || hasTakenOver(sinks, stored)) {
       revision = appliedBySink(sinks);
-      return revision > 0 ? null : "the sink is still applying a snapshot";
+      return revision > 0 ? null : "the sink is still applying a snapshot or a large entry";
     }
     if (!checkpoint.complete()) {
       throw RsmException.fatal(
@@ -159,7 +161,7 @@ public final class MirrorCheck implements AutoCloseable {
         && sinks.stream().anyMatch(each -> each.getCreateRevision() > mirror.getModRevision());
   }
 
-  /** The source revision that a sink has replicated; 0 while it applies a snapshot. */
+  /** The source revision that a sink has replicated; 0 during a snapshot or a partial entry. */
   private long appliedBySink(List<KeyValue> checkpoints) throws InterruptedException {
     if (checkpoints.size() != 1) {
       throw RsmException.fatal(
@@ -169,6 +171,10 @@ public final class MirrorCheck implements AutoCloseable {
     }
     long sequence = Long.parseLong(checkpoints.get(0).getValue().toStringUtf8());
     ByteString log = checkpoints.get(0).getKey().substring(APPLIED_PREFIX.size());
+    SinkKeys sinkKeys = new SinkKeys(EtcdConfig.DEFAULT_APPLIED_PREFIX, log.toStringUtf8());
+    if (PartialEntry.read(target, sinkKeys, targetRevision).isPartialAfter(sequence)) {
+      return 0;
+    }
     KeyValue found = source.get("reading the snapshot marker", MARKERS.concat(log), 0);
     if (found.getVersion() == 0) {
       return sequence - INITIAL_SHIFT;

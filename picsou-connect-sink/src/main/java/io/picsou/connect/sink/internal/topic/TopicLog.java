@@ -130,7 +130,8 @@ public final class TopicLog {
           "%s is entry %d, but entry %d belongs there: entries are missing in the topic. It must"
                   .formatted(RecordDecoder.describe(record), sequence, last + 1)
               + " have one writer, neither compaction nor skipped records; rewrite it from the"
-              + " log.");
+              + " log. If the topic has the entries, check the settings transforms and"
+              + " errors.tolerance, by which the worker drops records.");
     }
     nextOffset = record.kafkaOffset() + 1;
     if (entries.last() > last) {

@@ -13,6 +13,12 @@ public final class MessageLimit {
   /** The connector's limit for its producer. If it is unset, the worker may have its own. */
   static final String SETTING = "producer.override.max.request.size";
 
+  /** A producer also rejects a record that is larger than its buffer. */
+  private static final String BUFFER_SETTING = "producer.override.buffer.memory";
+
+  private static final long DEFAULT_BUFFER_BYTES = 32 << 20;
+  private static final long RECOMMENDED_BYTES = 16 << 20;
+
   /** Kafka's default of a producer's max.request.size, and about that of max.message.bytes. */
   static final int KAFKA_DEFAULT = 1 << 20;
 
@@ -41,15 +47,25 @@ public final class MessageLimit {
 
   /** Reads the limit from the connector's configuration. */
   public static MessageLimit of(AbstractConfig config) {
-    Object text = config.originals().get(SETTING);
-    if (text == null) {
-      return new MessageLimit(Long.MAX_VALUE);
-    }
+    return new MessageLimit(number(config, SETTING, Long.MAX_VALUE));
+  }
+
+  /**
+   * Returns how many bytes of payload and headers a source can expect its producer to accept in one
+   * record. A task cannot read the worker's settings, so it assumes those that the manual gives.
+   */
+  public static long maxEntryBytes(AbstractConfig config) {
+    long request = number(config, SETTING, RECOMMENDED_BYTES);
+    return Math.min(request, number(config, BUFFER_SETTING, DEFAULT_BUFFER_BYTES)) - MAX_OVERHEAD;
+  }
+
+  private static long number(AbstractConfig config, String name, long otherwise) {
+    Object text = config.originals().get(name);
     try {
-      return new MessageLimit(Long.parseLong(text.toString().trim()));
+      return text == null ? otherwise : Long.parseLong(text.toString().trim());
     } catch (NumberFormatException e) {
       // The worker checks the settings of its producers.
-      return new MessageLimit(Long.MAX_VALUE);
+      return otherwise;
     }
   }
 

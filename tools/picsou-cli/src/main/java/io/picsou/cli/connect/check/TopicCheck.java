@@ -3,6 +3,7 @@ package io.picsou.cli.connect.check;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Checks the topic that a source connector writes to. Connect's REST API does not show topics, so
  * this needs client settings for Kafka in the pair file.
  */
-final class TopicCheck {
+public final class TopicCheck {
   private static final int TIMEOUT_MILLIS = 15_000;
 
   /** etcd's default maximum request size of 1.5 MiB, plus the record's overhead. */
@@ -44,6 +45,26 @@ final class TopicCheck {
     this.topic = mirror.topic(source);
     this.setting = source.topicSetting();
     this.connector = connector;
+  }
+
+  /**
+   * Fails unless a named topic is known to suit the number of members of its side.
+   *
+   * @param source the source connector that writes to the topic
+   */
+  public static void requireSuitable(ConnectMirror mirror, ConnectorRole source)
+      throws InterruptedException {
+    TopicCheck check = new TopicCheck(mirror, source, Map.of());
+    for (Finding finding : check.run()) {
+      if (finding.isError()) {
+        throw RsmException.fatal(finding.text() + ". Nothing was changed.");
+      } else if (finding.level() == Finding.Level.UNKNOWN) {
+        throw RsmException.fatal(
+            ("%s. Nothing was changed, because the topic was made for another number of members."
+                    + " You can also create a new topic, and name it in %s.%s.")
+                .formatted(finding.text(), check.side.name(), check.setting));
+      }
+    }
   }
 
   List<Finding> run() throws InterruptedException {
@@ -83,8 +104,9 @@ final class TopicCheck {
     if (partitions != side.replicas()) {
       return List.of(
           Finding.error(
-              about("has %d partitions, but needs one for each etcd member. Create it with %s")
-                  .formatted(partitions, requirements())));
+              about(
+                      "has %d partitions, but needs one for each etcd member. Create a topic with %s, and name it in %s.%s")
+                  .formatted(partitions, requirements(), side.name(), setting)));
     }
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     Config config = admin.describeConfigs(List.of(resource)).all().get().get(resource);

@@ -5,6 +5,7 @@ import static io.picsou.cli.rest.ConnectClient.connectorPath;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
@@ -35,10 +36,22 @@ public final class ConnectCluster {
   private final Side side;
   private final RestSecurity defaults;
   private final Consumer<String> out;
-  private ConnectClient client;
+  private Transport transport;
 
   /** Whether a worker has shown that it knows all connectors. */
   private boolean started;
+
+  /** Delivers a request to the workers, and repeats it while they are not ready for it. */
+  public interface Transport {
+    RestResponse send(Request request, Duration limit)
+        throws UnreachableException, InterruptedException;
+  }
+
+  /** Reaches the workers by other means than HTTP. */
+  public ConnectCluster(Side side, Transport transport) {
+    this(side, new RestSecurity(null, null, null, null), line -> {});
+    this.transport = transport;
+  }
 
   /**
    * @param defaults the credentials of the command line
@@ -187,6 +200,21 @@ public final class ConnectCluster {
     apply("DELETE", name, "/offsets");
   }
 
+  /**
+   * Changes offsets of a stopped source connector.
+   *
+   * @param offsets the offset of each source partition, or JSON's null to delete it
+   */
+  public void alterOffsets(String name, Map<JsonNode, JsonNode> offsets)
+      throws InterruptedException {
+    ObjectNode body = JSON.createObjectNode();
+    ArrayNode list = body.putArray("offsets");
+    offsets.forEach(
+        (partition, offset) ->
+            list.addObject().<ObjectNode>set("partition", partition).set("offset", offset));
+    apply(new Request("PATCH", connectorPath(name) + "/offsets", body));
+  }
+
   public void remove(String name) throws InterruptedException {
     apply("DELETE", name, "");
   }
@@ -234,7 +262,7 @@ public final class ConnectCluster {
 
   /** Workers quote settings in their errors. */
   private static String redact(String error, Request request) {
-    if (request.body() == null) {
+    if (request.body() == null || request.body().has("offsets")) {
       return error;
     }
     JsonNode config = request.body().has("config") ? request.body().get("config") : request.body();
@@ -243,22 +271,27 @@ public final class ConnectCluster {
   }
 
   private RestResponse send(Request request, Duration limit) throws InterruptedException {
-    if (client == null) {
-      client = clientOf(side.addresses());
+    if (transport == null) {
+      transport = overHttp(clientOf(side.addresses()));
     }
     try {
-      return client.retry(
-          request,
-          limit,
-          ConnectCluster::isTemporary,
-          reason ->
-              out.accept(
-                  "  waiting for the workers of %s: %s"
-                      .formatted(side.name(), redact(reason, request))));
+      return transport.send(request, limit);
     } catch (UnreachableException e) {
       throw new RsmException(
           "no worker of %s answers (%s)".formatted(side.name(), e.getMessage()), true, null);
     }
+  }
+
+  private Transport overHttp(ConnectClient client) {
+    return (request, limit) ->
+        client.retry(
+            request,
+            limit,
+            ConnectCluster::isTemporary,
+            reason ->
+                out.accept(
+                    "  waiting for the workers of %s: %s"
+                        .formatted(side.name(), redact(reason, request))));
   }
 
   /** Whether the cluster is rebalancing, or the tasks of a stopped connector still run. */

@@ -2,6 +2,7 @@ package io.picsou.cli.connect.pair;
 
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.Scope;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -10,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -19,12 +22,14 @@ import java.util.stream.IntStream;
  * never read. Immutable.
  *
  * @param id the ID of this copy, such as a-to-b-20260131-235959-3fa2c1
+ * @param generation how often the link has moved to new topics. The log keeps its numbering
  * @param baseRevision the source revision after which the log starts; 0 for the whole history
  * @param replace whether the sink may overwrite foreign keys in the target
  */
 public record ConnectMirror(
-    Pair pair, Side from, Side to, String id, long baseRevision, boolean replace) {
+    Pair pair, Side from, Side to, String id, int generation, long baseRevision, boolean replace) {
   public static final String LINK = "picsou.link.id";
+  public static final String LISTEN = "picsou.listen";
 
   /**
    * The defaults for source connectors. With a daily snapshot, a week of retention is enough for
@@ -94,7 +99,7 @@ public record ConnectMirror(
             + "-"
             + TIME.format(Instant.now())
             + "-%06x".formatted(RANDOM.nextInt(1 << 24));
-    return new ConnectMirror(pair, from, to, id, 0, replace);
+    return new ConnectMirror(pair, from, to, id, 0, 0, replace);
   }
 
   private static String title(Side from, Side to) {
@@ -103,12 +108,43 @@ public record ConnectMirror(
 
   /** Returns a copy whose log starts after the given revision. */
   public ConnectMirror startingAfter(long revision) {
-    return new ConnectMirror(pair, from, to, id, revision, replace);
+    return new ConnectMirror(pair, from, to, id, generation, revision, replace);
+  }
+
+  /** Returns a copy of another generation. */
+  public ConnectMirror inGeneration(int other) {
+    return new ConnectMirror(pair, from, to, id, other, baseRevision, replace);
+  }
+
+  /** Returns the generation of this link that a registered connector belongs to. */
+  public int generationOf(ConnectorRole role, Map<String, String> registered) {
+    String tag =
+        registered.getOrDefault(
+            RecordSettings.LINK_ID, registered.getOrDefault(role.topicKey(), ""));
+    Matcher form =
+        Pattern.compile(Pattern.quote(id) + "-(\\d{1,9})(-sent|-received)?").matcher(tag);
+    return form.matches() ? Integer.parseInt(form.group(1)) : 0;
+  }
+
+  /** Separates the records of this generation from all others, as a topic name or a header. */
+  private String tag() {
+    return generation == 0 ? id : id + "-" + generation;
   }
 
   /** Returns a connector's name. It does not contain the ID, so it is the same for every copy. */
   public String name(ConnectorRole role) {
     return title(from, to) + "-" + role;
+  }
+
+  /** Returns the name of the log, which is the setting {@code rsm.id}. */
+  public String log() {
+    return pair.log(from);
+  }
+
+  /** Returns a copy in which the log that is read from a side has another name. */
+  public ConnectMirror withLog(Side side, String log) {
+    return new ConnectMirror(
+        pair.withLog(side, log), from, to, id, generation, baseRevision, replace);
   }
 
   /** Returns the side whose workers run a connector. */
@@ -123,9 +159,9 @@ public record ConnectMirror(
     settings.putAll(role.isSource() ? SOURCE_DEFAULTS : SINK_DEFAULTS);
     settings.put("connector.class", role.type());
     settings.put("tasks.max", Integer.toString(side.replicas()));
-    settings.put(role.isSource() ? "topic" : "topics", topic(role));
-    if (side.settings().containsKey(role.topicSetting())) {
-      settings.put(RecordSettings.LINK_ID, id);
+    settings.put(role.topicKey(), topic(role));
+    if (hasNamedTopic(role)) {
+      settings.put(RecordSettings.LINK_ID, tag());
     }
     if (role.isSource()) {
       settings.put("topic.creation.default.partitions", Integer.toString(side.replicas()));
@@ -143,8 +179,13 @@ public record ConnectMirror(
 
   /** Returns a connector's topic. A topic that the pair file names is reused by later links. */
   public String topic(ConnectorRole role) {
-    String generated = id + (role.isOnSendingSide() ? "-sent" : "-received");
+    String generated = tag() + (role.isOnSendingSide() ? "-sent" : "-received");
     return sideOf(role).settings().getOrDefault(role.topicSetting(), generated);
+  }
+
+  /** Whether the pair file names a connector's topic. */
+  public boolean hasNamedTopic(ConnectorRole role) {
+    return sideOf(role).settings().containsKey(role.topicSetting());
   }
 
   /** Whether the pair file has a setting for a connector. */
@@ -161,7 +202,7 @@ public record ConnectMirror(
   }
 
   private Map<String, String> etcd(ConnectorRole role) {
-    Map<String, String> settings = new HashMap<>(Map.of("rsm.id", from.name()));
+    Map<String, String> settings = new HashMap<>(Map.of("rsm.id", log()));
     if (!role.isSource()) {
       settings.put(EtcdConfig.FOREIGN_KEYS, replace ? "replace" : "fail");
       return settings;
@@ -188,7 +229,7 @@ public record ConnectMirror(
                 LINK,
                 id,
                 "picsou.sending.cluster",
-                from.name(),
+                log(),
                 "picsou.sending.replicas",
                 replicas(from),
                 "picsou.receiving.cluster",
@@ -198,7 +239,11 @@ public record ConnectMirror(
                 Side.RECEIVER_ADDRESSES,
                 to.receiverAddresses()));
     if (role.isSource()) {
-      settings.put("picsou.listen", "0.0.0.0:7100-7109");
+      settings.put(LISTEN, "0.0.0.0:7100-7109");
+    }
+    if (generation > 0) {
+      settings.put("picsou.sending.epoch", Integer.toString(generation));
+      settings.put("picsou.receiving.epoch", Integer.toString(generation));
     }
     return settings;
   }
@@ -211,6 +256,11 @@ public record ConnectMirror(
   /** Returns the key prefixes that are not replicated. */
   public List<String> excluded() {
     return list(EtcdConfig.EXCLUDE);
+  }
+
+  /** Returns the keys to replicate. */
+  public Scope keys() {
+    return Scope.of(prefixes(), excluded());
   }
 
   private List<String> list(String setting) {

@@ -4,9 +4,12 @@ import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
@@ -72,7 +75,7 @@ public enum ConnectorRole {
   private final boolean onSendingSide;
   private final String type;
 
-  private final Set<String> defined;
+  private final ConfigDef definition;
 
   /**
    * @param type the connector's class name
@@ -83,10 +86,10 @@ public enum ConnectorRole {
     this.type = type;
     this.onSendingSide = onSendingSide;
     this.source = type.contains(".source.");
-    this.defined =
+    this.definition =
         Stream.concat(installed(SourceConnector.class), installed(SinkConnector.class))
             .filter(each -> each.type().getName().equals(type))
-            .map(each -> Set.copyOf(each.get().config().names()))
+            .map(each -> each.get().config())
             .findFirst()
             .orElseThrow(() -> new IllegalStateException(type + " is not on the class path"));
   }
@@ -105,7 +108,7 @@ public enum ConnectorRole {
 
   /** Whether it uses the etcd cluster of its side. */
   boolean usesEtcd() {
-    return defined.contains(EtcdConfig.ENDPOINTS);
+    return defines(EtcdConfig.ENDPOINTS);
   }
 
   /** Returns the value of {@code connector.class}. */
@@ -118,9 +121,36 @@ public enum ConnectorRole {
     return onSendingSide ? Side.SENT_TOPIC : Side.RECEIVED_TOPIC;
   }
 
+  /** The setting of the connector that names its topic. */
+  public String topicKey() {
+    return source ? "topic" : "topics";
+  }
+
   /** Whether a setting is the connector's own, not one of Connect's. */
   boolean defines(String key) {
-    return defined.contains(key);
+    return definition.configKeys().containsKey(key);
+  }
+
+  /** The connector's own settings. */
+  Set<String> settingNames() {
+    return definition.names();
+  }
+
+  /** The prefixes of Connect's own settings that the pair file may contain. */
+  static List<String> passedPrefixes() {
+    return Stream.of(SOURCE_PREFIXES, SINK_PREFIXES, COMMON_PREFIXES)
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** Returns a setting's value, or else its default. It is empty if there is neither. */
+  public String effectiveValue(Map<String, String> settings, String key) {
+    String value = settings.getOrDefault(key, "").strip();
+    ConfigDef.ConfigKey defined = definition.configKeys().get(key);
+    if (!value.isEmpty() || defined == null || !defined.hasDefault()) {
+      return value;
+    }
+    return Objects.toString(ConfigDef.convertToString(defined.defaultValue, defined.type), "");
   }
 
   /** Returns true if a setting in the pair file applies to this connector. */
@@ -128,7 +158,7 @@ public enum ConnectorRole {
     if (key.equals(Side.LOCAL_RECEIVER_ADDRESSES)) {
       return this == PICSOU_SOURCE; // A side's senders have no use for its own receivers.
     }
-    return defined.contains(key)
+    return defines(key)
         || (source ? SOURCE_PREFIXES : SINK_PREFIXES).stream().anyMatch(key::startsWith)
         || (COMMON_PREFIXES.stream().anyMatch(key::startsWith)
             && SINK_PREFIXES.stream().noneMatch(key::startsWith));

@@ -27,11 +27,29 @@ import java.util.stream.Collectors;
  *
  * @param file the file's name, for messages
  * @param common the settings without a side's prefix
+ * @param logs the names of the sides' logs, by the name of the side, as far as they are known
  */
-public record Pair(String file, List<Side> sides, Map<String, String> common) {
+public record Pair(
+    String file, List<Side> sides, Map<String, String> common, Map<String, String> logs) {
   public Pair {
     sides = List.copyOf(sides);
     common = Map.copyOf(common);
+    logs = Map.copyOf(logs);
+  }
+
+  public Pair(String file, List<Side> sides, Map<String, String> common) {
+    this(file, sides, common, Map.of());
+  }
+
+  /** Returns the {@code rsm.id} of the log that is read from a side. By default it is its name. */
+  public String log(Side side) {
+    return logs.getOrDefault(side.name(), side.name());
+  }
+
+  Pair withLog(Side side, String log) {
+    Map<String, String> named = new TreeMap<>(logs);
+    named.put(side.name(), log);
+    return new Pair(file, sides, common, named);
   }
 
   /**

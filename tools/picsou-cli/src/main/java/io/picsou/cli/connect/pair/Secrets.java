@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 
 /** Resolves references to config providers on this machine, and keeps secrets out of messages. */
-final class Secrets {
+public final class Secrets {
   /** Kafka's own providers, by the names that its documentation gives them. */
   private static final Map<String, Supplier<ConfigProvider>> PROVIDERS =
       Map.of(
@@ -26,7 +26,10 @@ final class Secrets {
           "dir", DirectoryConfigProvider::new,
           "env", EnvVarConfigProvider::new);
 
-  private static final Pattern SECRET_SETTING = Pattern.compile("password|secret|jaas|token");
+  private static final Pattern SECRET_SETTING =
+      Pattern.compile("password|secret|jaas|token|credential|user\\.info|keystore\\.key");
+
+  private static final String HIDDEN = "[hidden]";
 
   /** Replacing anything shorter would garble the message, and so reveal the secret. */
   private static final int SHORTEST_REDACTED = 4;
@@ -73,12 +76,22 @@ final class Secrets {
     String text = message;
     for (Map.Entry<String, String> each : settings.entrySet()) {
       String value = each.getValue();
-      if (SECRET_SETTING.matcher(each.getKey()).find()
-          && value.length() >= SHORTEST_REDACTED
-          && !ConfigTransformer.DEFAULT_PATTERN.matcher(value).matches()) {
-        text = text.replace(value, "[hidden]");
+      if (isSecret(each.getKey(), value) && value.length() >= SHORTEST_REDACTED) {
+        text = text.replace(value, HIDDEN);
       }
     }
     return text;
+  }
+
+  /** Returns a setting's value in the form in which it may be printed. */
+  public static String printable(String setting, String value) {
+    return isSecret(setting, value)
+        ? HIDDEN
+        : value.replaceAll("://[^/\\s]*@", "://" + HIDDEN + "@");
+  }
+
+  private static boolean isSecret(String setting, String value) {
+    return SECRET_SETTING.matcher(setting).find()
+        && !ConfigTransformer.DEFAULT_PATTERN.matcher(value).matches();
   }
 }

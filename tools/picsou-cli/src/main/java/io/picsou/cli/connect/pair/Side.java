@@ -106,6 +106,16 @@ public record Side(String name, Map<String, String> settings) {
     return Arrays.stream(list.split(",")).map(String::strip).filter(s -> !s.isEmpty()).toList();
   }
 
+  /** Whether a connector's setting says how to reach etcd. */
+  public static boolean isEtcdConnection(String key) {
+    return ETCD_CONNECTION.contains(key);
+  }
+
+  /** Whether the command reaches etcd at other addresses than the workers do. */
+  public boolean hasOwnEndpointsForCommand() {
+    return settings.containsKey(COMMAND + EtcdConfig.ENDPOINTS);
+  }
+
   /** How the command connects to its etcd cluster, with secrets resolved. */
   public MirrorEnd etcd() {
     Map<String, String> values = new HashMap<>();

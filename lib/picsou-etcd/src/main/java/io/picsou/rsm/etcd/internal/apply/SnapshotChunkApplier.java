@@ -16,8 +16,10 @@ import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import io.picsou.rsm.etcd.keys.SideBySide;
@@ -36,9 +38,6 @@ public final class SnapshotChunkApplier {
   /** How long one call may work before it throws a retriable exception. */
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** Most chunks fit into this size, unless they delete many keys. */
-  private static final int MAX_TXN_BYTES = 512 << 10;
-
   /**
    * A chunk that follows the previous one within this time is compared with the revision that the
    * writer saw last. This saves the round trip for reading the checkpoint.
@@ -51,6 +50,7 @@ public final class SnapshotChunkApplier {
   private final ReservedKeys reserved;
   private final ByteString stateKey;
   private final int maxBytes;
+  private final AdaptiveCount txnChanges = new AdaptiveCount();
   private Attempt attempt;
   private boolean completed;
   private long completedNanos;
@@ -72,7 +72,7 @@ public final class SnapshotChunkApplier {
     this.foreignKeys = foreignKeys;
     this.guard = guard;
     this.reserved = reserved;
-    this.maxBytes = Math.min(MAX_TXN_BYTES, config.getInt(EtcdConfig.TXN_BYTES));
+    this.maxBytes = config.getInt(EtcdConfig.TXN_BYTES);
   }
 
   /** The progress of comparing one chunk with one revision of the target. */
@@ -94,6 +94,15 @@ public final class SnapshotChunkApplier {
 
     private ChangeSet changes = new ChangeSet();
     private boolean needsComparison = true;
+
+    /** How many keys the comparison has put into the pending changes. */
+    private int comparedChanges;
+
+    /** Whether the pending change leaves no room for the sink's own keys in its transaction. */
+    private boolean valueAlone;
+
+    /** Whether those keys have been written ahead of that change. */
+    private boolean prepared;
 
     /** Whether the target lacks entries before this chunk, which starts a snapshot. */
     private final boolean afterGap;
@@ -120,8 +129,13 @@ public final class SnapshotChunkApplier {
       }
     }
 
+    private int changeCount() {
+      return Math.max(changes.size(), changes.leases().keys().size());
+    }
+
     private boolean isFull() {
-      return changes.bytes() >= maxBytes
+      return changes.bytes() >= Math.min(maxBytes, writer.maxStepBytes())
+          || changeCount() >= txnChanges.limit()
           || (contendedSequence == sequence && changes.size() >= writer.maxBatchKeys());
     }
 
@@ -137,9 +151,9 @@ public final class SnapshotChunkApplier {
     }
 
     /** A promotion reads from the state key whether the target is a complete copy. */
-    private List<RequestOp> bookkeeping() {
+    private List<RequestOp> bookkeeping(boolean endsChunk) {
       List<RequestOp> operations = new ArrayList<>(foreignKeys.saveOperations());
-      if (lastChunk && next == null) {
+      if (lastChunk && endsChunk) {
         operations.add(Requests.put(stateKey, SinkKeys.COMPLETE));
       } else if (afterGap) {
         operations.add(Requests.put(stateKey, SinkKeys.INCOMPLETE));
@@ -158,6 +172,7 @@ public final class SnapshotChunkApplier {
                 this::addDifference,
                 () -> changes.reconcileLease(comparison.rest(), comparison.sourceItem(), ledger));
         needsComparison = false;
+        comparedChanges = changeCount();
       }
       if (foreignKeys.refresh()) {
         return Outcome.REFUSED;
@@ -165,6 +180,50 @@ public final class SnapshotChunkApplier {
       if (!foreignKeys.check(changes)) {
         return Outcome.MOVED;
       }
+      try {
+        return valueAlone ? writeValue(stored) : writeChanges(stored);
+      } catch (TooLargeException e) {
+        return onTooLarge(e, stored);
+      }
+    }
+
+    private Outcome onTooLarge(TooLargeException refusal, long stored) throws InterruptedException {
+      if (comparedChanges > 1 || refusal.mayFitNow()) {
+        txnChanges.onRefused(comparedChanges);
+        return Outcome.REFUSED;
+      }
+      if (valueAlone || changes.size() == 0) {
+        throw refusal.fatal();
+      }
+      valueAlone = true;
+      return step(stored);
+    }
+
+    /** Writes the sink's own keys if they are out of date, and otherwise the value alone. */
+    private Outcome writeValue(long stored) throws InterruptedException, TooLargeException {
+      String what = "the key %s of entry %d".formatted(KeyText.someOf(changes.keys()), sequence);
+      if (!prepared || !foreignKeys.saveOperations().isEmpty()) {
+        ByteString unfinished = SinkCheckpoint.encode(unfinishedSequence(stored));
+        Outcome outcome =
+            writer.tryWrite(what, unfinished, new ChangeSet(), List.of(), bookkeeping(false));
+        if (outcome == Outcome.WRITTEN) {
+          foreignKeys.onSaved();
+          prepared = true;
+        }
+        return outcome;
+      }
+      // The condition on the interval would fail on this write, so each key needs its own.
+      contendedSequence = sequence;
+      Outcome outcome = writer.writeAlone(what, changes, foreignKeys.conditions(changes));
+      if (outcome == Outcome.WRITTEN) {
+        changes = changes.withoutValues();
+        valueAlone = false;
+        prepared = false;
+      }
+      return outcome;
+    }
+
+    private Outcome writeChanges(long stored) throws InterruptedException, TooLargeException {
       KeyIntervals compared =
           keys.within(new KeyInterval(from, next == null ? ByteString.EMPTY : next));
       foreignKeys.adopt(compared);
@@ -172,16 +231,17 @@ public final class SnapshotChunkApplier {
       if (next == null) {
         changes.leases().addAll(metadata);
       }
-      long checkpointSequence = checkpointSequence(stored);
+      long checkpointSequence = next == null ? sequence : unfinishedSequence(stored);
       Outcome outcome =
-          writer.write(
+          writer.tryWrite(
               "a snapshot chunk",
               SinkCheckpoint.encode(checkpointSequence),
               changes,
               conditions(compared),
-              bookkeeping());
+              bookkeeping(next == null));
       if (outcome == Outcome.WRITTEN) {
         foreignKeys.onSaved();
+        txnChanges.onWritten();
         from = next;
         changes = new ChangeSet();
         needsComparison = true;
@@ -192,13 +252,10 @@ public final class SnapshotChunkApplier {
     }
 
     /**
-     * Returns the checkpoint to write. It must exist even before the first chunk is complete, or
-     * else the keys of an interrupted attempt would count as foreign.
+     * Returns the checkpoint to write before the end of the chunk. It must exist even before the
+     * first chunk is complete, or else the keys of an interrupted attempt would count as foreign.
      */
-    private long checkpointSequence(long stored) {
-      if (next == null) {
-        return sequence;
-      }
+    private long unfinishedSequence(long stored) {
       return stored == 0 ? sequence - 1 : stored;
     }
   }
@@ -236,6 +293,7 @@ public final class SnapshotChunkApplier {
               new Attempt(
                   sequence, chunk, metadata, start && (stored == 0 || sequence > stored + 1));
         }
+        long generation = writer.generation();
         Outcome outcome = attempt.step(SinkCheckpoint.sequence(writer.checkpoint()));
         if (outcome == Outcome.WRITTEN && attempt.from == null) {
           attempt = null;
@@ -243,7 +301,8 @@ public final class SnapshotChunkApplier {
           completedNanos = System.nanoTime();
           return sequence;
         }
-        if (outcome != Outcome.WRITTEN) {
+        // After a lost response, an unchanged sequence number does not show whose step it was.
+        if (outcome != Outcome.WRITTEN || generation != writer.generation()) {
           attempt = null;
         }
       } catch (LostPlaceException e) {

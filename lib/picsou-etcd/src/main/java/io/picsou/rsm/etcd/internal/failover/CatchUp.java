@@ -122,9 +122,10 @@ final class CatchUp {
     Timer quiet = new Timer();
     Result before = null;
     long smallestLag = Long.MAX_VALUE;
+    long lastStep = 0;
     while (true) {
       Result now = verifier.compareNow();
-      boolean equal = now.status() == Status.EQUAL;
+      boolean equal = now.status() == Status.EQUAL && !isFinishingSteps();
       if (equal && hasSameWrites(lastWrites, now)) {
         return;
       }
@@ -143,8 +144,9 @@ final class CatchUp {
         }
         Checkpoint checkpoint = checkpoint(source);
         long lag = now.sourceRevision() - checkpoint.position();
-        if (lag < smallestLag) {
-          smallestLag = lag;
+        if (lag < smallestLag || step(checkpoint) != lastStep) {
+          smallestLag = Math.min(smallestLag, lag);
+          lastStep = step(checkpoint);
           progress.reset();
         } else if (report.exceeds(REPORT_INTERVAL)) {
           report.reset();
@@ -157,6 +159,12 @@ final class CatchUp {
       }
       Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  /** The keys can be equal while the last steps of an entry still have to record leases. */
+  private boolean isFinishingSteps() throws InterruptedException {
+    Checkpoint checkpoint = targetStore.read(source).state().checkpoint();
+    return checkpoint != null && checkpoint.isIncomplete() && replication.checkRunning();
   }
 
   /**
@@ -214,10 +222,12 @@ final class CatchUp {
       Timer total = new Timer();
       Timer quiet = new Timer();
       long position = -1;
+      long lastStep = 0;
       while (!quiet.exceeds(QUIET_PERIOD)) {
-        long now = checkpoint(null).position();
-        if (now != position) {
-          position = now;
+        Checkpoint now = checkpoint(null);
+        if (now.position() != position || step(now) != lastStep) {
+          position = now.position();
+          lastStep = step(now);
           quiet.reset();
           if (total.exceeds(timeout)) {
             throw RsmException.fatal(
@@ -230,7 +240,17 @@ final class CatchUp {
         Thread.sleep(POLL_MILLIS);
       }
     }
-    replication.finishDrain(() -> checkpoint(null).position());
+    replication.finishDrain(this::position);
+  }
+
+  /** Reads the position in the target's checkpoint. */
+  long position() throws InterruptedException {
+    return checkpoint(null).position();
+  }
+
+  /** Returns a number that changes with each step of a large entry, which keeps the position. */
+  private static long step(Checkpoint checkpoint) {
+    return checkpoint.isIncomplete() ? checkpoint.writtenAt() : 0;
   }
 
   /** Reads the target's checkpoint. The peer may be null if only the position is needed. */

@@ -9,6 +9,7 @@ import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.SourceLog;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
@@ -65,8 +66,11 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
     SinkKeys keys = site.sinkKeys(stored.getKey());
     KeyValue marker = readAtSource(keys.snapshotMarker());
     long sourceRevision = sourceRevision(keys, sequence, marker);
+    PartialEntry.Stored partial = PartialEntry.read(site.etcd(), keys, revision);
     Completeness completeness =
-        sequence == 0 ? Completeness.INCOMPLETE : completeness(keys, marker, sourceRevision);
+        sequence == 0 || partial.isPartialAfter(sequence)
+            ? Completeness.INCOMPLETE
+            : completeness(keys, partial.entry(), marker, sourceRevision);
     return new Checkpoint(
         stored.getKey(),
         completeness,
@@ -141,9 +145,11 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
     return adopted == 0 && neverHadSnapshot ? 1 : adopted;
   }
 
-  private Completeness completeness(SinkKeys keys, KeyValue marker, long sourceRevision)
+  /** If an older sink has finished a partial entry, it has left the state in that record. */
+  private Completeness completeness(
+      SinkKeys keys, PartialEntry finished, KeyValue marker, long sourceRevision)
       throws InterruptedException {
-    ByteString state = value(keys.state());
+    ByteString state = finished == null ? value(keys.state()) : finished.state().value();
     if (state.equals(SinkKeys.COMPLETE) || hasPassedSnapshot(marker, sourceRevision)) {
       return Completeness.COMPLETE;
     }

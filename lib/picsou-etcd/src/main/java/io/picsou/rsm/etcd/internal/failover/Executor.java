@@ -54,7 +54,7 @@ public final class Executor {
   private boolean drained;
   private Replication.Link createdLink;
 
-  /** This is null unless this command is replacing the pair's connectors. */
+  /** This is null unless this command is replacing the pair's connectors or their topics. */
   private Ownership connectorOwnership;
 
   /** Is asked before each step of a plan. */
@@ -152,8 +152,11 @@ public final class Executor {
     checked(plan(false));
   }
 
-  /** Fails if the steps promote a target that does not allow it, and otherwise returns them. */
+  /**
+   * Fails if the replication or the target does not allow the steps, and otherwise returns them.
+   */
   private List<Step> checked(List<Step> steps) throws InterruptedException {
+    replication.checkPlan(request, steps);
     if (promotes(steps)) {
       promoter.check(request, observed.target().checkpoint());
     }
@@ -177,12 +180,15 @@ public final class Executor {
       operator.say(Explanations.state(source, observed.source()));
     }
     operator.say(Explanations.state(target, observed.target()));
+    replication.checkPlan(request, steps);
     if (promotes(steps)) {
       promoter.reportReadiness(request, observed.target().checkpoint());
     }
     for (Step step : steps) {
       if (step instanceof Step.Validate validate) {
         replication.validate(validate.sourceSide());
+      } else if (step instanceof Step.ResumeConnectors) {
+        replication.describeChanges();
       } else if (step instanceof Step.Seed seed) {
         Differences found = compare(Side.TARGET, seed.baseline());
         if (found.diverged() > 0) {
@@ -291,7 +297,10 @@ public final class Executor {
     } else if (step instanceof Step.Seed seed) {
       seeder.seed(seed, observed.target().checkpoint(), createdLink);
     } else if (step instanceof Step.ResumeConnectors) {
-      replication.resumeConnectors();
+      if (replication.needsExclusiveAccess()) {
+        ownConnectors();
+      }
+      StaleObservationException.throwUnless(replication.resumeConnectors(catchUp::position));
       releaseConnectors();
     } else if (step instanceof Step.AwaitCopy) {
       catchUp.awaitCopy();

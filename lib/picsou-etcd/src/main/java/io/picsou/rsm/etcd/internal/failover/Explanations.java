@@ -137,7 +137,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   operator.replicateCommand(target, source));
       case NOT_A_STANDBY -> notAStandby();
       case TARGET_INCOMPLETE ->
-          ("%s is an incomplete copy of %s: a copy of all keys was still in progress, so keys can be"
+          ("%s is an incomplete copy of %s: a copy of all keys or of a large revision was still in progress, so keys can be"
                   + " missing or outdated. If %2$s can be recovered, let replication finish."
                   + " Otherwise add --allow-incomplete.")
               .formatted(targetName(), sourceName());

@@ -3,6 +3,8 @@ package io.picsou.rsm.etcd.internal.failover;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Connectors;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
 import java.util.List;
 
@@ -10,8 +12,9 @@ import java.util.List;
  * Performs the steps of a plan that depend on how keys are replicated, which is either by a mirror
  * or by connectors. {@link Executor} performs all other steps itself.
  *
- * <p>{@link #observe} is called for both directions whenever the clusters are observed. The other
- * methods are called in the following order, and a plan skips those that it does not need.
+ * <p>{@link #observe} is called for both directions whenever the clusters are observed, and {@link
+ * #checkPlan} before each plan runs. The other methods are called in the following order, and a
+ * plan skips those that it does not need.
  *
  * <ul>
  *   <li>For a new copy: {@link #validate}, {@link #removeConnectors}, {@link #createConnectors},
@@ -51,6 +54,20 @@ public interface Replication {
     return Connectors.UNMANAGED;
   }
 
+  /** Throws if a plan would change running replication in a way that is not safe. */
+  default void checkPlan(Request request, List<Step> steps) throws InterruptedException {}
+
+  /** Prints what {@link #resumeConnectors} would change in the plan that was checked last. */
+  default void describeChanges() throws InterruptedException {}
+
+  /**
+   * Returns whether {@link #resumeConnectors} would change several connectors in an order that no
+   * other command may disturb, in the plan that was checked last.
+   */
+  default boolean needsExclusiveAccess() {
+    return false;
+  }
+
   /** Throws if the workers would reject the connectors that read from the given side. */
   default void validate(Side sourceSide) throws InterruptedException {}
 
@@ -65,8 +82,12 @@ public interface Replication {
   /**
    * Updates the configuration of each connector that is out of date, and then starts the connector
    * if it is stopped or has failed.
+   *
+   * @return false if another command has changed the connectors since they were observed
    */
-  default void resumeConnectors() throws InterruptedException {}
+  default boolean resumeConnectors(Position applied) throws InterruptedException {
+    return true;
+  }
 
   /**
    * Returns the operations that reset the target's checkpoint to the start of a new copy. The

@@ -37,6 +37,11 @@ public final class LeaseChanges {
     return keys;
   }
 
+  /** Returns the TTLs in seconds, by lease, in the order in which they were set. */
+  public Map<Long, Long> ttls() {
+    return ttls;
+  }
+
   /** Records the lease of a key; {@link KeyLease#NONE} deletes the record. */
   public void set(ByteString key, KeyLease lease) {
     if (keys.put(key, lease) == null) {
@@ -80,6 +85,11 @@ public final class LeaseChanges {
       set(key, lease);
       setTtl(lease.id(), all.ttls.getOrDefault(lease.id(), 0L));
     }
+    addFacts(all);
+  }
+
+  /** Copies all source facts from other changes. */
+  public void addFacts(LeaseChanges all) {
     facts.putAll(all.facts);
   }
 }

@@ -15,7 +15,10 @@ public record SinkKeys(String prefix, String log) {
   /** The value of {@link #state} when the target holds a state that the source has had. */
   public static final ByteString COMPLETE = ByteString.copyFromUtf8("v1 complete");
 
-  /** The value of {@link #state} while a snapshot that follows a gap is being applied. */
+  /**
+   * The value of {@link #state} while a snapshot that follows a gap, or a {@link PartialEntry}, is
+   * being applied.
+   */
   public static final ByteString INCOMPLETE = ByteString.copyFromUtf8("v1 incomplete");
 
   private static final Pattern REVISION = Pattern.compile("v1 (\\d{1,18})");
@@ -31,6 +34,11 @@ public record SinkKeys(String prefix, String log) {
    */
   public ByteString state() {
     return key("state/");
+  }
+
+  /** Returns the key that holds a {@link PartialEntry}. */
+  public ByteString partial() {
+    return key("partial/");
   }
 
   /**
@@ -65,6 +73,11 @@ public record SinkKeys(String prefix, String log) {
    */
   public ByteString sourceName() {
     return key("sources/");
+  }
+
+  /** Returns the key that records, in the source cluster, which connector has the log's name. */
+  public ByteString owner() {
+    return key("owner/");
   }
 
   private ByteString key(String kind) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,13 +12,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the registration key of a log, {@code sources/NAME}, to the source cluster. The key
  * identifies the cluster as this log's source even after a restore, and its value is the {@link
- * LeaseSwitch}. Not thread-safe.
+ * LeaseSwitch}. The same transaction records the {@link LogOwner}. Not thread-safe.
  */
 public final class LogRegistration {
   private static final Logger LOG = LoggerFactory.getLogger(LogRegistration.class);
   private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** How often one call tries to write while other replicas change the keys. */
+  private static final int ATTEMPTS = 3;
+
   private final SnapshotMarkerStore store;
+  private final LogOwnership ownership;
   private final String log;
   private final String setting;
   private final boolean resuming;
@@ -32,6 +37,7 @@ public final class LogRegistration {
   private Boolean allSourcesHaveLeases;
 
   private boolean written;
+  private boolean ownerDenied;
   private long retryAtNanos = System.nanoTime();
 
   /**
@@ -40,7 +46,13 @@ public final class LogRegistration {
    * @param setting the value of {@code etcd.leases}
    * @param resuming whether an earlier reader has already read entries of this log
    */
-  LogRegistration(SnapshotMarkerStore store, String log, String setting, boolean resuming) {
+  LogRegistration(
+      SnapshotMarkerStore store,
+      LogOwnership ownership,
+      String log,
+      String setting,
+      boolean resuming) {
+    this.ownership = ownership;
     this.store = store;
     this.log = log;
     this.setting = setting;
@@ -51,8 +63,7 @@ public final class LogRegistration {
   void onStateRead(SnapshotMarkerStore.State now) {
     state = now;
     if (allSourcesHaveLeases == null) {
-      allSourcesHaveLeases =
-          !resuming && now.registration().getVersion() == 0 && now.marker() == null;
+      allSourcesHaveLeases = !resuming && !now.isRegistered() && now.marker() == null;
     }
   }
 
@@ -65,31 +76,27 @@ public final class LogRegistration {
     }
   }
 
-  /** Applies an explicit setting without waiting for the cluster's next revision. */
+  /** Applies explicit or changed settings without waiting for the cluster's next revision. */
   public void writeIfRequested() throws InterruptedException {
-    if (!setting.equals(EtcdConfigDefinition.LEASES_AUTO)
-        && state != null
-        && (state.known() || !resuming)) {
+    boolean explicit = !setting.equals(EtcdConfigDefinition.LEASES_AUTO);
+    if (state != null && (resuming ? state.known() : explicit)) {
       write();
     }
   }
 
   /**
-   * Writes the key once, if it differs. Call it only when this is known to be the right cluster.
+   * Writes the keys once, if they differ. Call it only when this is known to be the right cluster.
+   *
+   * @throws RsmException if this reader is new, and another log was faster to take the name
    */
   public void write() throws InterruptedException {
     if (written || System.nanoTime() - retryAtNanos < 0) {
       return;
     }
     try {
-      if (state == null) {
-        onStateRead(store.read());
+      for (int i = 0; i < ATTEMPTS && !written; i++) {
+        written = tryWrite();
       }
-      ByteString value = desiredValue();
-      if (value != null && !value.equals(state.registration().getValue())) {
-        store.register(state, value, value.equals(LeaseSwitch.ON) && !allSourcesHaveLeases);
-      }
-      written = true;
     } catch (RsmException e) {
       retryAtNanos = System.nanoTime() + RETRY_NANOS;
       state = null;
@@ -99,6 +106,54 @@ public final class LogRegistration {
             "{}. Log {} has leases only if another source switches them on", e.getMessage(), log);
       }
     }
+    RsmException conflict = store.conflict();
+    if (written && conflict != null) {
+      if (!resuming) {
+        throw conflict;
+      }
+      LOG.warn("{}. Until then, this source starts no snapshot", conflict.getMessage());
+    }
+  }
+
+  /** Returns false if the attempt must be repeated. */
+  private boolean tryWrite() throws InterruptedException {
+    if (state == null) {
+      onStateRead(store.read());
+    }
+    boolean conflicts = ownership.conflict(state) != null;
+    if (conflicts && !resuming) {
+      return true;
+    }
+    ByteString value = conflicts ? null : desiredValue();
+    if (state.registration().getValue().equals(value)) {
+      value = null;
+    }
+    boolean registers = value != null && !state.isRegistered();
+    LogOwner owner = ownerDenied ? null : ownership.desired(state, registers);
+    boolean stopsOldSources = LeaseSwitch.ON.equals(value) && !allSourcesHaveLeases;
+    try {
+      if (value != null || owner != null) {
+        if (!store.register(state, value, stopsOldSources, owner)) {
+          state = null;
+          return false;
+        }
+      }
+    } catch (RsmException e) {
+      if (owner == null || !Requests.isDenied(e)) {
+        throw e;
+      }
+      ownerDenied = true; // The user's permissions may name single keys.
+      return false;
+    }
+    if (!ownerDenied) {
+      ownership.onRecorded(registers);
+    }
+    return true;
+  }
+
+  /** Returns whether {@link #write} has nothing left to do. */
+  boolean isWritten() {
+    return written;
   }
 
   /** Returns the value that the key should have, or null to leave it unchanged. */
@@ -106,7 +161,7 @@ public final class LogRegistration {
     if (!setting.equals(EtcdConfigDefinition.LEASES_AUTO)) {
       return setting.equals("true") ? LeaseSwitch.ON : LeaseSwitch.OFF;
     }
-    if (state.registration().getVersion() > 0) {
+    if (state.isRegistered()) {
       return null;
     }
     if (allSourcesHaveLeases) {

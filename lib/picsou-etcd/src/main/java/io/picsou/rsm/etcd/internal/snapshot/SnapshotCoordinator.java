@@ -68,6 +68,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
   /** When the last marker was read. The snapshot interval is measured from then. */
   private long lastMarkerMicros;
 
+  private final LogAdmission admission;
   private final LogRegistration registration;
   private final RestoreGuard restoreGuard;
   private final RaftRecorder raftRecorder;
@@ -97,16 +98,21 @@ public final class SnapshotCoordinator implements AutoCloseable {
   /**
    * Creates the coordinator without contacting etcd.
    *
+   * @param connector the name of the connector that runs this reader, or empty
    * @param resumes whether an earlier reader has already read entries of this log
    */
-  public SnapshotCoordinator(EtcdConfig config, String rsmId, boolean resumes) {
+  public SnapshotCoordinator(EtcdConfig config, String rsmId, String connector, boolean resumes) {
     List<ByteString> reserved = ReservedKeys.of(config.appliedPrefix()).prefixes();
     KeyIntervals keys = config.replicatedKeys().without(reserved);
     this.rsmId = rsmId;
     this.keysDigest = keys.digest();
     this.requests = new EtcdRequests(config, REQUEST_TIMEOUT);
-    this.store = new SnapshotMarkerStore(config, requests, rsmId);
-    this.registration = new LogRegistration(store, rsmId, config.leases(), resumes);
+    LogOwner own =
+        new LogOwner(connector, keysDigest, config.baseRevision(), config.failsOnRestore(), false);
+    LogOwnership ownership = new LogOwnership(own, config.leases(), resumes);
+    this.store = new SnapshotMarkerStore(config, requests, rsmId, ownership);
+    this.admission = new LogAdmission(config, store, ownership, resumes);
+    this.registration = new LogRegistration(store, ownership, rsmId, config.leases(), resumes);
     this.raftRequests = new EtcdRequests(config, REQUEST_TIMEOUT);
     RaftProbe probe =
         new RaftProbe(raftRequests, SnapshotMarkerStore.registrationKey(config, rsmId));
@@ -133,7 +139,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
    *     deleted the log's registration
    * @throws RsmException if another replica has a different key filter
    */
-  public Marker markerIn(RevisionEvents revision) {
+  public Marker markerIn(RevisionEvents revision) throws InterruptedException {
     if (store.isEndedIn(revision)) {
       // The target may have changed since then, and the changes that came back from it would not be
       // sent again. Only a snapshot can make it equal.
@@ -159,19 +165,29 @@ public final class SnapshotCoordinator implements AutoCloseable {
 
   /**
    * The first marker with another key filter may predate a change of the settings, so the reader
-   * resumes with a snapshot. A second one shows that the replicas disagree, which is fatal.
+   * resumes with a snapshot. A second one shows that the replicas disagree, which is fatal. If the
+   * log has an owner, its record decides instead which reader gives up.
    */
-  private RsmException otherKeys() {
+  private RsmException otherKeys() throws InterruptedException {
+    boolean hasOwner = store.read().owner() != null;
+    if (store.conflict() != null) {
+      return store.conflict();
+    }
     String why =
         ("another replica of log %s selects different keys: give all of them the same %s, %s"
                 + " and %s")
             .formatted(rsmId, EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE, EtcdConfig.APPLIED_PREFIX);
-    if (sawOtherKeys) {
+    if (sawOtherKeys && !hasOwner) {
       return RsmException.fatal(why);
     }
     sawOtherKeys = true;
     abandonedHistory = true;
     return new LostPlaceException("a snapshot was started with a different key filter", why);
+  }
+
+  /** Records that the reader gives up a revision that it could read, and needs a snapshot. */
+  public void abandonHistory() {
+    abandonedHistory = true;
   }
 
   /** See {@link SnapshotChunkReader#read}. */
@@ -204,7 +220,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
    *     log was renumbered at an earlier revision
    */
   public boolean resume(long last, long shift) throws InterruptedException {
-    SnapshotMarkerStore.State state = tryReadState();
+    SnapshotMarkerStore.State state = store.tryRead();
     if (state == null) {
       return false;
     }
@@ -227,9 +243,10 @@ public final class SnapshotCoordinator implements AutoCloseable {
     if (found != null && isRead && found.marker().keys().equals(keysDigest)) {
       if (found.marker().shift() != shift) {
         // Either a release without snapshots has read past the marker, or the marker is from a
-        // backup. The restore guard assumes the latter.
+        // backup. The restore guard assumes the latter. A reader without an offset has seen no
+        // history that could be gone: its base revision is simply later than the marker.
         throw new LostPlaceException(
-            restoreGuard.isEnabled()
+            restoreGuard.isEnabled() && resumes
                 ? "the snapshot marker is outdated: the cluster was " + LostPlaceException.REWRITTEN
                 : "a snapshot began before revision " + last + ", and has renumbered the entries",
             "log " + rsmId + " has different sequence numbers at revision " + last);
@@ -254,8 +271,12 @@ public final class SnapshotCoordinator implements AutoCloseable {
 
   /** Whether the member's cluster was this log's source before. */
   public boolean knowsCluster() throws InterruptedException {
-    SnapshotMarkerStore.State state = tryReadState();
+    SnapshotMarkerStore.State state = store.tryRead();
     return state != null && state.known();
+  }
+
+  public LogAdmission admission() {
+    return admission;
   }
 
   public LogRegistration registration() {
@@ -288,18 +309,6 @@ public final class SnapshotCoordinator implements AutoCloseable {
     return store.isRefused();
   }
 
-  /** Reads the state of the source. Returns null if the member does not respond. */
-  private SnapshotMarkerStore.State tryReadState() throws InterruptedException {
-    try {
-      return store.read();
-    } catch (RsmException e) {
-      if (e.retriable()) {
-        return null;
-      }
-      throw e;
-    }
-  }
-
   /**
    * Writes the marker that continues or starts a snapshot, if one is due and no other replica is
    * faster.
@@ -308,7 +317,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
     long now = epochMicros();
     boolean isDue = intervalMicros > 0 && now - lastMarkerMicros >= intervalMicros;
     if (nextMarker == null && (snapshotRequested || isDue)) {
-      SnapshotMarkerStore.State state = tryReadState();
+      SnapshotMarkerStore.State state = store.tryRead();
       if (state != null) {
         if (isDue) {
           store.failIfSinkWritesHere(state);
@@ -321,9 +330,19 @@ public final class SnapshotCoordinator implements AutoCloseable {
         snapshotRequested = false;
       }
     }
-    if (nextMarker != null && store.write(nextMarker.value(), expectedMarkerRevision)) {
+    if (nextMarker != null
+        && holdsName()
+        && store.write(nextMarker.value(), expectedMarkerRevision)) {
       nextMarker = null;
     }
+  }
+
+  /** A new log registers before its first marker, so that only one of two racing logs has any. */
+  private boolean holdsName() throws InterruptedException {
+    if (!resumes) {
+      registration.write();
+    }
+    return resumes || registration.isWritten();
   }
 
   /**
@@ -360,7 +379,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
     Rounds.Step step = rounds.next(state.marker(), state.revision(), last, epochMicros());
     if (step.begin() != null) {
       store.failIfSinkWritesHere(state);
-      if (isWaitingForPeers(state)) {
+      if (!holdsName() || isWaitingForPeers(state)) {
         return 0;
       }
       if (!trusted && !abandonedHistory) {

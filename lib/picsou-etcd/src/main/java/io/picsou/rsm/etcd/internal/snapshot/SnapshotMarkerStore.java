@@ -7,11 +7,12 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -24,10 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes the snapshot marker and the registration key of one log in the source cluster.
+ * Reads and writes the snapshot marker, the registration key and the owner of one log in the source
+ * cluster.
  *
  * <p>Each write is a compare-and-swap, so that only one of the racing replicas succeeds. A replica
- * whose etcd user may not write relies on the other replicas. Not thread-safe.
+ * whose etcd user may not write relies on the other replicas, and so does one whose settings
+ * conflict with those of the {@link LogOwner}. Not thread-safe.
  */
 public final class SnapshotMarkerStore {
   /** Follows {@code etcd.applied.prefix} in the key of a {@link LogRegistration}. */
@@ -43,28 +46,36 @@ public final class SnapshotMarkerStore {
   /** The backoff after a marker could not be written. */
   private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
-  private final EtcdRequests requests;
+  private final EtcdCaller requests;
   private final String rsmId;
   private final ByteString markerKey;
   private final ByteString registrationKey;
   private final ByteString historyKey;
+  private final ByteString ownerKey;
+  private final LogOwnership ownership;
   private final KeyInterval checkpoints;
   private final boolean refusesSinks;
   private final Duration refusalTimeout;
   private long retryAtNanos = System.nanoTime();
 
-  /** Why etcd permanently refused this replica's last marker, or null. */
+  /** Why this replica may not write, according to the last state that was read, or null. */
+  private RsmException conflict;
+
+  /** Why this replica's last marker was permanently refused, or null. */
   private RsmException refusal;
 
   /** When this replica started to wait for the marker of another one, or 0. */
   private long refusedNanos;
 
-  SnapshotMarkerStore(EtcdConfig config, EtcdRequests requests, String rsmId) {
+  SnapshotMarkerStore(
+      EtcdConfig config, EtcdCaller requests, String rsmId, LogOwnership ownership) {
+    this.ownership = ownership;
     this.requests = requests;
     this.rsmId = rsmId;
     this.markerKey = ByteString.copyFromUtf8(config.appliedPrefix() + ReservedKeys.MARKERS + rsmId);
     this.registrationKey = registrationKey(config, rsmId);
     this.historyKey = ByteString.copyFromUtf8(config.appliedPrefix() + HISTORY_PREFIX + rsmId);
+    this.ownerKey = new SinkKeys(config.appliedPrefix(), rsmId).owner();
     this.checkpoints = LeaseKeys.checkpoints(config.appliedPrefix());
     this.refusesSinks = !config.forwardApplied() && config.includesAllKeys();
     this.refusalTimeout = config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT);
@@ -94,6 +105,7 @@ public final class SnapshotMarkerStore {
    *     snapshots, or null
    * @param registration the registration key, with version 0 if it is absent
    * @param history the key of the {@link RaftRecorder}, with version 0 if it is absent
+   * @param storedOwner the key of the {@link LogOwner}, with version 0 if it is absent
    */
   record State(
       Rounds.Found marker,
@@ -102,7 +114,17 @@ public final class SnapshotMarkerStore {
       long revision,
       ByteString sink,
       KeyValue registration,
-      KeyValue history) {
+      KeyValue history,
+      KeyValue storedOwner) {
+    /** Returns the owner of the log's name, or null if none is recorded. */
+    LogOwner owner() {
+      return LogOwner.of(storedOwner, registration);
+    }
+
+    boolean isRegistered() {
+      return registration.getVersion() > 0;
+    }
+
     /**
      * Returns the recorded position, or null if there is none. A position belongs to an earlier log
      * of the same name if the registration key has been deleted since.
@@ -122,7 +144,7 @@ public final class SnapshotMarkerStore {
 
     /** Whether the log was read from this cluster before. */
     boolean known() {
-      return markerRevision > 0 || registration.getVersion() > 0;
+      return markerRevision > 0 || isRegistered();
     }
   }
 
@@ -164,7 +186,7 @@ public final class SnapshotMarkerStore {
     }
   }
 
-  /** Reads the marker, the registration key and the checkpoints of sinks in one request. */
+  /** Reads the log's keys and the checkpoints of sinks in one request. */
   State read() throws InterruptedException {
     RangeRequest request = checkpoints.request().build();
     RangeResponse response = requests.range("looking for a snapshot", request);
@@ -181,14 +203,50 @@ public final class SnapshotMarkerStore {
             .map(KeyValue::getKey)
             .findFirst()
             .orElse(null);
-    return new State(
-        latest,
-        marker.getValue(),
-        written,
-        response.getHeader().getRevision(),
-        sink,
-        find(found, registrationKey),
-        find(found, historyKey));
+    State state =
+        new State(
+            latest,
+            marker.getValue(),
+            written,
+            response.getHeader().getRevision(),
+            sink,
+            find(found, registrationKey),
+            find(found, historyKey),
+            find(found, ownerKey));
+    String difference = ownership.conflict(state);
+    conflict = difference == null ? null : nameIsTaken(state.owner(), difference);
+    return state;
+  }
+
+  /** Like {@link #read}, but returns null if the member does not respond. */
+  State tryRead() throws InterruptedException {
+    try {
+      return read();
+    } catch (RsmException e) {
+      if (e.retriable()) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  /** Returns why the last state that was read forbids this replica to write, or null. */
+  RsmException conflict() {
+    return conflict;
+  }
+
+  private RsmException nameIsTaken(LogOwner owner, String difference) {
+    boolean named = owner != null && !owner.connector().isEmpty();
+    return RsmException.fatal(
+        ("Another log of this etcd cluster is already named %s%s, and it %s. Give this source"
+                + " another rsm.id, or, if it is a replica of that log, the same settings. If that"
+                + " log no longer exists, delete the keys %s and %s, and restart this task")
+            .formatted(
+                rsmId,
+                named ? " by connector " + owner.connector() : "",
+                difference,
+                KeyText.of(registrationKey),
+                KeyText.of(markerKey)));
   }
 
   private static KeyValue find(List<KeyValue> keys, ByteString key) {
@@ -244,6 +302,12 @@ public final class SnapshotMarkerStore {
       return false;
     }
     try {
+      if (conflict != null) {
+        read();
+      }
+      if (conflict != null) {
+        throw conflict;
+      }
       requests.call("writing the snapshot marker", put(markerKey, marker, expectedRevision));
       refusal = null;
       return true;
@@ -287,21 +351,32 @@ public final class SnapshotMarkerStore {
   }
 
   /**
-   * Writes the registration key, unless another replica has changed it since the state was read.
+   * Writes the registration key and the owner. Returns false if another replica has changed either
+   * since the state was read.
    *
+   * @param value the value of the registration key, or null to leave it unchanged
    * @param stopsOldSources whether to write {@link Marker#BEGIN_WITH_LEASES} as well
+   * @param owner the owner to record, or null to leave it unchanged
    */
-  void register(State state, ByteString value, boolean stopsOldSources)
+  boolean register(State state, ByteString value, boolean stopsOldSources, LogOwner owner)
       throws InterruptedException {
     TxnRequest.Builder write =
-        put(registrationKey, value, state.registration().getModRevision()).toBuilder();
+        TxnRequest.newBuilder()
+            .addCompare(Requests.writtenAt(registrationKey, state.registration().getModRevision()))
+            .addCompare(Requests.writtenAt(ownerKey, state.storedOwner().getModRevision()));
+    if (value != null) {
+      write.addSuccess(Requests.put(registrationKey, value));
+    }
     if (stopsOldSources) {
       write.addSuccess(Requests.put(markerKey, Marker.BEGIN_WITH_LEASES));
     }
-    requests.call("writing the name of the log", write.build());
+    if (owner != null) {
+      write.addSuccess(Requests.put(ownerKey, owner.value()));
+    }
+    return requests.call("writing the name of the log", write.build()).getSucceeded();
   }
 
-  /** Returns whether etcd has permanently refused this replica's last marker. */
+  /** Returns whether this replica's last marker was permanently refused. */
   boolean isRefused() {
     return refusal != null;
   }

@@ -7,5 +7,9 @@
  * SnapshotMarkerStore} reads and writes it with compare-and-swap, and {@link SnapshotChunkReader}
  * reads the keys of the chunk at that revision. {@link LogRegistration} writes the key by which a
  * log recognizes its cluster after a restore.
+ *
+ * <p>Two logs of one cluster must not share these keys. {@link LogOwner} records whose they are,
+ * {@link LogOwnership} decides whether a reader may use them, and {@link LogAdmission} holds a new
+ * reader back until that is known.
  */
 package io.picsou.rsm.etcd.internal.snapshot;

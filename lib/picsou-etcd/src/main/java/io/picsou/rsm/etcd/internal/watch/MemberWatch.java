@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,7 @@ public final class MemberWatch implements RevisionWatch {
   private final StallDetector stallDetector;
   private final WatchErrors errors;
   private final WatchStreams streams;
+  private final Consumer<RevisionEvents> sizeCheck;
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile String clusterId;
   private volatile LastRevision joinedAt;
@@ -68,6 +70,18 @@ public final class MemberWatch implements RevisionWatch {
   private Status lastFailure = Status.UNAVAILABLE.withDescription("still connecting");
 
   public MemberWatch(EtcdConfig config, EtcdMember member, String clusterId) {
+    this(config, member, clusterId, revision -> {});
+  }
+
+  /**
+   * Creates a watch that can give up a large revision before it has buffered all of it.
+   *
+   * @param sizeCheck gets the events so far of a revision that spans several responses. {@link
+   *     #next} passes on its exceptions
+   */
+  public MemberWatch(
+      EtcdConfig config, EtcdMember member, String clusterId, Consumer<RevisionEvents> sizeCheck) {
+    this.sizeCheck = sizeCheck;
     this.member = member;
     this.backoff =
         new Backoff(
@@ -191,6 +205,10 @@ public final class MemberWatch implements RevisionWatch {
     stallDetector.onResponse(response, last.revision());
     streams.readAhead(response.getHeader().getRevision());
     List<RevisionEvents> revisions = head.assemble(response);
+    RevisionEvents unfinished = revisions.isEmpty() ? head.unfinished() : null;
+    if (unfinished != null && unfinished.revision() > last.revision()) {
+      sizeCheck.accept(unfinished);
+    }
     if (revisions.isEmpty() || newest(revisions) < last.revision()) {
       return List.of();
     }

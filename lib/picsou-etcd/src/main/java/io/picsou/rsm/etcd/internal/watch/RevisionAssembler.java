@@ -52,6 +52,11 @@ public final class RevisionAssembler {
     return complete;
   }
 
+  /** Returns the events so far of a revision that the next fragment may continue, or null. */
+  RevisionEvents unfinished() {
+    return events.isEmpty() ? null : new RevisionEvents(revision, events);
+  }
+
   private void finish(List<RevisionEvents> complete) {
     if (!events.isEmpty()) {
       complete.add(new RevisionEvents(revision, events));

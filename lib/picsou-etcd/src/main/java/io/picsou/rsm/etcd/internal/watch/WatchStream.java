@@ -183,6 +183,11 @@ public final class WatchStream implements AutoCloseable {
     return assembler.add(response);
   }
 
+  /** See {@link RevisionAssembler#unfinished}. */
+  RevisionEvents unfinished() {
+    return assembler.unfinished();
+  }
+
   private static long revision(WatchResponse response, int event) {
     return response.getEvents(event).getKv().getModRevision();
   }

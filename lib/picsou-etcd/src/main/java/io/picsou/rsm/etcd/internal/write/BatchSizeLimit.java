@@ -18,10 +18,13 @@ import org.slf4j.LoggerFactory;
  * round-trip time. But a large request can time out on a slow link, and etcd does not report its
  * {@code --max-request-bytes}. The limit therefore starts low. It rises to the maximum when a batch
  * needs more room, a large transaction has been quick, and the target has accepted a probe of the
- * maximum size. It falls again if the link becomes slow. Not thread-safe.
+ * maximum size. It falls again if the link becomes slow, and for good if the target refuses a
+ * batch. Not thread-safe.
  */
 final class BatchSizeLimit {
   static final int INITIAL_BYTES = 512 << 10;
+
+  private static final int MIN_BYTES = 1 << 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(BatchSizeLimit.class);
 
@@ -35,6 +38,10 @@ final class BatchSizeLimit {
   private final ByteString checkpointKey;
   private final int maxBytes;
   private final int initialBytes;
+
+  /** The size that is safe without a probe. */
+  private long safeBytes = INITIAL_BYTES;
+
   private boolean linkIsFast;
   private boolean probed;
   private boolean targetAcceptsMax;
@@ -53,12 +60,27 @@ final class BatchSizeLimit {
     }
   }
 
+  /**
+   * Records that the target has refused a request for its size. That says nothing new if the
+   * changes were far above the limit anyway.
+   */
+  void onRefused(long changeBytes, long requestBytes) {
+    if (changeBytes <= 2 * safeBytes) {
+      safeBytes = Math.max(MIN_BYTES, Math.min(safeBytes, requestBytes / 2));
+    }
+  }
+
+  /** Returns the size that the target accepts, as far as is known without a probe. */
+  long safeBytes() {
+    return safeBytes;
+  }
+
   /** Returns whether a batch may have this size. It sends the probe if that is due. */
   boolean allows(long size) throws InterruptedException {
-    if (size <= initialBytes) {
+    if (size <= Math.min(initialBytes, safeBytes)) {
       return true;
     }
-    if (initialBytes == maxBytes || !linkIsFast) {
+    if (initialBytes == maxBytes || safeBytes < INITIAL_BYTES || !linkIsFast) {
       return false;
     }
     if (!probed) {

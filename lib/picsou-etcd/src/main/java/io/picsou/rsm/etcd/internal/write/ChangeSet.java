@@ -1,6 +1,8 @@
 package io.picsou.rsm.etcd.internal.write;
 
 import com.google.common.collect.Sets;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
@@ -121,6 +123,41 @@ public final class ChangeSet {
     leases.addAll(later.leases);
   }
 
+  /** Returns how much of {@link #bytes()} belongs to one of the keys. */
+  public long bytesOf(ByteString key) {
+    long leaseBytes = leases.keys().containsKey(key) ? LeaseChanges.bytes(key) : 0;
+    return bytes(key, values.get(key)) + leaseBytes;
+  }
+
+  /** Copies the change of one key from other changes, with its lease. */
+  public void addFrom(ChangeSet all, ByteString key) {
+    if (all.values.containsKey(key)) {
+      set(key, all.values.get(key));
+    }
+    leases.addFrom(all.leases, key);
+  }
+
+  /** Returns only the changes to the lease records. */
+  public ChangeSet withoutValues() {
+    ChangeSet records = new ChangeSet();
+    records.leases.addAll(leases);
+    return records;
+  }
+
+  /** Returns a checksum of the puts and deletes, in their order. */
+  public int digest() {
+    Hasher digest = Hashing.crc32c().newHasher();
+    values.forEach(
+        (key, value) -> {
+          digest.putInt(key.size()).putBytes(key.asReadOnlyByteBuffer());
+          digest.putInt(value == null ? -1 : value.size());
+          if (value != null) {
+            digest.putBytes(value.asReadOnlyByteBuffer());
+          }
+        });
+    return digest.hash().asInt();
+  }
+
   /**
    * Splits the changes into sets of at most {@code maxBytes}. A single larger change gets a set of
    * its own.
@@ -132,16 +169,11 @@ public final class ChangeSet {
     List<ChangeSet> requests = new ArrayList<>();
     ChangeSet request = new ChangeSet();
     for (ByteString key : Sets.union(values.keySet(), leases.keys().keySet())) {
-      long leaseBytes = leases.keys().containsKey(key) ? LeaseChanges.bytes(key) : 0;
-      if (!request.isEmpty()
-          && request.bytes() + bytes(key, values.get(key)) + leaseBytes > maxBytes) {
+      if (!request.isEmpty() && request.bytes() + bytesOf(key) > maxBytes) {
         requests.add(request);
         request = new ChangeSet();
       }
-      if (values.containsKey(key)) {
-        request.set(key, values.get(key));
-      }
-      request.leases.addFrom(leases, key);
+      request.addFrom(this, key);
     }
     requests.add(request);
     return requests;

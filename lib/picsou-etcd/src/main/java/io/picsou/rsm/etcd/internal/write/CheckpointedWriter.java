@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.write;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
@@ -8,9 +9,12 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
+import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
@@ -22,9 +26,11 @@ import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -46,18 +52,28 @@ public final class CheckpointedWriter implements AutoCloseable {
   /** A transaction deletes stale lease records only as long as it stays below this size. */
   private static final long MAX_CLEANUP_BYTES = 1 << 20;
 
+  /** With fewer operations, not even the sink's own keys fit into a transaction. */
+  private static final int MIN_TXN_OPS = 4;
+
   /** No key of Picsou contains a zero byte at this position. */
   private static final ByteString ABSENT_KEY_SUFFIX = ByteString.copyFromUtf8("\0absent/");
 
   private final EtcdCaller target;
   private final ByteString checkpointKey;
-  private final int maxTxnOps;
-  private final GuardedTransactions transactions;
+  private final ByteString absentKeyPrefix;
   private final BatchSizeLimit batchSize;
   private final KeyPages pages;
   private final ForeignWriteDetector foreignWrites;
   private final ConflictScanCheckpoint scanCheckpoint;
   private final LeaseKeys leaseKeys;
+
+  /** The target's limit as configured, or lower if the target has refused that many operations. */
+  private int maxTxnOps;
+
+  private GuardedTransactions transactions;
+
+  /** How many stale lease records {@link #tryWrite} may delete. Refusals lower it for a while. */
+  private int maxCleanupDeletes = Integer.MAX_VALUE;
 
   /** Null until the lease records are read, and again after {@link #invalidate}. */
   private LeaseLedger ledger;
@@ -104,8 +120,8 @@ public final class CheckpointedWriter implements AutoCloseable {
     this.target = target;
     this.checkpointKey = checkpointKey;
     this.maxTxnOps = config.getInt(EtcdConfig.TXN_OPS);
-    this.transactions =
-        new GuardedTransactions(maxTxnOps, scanCheckpointKey.concat(ABSENT_KEY_SUFFIX));
+    this.absentKeyPrefix = scanCheckpointKey.concat(ABSENT_KEY_SUFFIX);
+    this.transactions = new GuardedTransactions(maxTxnOps, absentKeyPrefix);
     this.batchSize = new BatchSizeLimit(target, checkpointKey, config.getInt(EtcdConfig.TXN_BYTES));
     this.leaseKeys = LeaseKeys.of(checkpointKey, config.appliedPrefix());
     this.scanCheckpoint = new ConflictScanCheckpoint(target, scanCheckpointKey);
@@ -265,6 +281,11 @@ public final class CheckpointedWriter implements AutoCloseable {
     return batchSize.allows(bytes);
   }
 
+  /** Returns the size of the steps for changes that do not fit into one transaction. */
+  public long maxStepBytes() {
+    return batchSize.safeBytes();
+  }
+
   private Compare noForeignWrite(ByteString key, long checkedRevision) {
     long ownRevision = foreignWrites.ownRevision(key);
     return ownRevision > checkedRevision
@@ -314,11 +335,114 @@ public final class CheckpointedWriter implements AutoCloseable {
       List<Compare> conditions,
       List<RequestOp> extraOperations)
       throws InterruptedException {
-    LeaseLedger.Update records =
-        leases()
-            .plan(changes.keys(), changes.leases(), maxTxnOps, MAX_CLEANUP_BYTES - changes.bytes());
-    TxnResponse response =
-        send(what, buildRequest(value, changes, conditions, extraOperations, records));
+    LeaseLedger.Update records = planRecords(changes, maxTxnOps);
+    TxnRequest request = buildRequest(value, changes, conditions, extraOperations, records);
+    return commit(what, request, value, changes, records);
+  }
+
+  /**
+   * Like {@link #write}, for a caller that can make its transactions smaller. From each refusal the
+   * writer learns about the target's limits, which {@link #fits} and {@link #maxBatchKeys} reflect.
+   */
+  public Outcome tryWrite(
+      String what,
+      ByteString value,
+      ChangeSet changes,
+      List<Compare> conditions,
+      List<RequestOp> extraOperations)
+      throws InterruptedException, TooLargeException {
+    int wantedDeletes = Math.max(maxTxnOps, Math.min(changes.size(), maxBatchKeys()));
+    LeaseLedger.Update records = planRecords(changes, Math.min(maxCleanupDeletes, wantedDeletes));
+    TxnRequest request;
+    try {
+      request = buildRequest(value, changes, conditions, extraOperations, records);
+    } catch (IllegalArgumentException e) {
+      String message =
+          "%s has more operations than the target allows; raise its --max-txn-ops, and %s with it"
+              .formatted(what, EtcdConfig.TXN_OPS);
+      throw new TooLargeException(message, e, reduceCleanup(records));
+    }
+    try {
+      Outcome outcome = commit(what, request, value, changes, records);
+      maxCleanupDeletes = (int) Math.min(Integer.MAX_VALUE, 2L * maxCleanupDeletes + 1);
+      return outcome;
+    } catch (RsmException e) {
+      Status status = Status.fromThrowable(e);
+      if (e.retriable() || !EtcdErrors.exceedsLimit(status)) {
+        throw e;
+      }
+      if (EtcdErrors.contains(status, "too many operations")) {
+        throw new TooLargeException(e.getMessage(), e.getCause(), reduceOperations());
+      }
+      batchSize.onRefused(changes.bytes(), request.getSerializedSize());
+      throw new TooLargeException(e.getMessage(), e.getCause(), reduceCleanup(records));
+    }
+  }
+
+  private boolean reduceOperations() {
+    if (maxTxnOps <= MIN_TXN_OPS) {
+      return false;
+    }
+    maxTxnOps = Math.max(MIN_TXN_OPS, maxTxnOps / 2);
+    transactions = new GuardedTransactions(maxTxnOps, absentKeyPrefix);
+    return true;
+  }
+
+  private boolean reduceCleanup(LeaseLedger.Update refused) {
+    int deletes = Collections.frequency(refused.writes().values(), null);
+    if (deletes > 0) {
+      maxCleanupDeletes = deletes / 4;
+    }
+    return deletes > 0;
+  }
+
+  /**
+   * Commits one put or delete in the smallest request that is still fenced, for a value that leaves
+   * no room for anything else. The checkpoint must exist, and keeps its value. The caller has to
+   * record the key's lease afterwards.
+   */
+  public Outcome writeAlone(String what, ChangeSet change, List<Compare> conditions)
+      throws InterruptedException {
+    // A key that keeps a lease stays in the ledger, so that the TTL of that lease is kept too.
+    Set<ByteString> unleased = Sets.difference(change.keys(), change.leases().keys().keySet());
+    LeaseLedger.Update records = leases().plan(unleased, new LeaseChanges(), 0, 0);
+    Compare unchanged = Requests.writtenAt(checkpointKey, checkpoint.getModRevision());
+    ByteString value = checkpoint.getValue();
+    return commit(what, aloneRequest(unchanged, value, change, conditions), value, change, records);
+  }
+
+  /**
+   * Verifies that the target accepts the request of {@link #writeAlone}. It writes nothing.
+   *
+   * @throws RsmException if the request is too large
+   */
+  public void requireFitsAlone(
+      String what, ByteString value, ChangeSet change, List<Compare> conditions)
+      throws InterruptedException {
+    Compare neverHolds = Requests.writtenAt(checkpointKey, Long.MAX_VALUE);
+    target.call(what, aloneRequest(neverHolds, value, change, conditions));
+  }
+
+  private TxnRequest aloneRequest(
+      Compare onCheckpoint, ByteString value, ChangeSet change, List<Compare> conditions) {
+    return transactions.build(
+        onCheckpoint, Requests.put(checkpointKey, value), conditions, change.operations());
+  }
+
+  private LeaseLedger.Update planRecords(ChangeSet changes, int maxDeletes)
+      throws InterruptedException {
+    return leases()
+        .plan(changes.keys(), changes.leases(), maxDeletes, MAX_CLEANUP_BYTES - changes.bytes());
+  }
+
+  private Outcome commit(
+      String what,
+      TxnRequest request,
+      ByteString value,
+      ChangeSet changes,
+      LeaseLedger.Update records)
+      throws InterruptedException {
+    TxnResponse response = send(what, request);
     if (!response.getSucceeded()) {
       return onCompareFailed(value, target.repeated(), changes);
     }
@@ -338,6 +462,7 @@ public final class CheckpointedWriter implements AutoCloseable {
       response = target.call(what, request);
     } catch (RsmException e) {
       if (!GuardedTransactions.wasAborted(e)) {
+        sentNanos = e.retriable() ? sentNanos : null;
         throw e;
       }
       response = TxnResponse.newBuilder().setSucceeded(false).build();

@@ -1,0 +1,84 @@
+package io.picsou.rsm.etcd.internal.snapshot;
+
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
+import java.time.Duration;
+
+/**
+ * Holds back a reader without an offset until {@link LogOwnership} has shown that it cannot disturb
+ * another log of the same name. Not thread-safe.
+ */
+public final class LogAdmission {
+  /**
+   * How long the reader waits for the log's other sources. They may be about to record changed
+   * settings, or to answer a request for a snapshot.
+   */
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  private final SnapshotMarkerStore store;
+  private final LogOwnership ownership;
+  private final boolean takesSnapshots;
+  private final long timeoutNanos;
+  private boolean admitted;
+  private Long waitingSinceNanos;
+  private String outage;
+
+  LogAdmission(
+      EtcdConfig config, SnapshotMarkerStore store, LogOwnership ownership, boolean resumes) {
+    this.store = store;
+    this.ownership = ownership;
+    this.takesSnapshots = config.snapshotsEnabled();
+    this.timeoutNanos =
+        Math.min(TIMEOUT.toNanos(), config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT).toNanos());
+    this.admitted = resumes;
+  }
+
+  public boolean isAdmitted() {
+    return admitted;
+  }
+
+  /** Returns what the last {@link #check} is waiting for, or null if that is only the member. */
+  public String outage() {
+    return outage;
+  }
+
+  /**
+   * Checks the name once. Repeat the call until the reader {@link #isAdmitted}.
+   *
+   * @throws RsmException if the name belongs to another log
+   */
+  public void check() throws InterruptedException {
+    outage = null;
+    SnapshotMarkerStore.State state = store.tryRead();
+    if (state == null) {
+      return;
+    }
+    RsmException conflict = store.conflict();
+    if (conflict != null) {
+      if (hasTimedOut()) {
+        throw conflict;
+      }
+      outage = conflict.getMessage();
+    } else if (takesSnapshots && ownership.lacksEvidence(state) && awaitsMarker(state)) {
+      outage = store.outage();
+    } else {
+      admitted = true;
+    }
+  }
+
+  /** Requests a snapshot. A log that does not answer is not running, and gives up its name. */
+  private boolean awaitsMarker(SnapshotMarkerStore.State state) throws InterruptedException {
+    if (state.markerRevision() == 0 && !store.requestSnapshot(0)) {
+      return !store.isRefused(); // A reader that may not write cannot disturb anybody.
+    }
+    return !hasTimedOut();
+  }
+
+  private boolean hasTimedOut() {
+    long now = System.nanoTime();
+    if (waitingSinceNanos == null) {
+      waitingSinceNanos = now;
+    }
+    return now - waitingSinceNanos > timeoutNanos;
+  }
+}

@@ -1,0 +1,128 @@
+package io.picsou.cli.connect;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.picsou.cli.connect.pair.ConnectCluster;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.Replication.Position;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Moves a link to its next generation, whose topics begin after the standby's checkpoint. The link
+ * keeps its ID and its numbering, so the checkpoint and the role records stay valid throughout.
+ * Adding partitions would not do: the REST API cannot, and Kafka never removes one.
+ *
+ * <p>The connectors' settings record the progress. While all four have the same generation, their
+ * offsets fit their topics, and any command may start them. Otherwise the old topics are drained,
+ * and all four are stopped. They stay so until a handover completes, which always uses a generation
+ * that no connector has had.
+ *
+ * @param drain drains the topics of the registered generation
+ * @param applied reads the standby's checkpoint
+ */
+record Handover(
+    PairWorkers workers,
+    LinkUpdate update,
+    ConnectorDrain drain,
+    Position applied,
+    SnapshotRequest snapshot) {
+
+  /** Asks the source for a snapshot, so that the new topics can refill a standby too. */
+  interface SnapshotRequest {
+    void send() throws InterruptedException;
+  }
+
+  private record Start(long checkpoint, JsonNode sourceOffset) {}
+
+  /** Whether some connectors of a link show that a handover was interrupted. */
+  static boolean isUnfinished(ConnectMirror link, Map<ConnectorRole, JsonNode> found) {
+    return found.entrySet().stream()
+            .map(each -> link.generationOf(each.getKey(), ConnectCluster.settings(each.getValue())))
+            .distinct()
+            .count()
+        > 1;
+  }
+
+  /**
+   * Carries out the update, and starts the connectors.
+   *
+   * @param found the four connectors
+   * @return the entry after which the new topics begin
+   */
+  long run(Map<ConnectorRole, JsonNode> found) throws InterruptedException {
+    ConnectMirror link = update.link();
+    workers.say("Handing the link over to %s.".formatted(update.goal()));
+    update.warnOfReverseTopics();
+    Start start;
+    try {
+      start = stopAtCheckpoint(link, found);
+    } catch (RsmException e) {
+      if (!isUnfinished(link, found)) {
+        resumeAfter(e, link);
+      }
+      throw e;
+    }
+    // No offset changes before the generations differ, or after they are equal again.
+    change(ConnectorRole.ETCD_SINK);
+    workers.moveReplicas(
+        link, ConnectorRole.PICSOU_SOURCE, SourceOffsets.ofReceiver(start.checkpoint()));
+    change(ConnectorRole.PICSOU_SOURCE);
+    workers.moveReplicas(link, ConnectorRole.ETCD_SOURCE, start.sourceOffset());
+    change(ConnectorRole.ETCD_SOURCE);
+    snapshot.send();
+    change(ConnectorRole.PICSOU_SINK);
+    resume(link);
+    return start.checkpoint();
+  }
+
+  private Start stopAtCheckpoint(ConnectMirror link, Map<ConnectorRole, JsonNode> found)
+      throws InterruptedException {
+    workers.stop(link, ConnectorRole.ETCD_SOURCE);
+    drain.begin(found);
+    Optional<String> unapplied = drain.finish(applied);
+    if (unapplied.isPresent()) {
+      throw failure(link, unapplied.get());
+    }
+    for (ConnectorRole role : ConnectorRole.STOP_ORDER) {
+      workers.stop(link, role);
+    }
+    long checkpoint = applied.read();
+    Optional<JsonNode> offset =
+        SourceOffsets.ofEtcdSource(
+            checkpoint, workers.offsets(link, ConnectorRole.ETCD_SOURCE).values());
+    if (offset.isEmpty()) {
+      throw failure(
+          link,
+          "The link must deliver its entries first, because the revision of entry %d is unknown."
+              .formatted(checkpoint));
+    }
+    return new Start(checkpoint, offset.get());
+  }
+
+  private static RsmException failure(ConnectMirror link, String problem) {
+    return RsmException.fatal(
+        "%s%nThe link keeps its members and topics. Fix that and repeat this command, or %s"
+            .formatted(problem, LinkUpdate.newCopy(link)));
+  }
+
+  private void change(ConnectorRole role) throws InterruptedException {
+    workers.change(update.link(), role, update.settings(role));
+  }
+
+  private void resume(ConnectMirror link) throws InterruptedException {
+    for (ConnectorRole role : ConnectorRole.values()) {
+      workers.resume(link, role);
+    }
+  }
+
+  /** Lets the old generation continue, as far as the workers allow. */
+  private void resumeAfter(RsmException failure, ConnectMirror link) throws InterruptedException {
+    try {
+      resume(link);
+    } catch (RsmException e) {
+      failure.addSuppressed(e);
+    }
+  }
+}

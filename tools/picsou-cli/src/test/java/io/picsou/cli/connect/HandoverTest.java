@@ -1,0 +1,225 @@
+package io.picsou.cli.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.rsm.RsmException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Interrupts changes of a {@link LinkModel} after every request, and continues in every way. */
+class HandoverTest {
+  private static final int NEVER = Integer.MAX_VALUE;
+
+  private LinkModel model;
+  private int snapshotRequests;
+
+  /** What the operator does after an interruption. */
+  private enum Sequel {
+    REPEAT,
+    UNDO,
+    STOP,
+    DRAIN,
+    DRAIN_WITHOUT_PRIMARY
+  }
+
+  private static final class Killed extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  /** Returns a pair file. Each digit is a member of its side. */
+  private static Map<String, String> file(String a, String b, boolean namesTopics) {
+    Map<String, String> file = new HashMap<>();
+    Map.of("a", a, "b", b)
+        .forEach(
+            (side, members) -> {
+              file.put(
+                  side + ".etcd.endpoints",
+                  members
+                      .chars()
+                      .mapToObj(digit -> side + (char) digit + ":1")
+                      .collect(Collectors.joining(",")));
+              if (namesTopics) {
+                file.put(side + ".topic.sent", side + "-sent" + members.length());
+                file.put(side + ".topic.received", side + "-received" + members.length());
+              }
+            });
+    return file;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 0, 0, 012, ''",
+    "012, 0, 01234, 0, ''",
+    "01234, 012, 012, 0, ''",
+    "012, 0, 0, 0, 'a1:1,a2:1'",
+    "012, 0, 34, 123, 'a0:1,a1:1,a2:1,b0:1'",
+    "012, 012, 345, 345, 'a0:1,a1:1,a2:1,b0:1,b1:1,b2:1'"
+  })
+  void everyInterruptionIsSurvived(String a, String b, String newA, String newB, String removed)
+      throws InterruptedException {
+    boolean interrupted = true;
+    for (int requests = 1; interrupted; requests++) {
+      for (Sequel sequel : Sequel.values()) {
+        Map<String, String> before = file(a, b, false);
+        Map<String, String> after = file(newA, newB, false);
+        begin(before);
+        Side.items(removed).forEach(model::kill);
+
+        interrupted = !start(after, requests, new Killed());
+
+        Map<String, String> last = sequel == Sequel.UNDO && removed.isEmpty() ? before : after;
+        continueWith(sequel, last);
+        assertThat(start(last, NEVER, null)).isTrue();
+        assertReplicates(last);
+      }
+    }
+  }
+
+  @Test
+  void randomChangesAreInterruptedAgainAndAgain() throws InterruptedException {
+    List<String> members = List.of("0", "1", "012", "234", "01234");
+    for (int seed = 0; seed < 40; seed++) {
+      Random random = new Random(seed);
+      Map<String, String> file = file("012", "0", random.nextBoolean());
+      begin(file);
+      for (int step = 0; step < 8; step++) {
+        if (random.nextBoolean()) {
+          file =
+              file(
+                  members.get(random.nextInt(members.size())),
+                  members.get(random.nextInt(members.size())),
+                  random.nextBoolean());
+        }
+        start(
+            file,
+            1 + random.nextInt(20),
+            random.nextBoolean() ? new Killed() : RsmException.fatal("no worker answers"));
+        continueWith(Sequel.values()[random.nextInt(Sequel.values().length)], file);
+      }
+      assertThat(start(file, NEVER, null)).isTrue();
+      assertReplicates(file);
+    }
+  }
+
+  @Test
+  void aHandoverRequestsOneSnapshotAndARepetitionChangesNothing() throws InterruptedException {
+    begin(file("0", "0", false));
+    start(file("012", "0", false), NEVER, null);
+    int changes = model.changes();
+
+    start(file("012", "0", false), NEVER, null);
+
+    assertThat(model.changes()).isEqualTo(changes);
+    assertThat(snapshotRequests).isOne();
+    assertThat(model.settings(ConnectorRole.PICSOU_SINK))
+        .containsEntry("picsou.sending.epoch", "1")
+        .containsEntry("topics", "a-to-b-1-1-sent");
+  }
+
+  @Test
+  void aFailureBeforeTheFirstChangeOfGenerationLeavesTheLinkRunning() throws InterruptedException {
+    begin(file("0", "0", false));
+
+    assertThat(start(file("012", "0", false), 2, RsmException.fatal("refused"))).isFalse();
+
+    assertReplicates(file("0", "0", false));
+  }
+
+  @Test
+  void aLinkWithoutAnyEntryIsHandedOver() throws InterruptedException {
+    model = new LinkModel(file("0", "0", false));
+    model.kill("a0:1");
+
+    start(file("123", "012", false), NEVER, null);
+
+    assertReplicates(file("123", "012", false));
+  }
+
+  private void begin(Map<String, String> file) {
+    model = new LinkModel(file);
+    model.write();
+    model.settle();
+    IntStream.range(0, 3).forEach(i -> model.write());
+  }
+
+  /** Applies a file, and returns false if the failure after some requests has ended that. */
+  private boolean start(Map<String, String> file, int requests, RuntimeException failure)
+      throws InterruptedException {
+    ConnectMirror link = LinkModel.link(file);
+    PairWorkers workers = model.workers(link);
+    int before = model.changes();
+    model.afterChange(
+        () -> {
+          if (model.changes() - before == requests) {
+            throw failure;
+          }
+        });
+    try {
+      Map<ConnectorRole, JsonNode> found = workers.find(link);
+      LinkUpdate update = LinkUpdate.plan(workers, link, found);
+      if (update.needsHandover()) {
+        new Handover(workers, update, drain(link), model::settle, () -> snapshotRequests++)
+            .run(found);
+      } else {
+        update.applyInPlace(found);
+      }
+      return true;
+    } catch (Killed | RsmException e) {
+      assertThat(e).isSameAs(failure);
+      return false;
+    } finally {
+      model.afterChange(() -> {});
+    }
+  }
+
+  private ConnectorDrain drain(ConnectMirror link) {
+    return new ConnectorDrain(model.workers(link), link, Duration.ZERO, Duration.ZERO);
+  }
+
+  private void continueWith(Sequel sequel, Map<String, String> file) throws InterruptedException {
+    ConnectMirror link = LinkModel.link(file);
+    PairWorkers workers = model.workers(link);
+    if (sequel == Sequel.STOP) {
+      for (Side side : List.of(link.to(), link.from())) {
+        PairConnectors.find(workers, link, side).stop(workers);
+      }
+    } else if (sequel == Sequel.DRAIN || sequel == Sequel.DRAIN_WITHOUT_PRIMARY) {
+      Map<ConnectorRole, JsonNode> found = workers.find(link);
+      found
+          .keySet()
+          .removeIf(role -> sequel != Sequel.DRAIN && link.sideOf(role).equals(link.from()));
+      ConnectorDrain drain = drain(link);
+      drain.begin(found);
+      assertThat(drain.finish(model::settle)).isEmpty();
+      assertThat(model.settle())
+          .as("a promotion has all that was received")
+          .isEqualTo(model.received());
+      drain.resumeReceivers();
+    }
+  }
+
+  private void assertReplicates(Map<String, String> file) {
+    model.write();
+    assertThat(model.settle()).as("%s", model.output()).isEqualTo(model.head());
+    ConnectMirror link = LinkModel.link(file);
+    for (ConnectorRole role : ConnectorRole.values()) {
+      int generation = link.generationOf(role, model.settings(role));
+      assertThat(model.settings(role)).isEqualTo(link.inGeneration(generation).settings(role));
+      if (role.isSource()) {
+        assertThat(model.offsetPartitions(role)).hasSize(link.sideOf(role).replicas());
+      }
+    }
+  }
+}

@@ -1,0 +1,279 @@
+package io.picsou.cli.connect;
+
+import static io.picsou.cli.connect.pair.ConnectorRole.ETCD_SINK;
+import static io.picsou.cli.connect.pair.ConnectorRole.ETCD_SOURCE;
+import static io.picsou.cli.connect.pair.ConnectorRole.PICSOU_SINK;
+import static io.picsou.cli.connect.pair.ConnectorRole.PICSOU_SOURCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.cli.connect.pair.ConnectCluster;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.ConnectClient.Request;
+import io.picsou.cli.rest.RestResponse;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The workers, topics and clusters of one link from a to b, without threads or sockets. An entry is
+ * its sequence number. Whatever would fail a real task or lose an entry fails an assertion.
+ */
+final class LinkModel {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String ID = "a-to-b-1";
+
+  private final Map<ConnectorRole, Map<String, String>> settings =
+      new EnumMap<>(ConnectorRole.class);
+  private final Set<ConnectorRole> running = EnumSet.allOf(ConnectorRole.class);
+  private final Map<ConnectorRole, Map<String, Long>> offsets = new EnumMap<>(ConnectorRole.class);
+  private final Map<String, List<TreeSet<Long>>> topics = new HashMap<>();
+  private final Set<String> deadMembers = new TreeSet<>();
+  private final List<String> output = new ArrayList<>();
+  private Runnable afterChange = () -> {};
+  private int changes;
+  private long head;
+  private long checkpoint;
+  private long received;
+
+  /** Starts a link with the settings of a pair file. */
+  LinkModel(Map<String, String> file) {
+    for (ConnectorRole role : ConnectorRole.values()) {
+      settings.put(role, link(file).settings(role));
+      offsets.put(role, new TreeMap<>());
+    }
+  }
+
+  /** Returns the link as a pair file describes it. */
+  static ConnectMirror link(Map<String, String> file) {
+    Map<String, String> common = new TreeMap<>(file);
+    common.keySet().removeIf(key -> key.matches("[ab]\\..*"));
+    List<Side> sides = List.of(side("a", file), side("b", file));
+    return new ConnectMirror(
+        new Pair("pair", sides, common), sides.get(0), sides.get(1), ID, 0, 0, false);
+  }
+
+  private static Side side(String name, Map<String, String> file) {
+    Map<String, String> own = new TreeMap<>(Map.of("workers", "worker-" + name));
+    file.forEach(
+        (key, value) -> {
+          if (key.startsWith(name + ".")) {
+            own.put(key.substring(2), value);
+          }
+        });
+    return new Side(name, own);
+  }
+
+  PairWorkers workers(ConnectMirror link) {
+    Map<Side, ConnectCluster> clusters = new HashMap<>();
+    for (Side side : link.pair().sides()) {
+      clusters.put(side, new ConnectCluster(side, (request, limit) -> answer(link, request)));
+    }
+    return new PairWorkers(clusters, output::add);
+  }
+
+  List<String> output() {
+    return output;
+  }
+
+  /** The number of requests that have changed a connector. */
+  int changes() {
+    return changes;
+  }
+
+  /** Sets what happens after such a request, before its response. */
+  void afterChange(Runnable action) {
+    afterChange = action;
+  }
+
+  /** Removes a member from its etcd cluster. */
+  void kill(String endpoint) {
+    deadMembers.add(endpoint);
+  }
+
+  long head() {
+    return head;
+  }
+
+  /** The last entry that any receiver has ever acknowledged. */
+  long received() {
+    return received;
+  }
+
+  Map<String, String> settings(ConnectorRole role) {
+    return settings.get(role);
+  }
+
+  Set<String> offsetPartitions(ConnectorRole role) {
+    return offsets.get(role).keySet();
+  }
+
+  private RestResponse answer(ConnectMirror link, Request request) {
+    String[] path = request.path().split("[/?]", -1);
+    Object body = Map.of();
+    if (request.path().startsWith("/connectors?")) {
+      body = list(link);
+    }
+    for (ConnectorRole role : ConnectorRole.values()) {
+      if (!path[2].equals(link.name(role))) {
+        continue;
+      }
+      if (request.method().equals("GET")) {
+        body =
+            Map.of("offsets", offsets.get(role).entrySet().stream().map(LinkModel::json).toList());
+      } else {
+        change(role, path[3], request.body());
+        changes++;
+        write();
+        afterChange.run();
+      }
+    }
+    return new RestResponse(200, JSON.valueToTree(body).toString());
+  }
+
+  private static Object json(Map.Entry<String, Long> offset) {
+    return Map.of(
+        "partition", Map.of("rsm", offset.getKey()), "offset", Map.of("seq", offset.getValue()));
+  }
+
+  private Object list(ConnectMirror link) {
+    Map<String, Object> all = new TreeMap<>();
+    settings.forEach(
+        (role, config) -> {
+          Map<String, String> state =
+              Map.of("state", running.contains(role) ? "RUNNING" : "STOPPED");
+          Object status =
+              Map.of(
+                  "connector", state, "tasks", running.contains(role) ? List.of(state) : List.of());
+          all.put(link.name(role), Map.of("info", Map.of("config", config), "status", status));
+        });
+    return all;
+  }
+
+  private void change(ConnectorRole role, String action, JsonNode body) {
+    switch (action) {
+      case "stop" -> running.remove(role);
+      case "resume" -> running.add(role);
+      case "config" ->
+          settings.put(role, JSON.convertValue(body, new TypeReference<Map<String, String>>() {}));
+      case "offsets" -> {
+        assertThat(running).as("offsets change only while stopped").doesNotContain(role);
+        for (JsonNode each : body.path("offsets")) {
+          JsonNode offset = each.path("offset");
+          offsets
+              .get(role)
+              .compute(
+                  each.path("partition").path("rsm").asText(),
+                  (key, old) -> offset.isNull() ? null : offset.path("seq").asLong());
+        }
+      }
+      default -> throw new IllegalArgumentException(action);
+    }
+  }
+
+  /** A client writes. The sources keep up, the receivers lag, and the sink does nothing. */
+  void write() {
+    head += 2;
+    read();
+    deliver(received + 1);
+  }
+
+  /** Lets every running connector catch up, and returns the standby's checkpoint. */
+  long settle() {
+    read();
+    deliver(head);
+    if (running.contains(ETCD_SINK) && !deadMembers.containsAll(endpoints(ETCD_SINK))) {
+      while (copies(ETCD_SINK, checkpoint + 1) > 0) {
+        checkpoint++;
+      }
+    }
+    return checkpoint;
+  }
+
+  private void read() {
+    for (int replica = 0; replica < tasks(ETCD_SOURCE); replica++) {
+      if (!deadMembers.contains(endpoints(ETCD_SOURCE).get(replica))) {
+        while (offset(ETCD_SOURCE, replica) < head) {
+          append(ETCD_SOURCE, replica);
+        }
+      }
+    }
+  }
+
+  private void deliver(long limit) {
+    boolean connects =
+        running.contains(PICSOU_SINK)
+            && settings.get(PICSOU_SINK).keySet().stream()
+                .filter(key -> key.matches("picsou.*(replicas|epoch)"))
+                .allMatch(
+                    key ->
+                        settings
+                            .get(PICSOU_SINK)
+                            .get(key)
+                            .equals(settings.get(PICSOU_SOURCE).get(key)));
+    for (int replica = 0; connects && replica < tasks(PICSOU_SOURCE); replica++) {
+      while (offset(PICSOU_SOURCE, replica) < limit
+          && 2 * copies(PICSOU_SINK, offset(PICSOU_SOURCE, replica) + 1) > tasks(PICSOU_SINK)) {
+        received = Math.max(received, append(PICSOU_SOURCE, replica));
+      }
+    }
+  }
+
+  private long append(ConnectorRole source, int replica) {
+    List<TreeSet<Long>> partitions =
+        topics.computeIfAbsent(topic(source), key -> new ArrayList<>());
+    for (int i = partitions.isEmpty() ? tasks(source) : 0; i > 0; i--) {
+      partitions.add(new TreeSet<>());
+    }
+    long entry = offset(source, replica) + 1;
+    if (partitions.size() != tasks(source)) {
+      throw new AssertionError(topic(source) + " has the wrong number of partitions");
+    }
+    TreeSet<Long> partition = partitions.get(replica);
+    long expected = (partition.isEmpty() ? checkpoint : partition.last()) + 1;
+    if (entry > expected) {
+      throw new AssertionError(topic(source) + " lacks the entries before " + entry);
+    }
+    partition.add(entry);
+    offsets.get(source).put(partition(replica), entry);
+    return entry;
+  }
+
+  private long copies(ConnectorRole sink, long entry) {
+    return topics.getOrDefault(topic(sink), List.of()).stream()
+        .filter(partition -> partition.contains(entry))
+        .count();
+  }
+
+  /** The records of a named topic that belong to one generation count as a topic of their own. */
+  private String topic(ConnectorRole role) {
+    return settings.get(role).get(role.topicKey()) + "/" + settings.get(role).get("topic.link.id");
+  }
+
+  private int tasks(ConnectorRole role) {
+    return running.contains(role) ? Integer.parseInt(settings.get(role).get("tasks.max")) : 0;
+  }
+
+  private List<String> endpoints(ConnectorRole role) {
+    return Side.items(settings.get(role).get("etcd.endpoints"));
+  }
+
+  private long offset(ConnectorRole source, int replica) {
+    return offsets.get(source).getOrDefault(partition(replica), 0L);
+  }
+
+  private static String partition(int replica) {
+    return replica == 0 ? "a" : "a/" + replica;
+  }
+}

@@ -1,0 +1,98 @@
+package io.picsou.cli.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.rsm.RsmException;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What becomes of an edit of the pair file. */
+class LinkUpdateTest {
+  private static final Map<String, String> FILE =
+      Map.of(
+          "a.etcd.endpoints", "a0:1",
+          "a.topic.sent", "sent",
+          "a.topic.received", "received",
+          "b.etcd.endpoints", "b0:1",
+          "b.picsou.listen", "0.0.0.0:7100-7102",
+          "b.picsou.receiving.places", "b:7100-7102",
+          "etcd.include.prefixes", "x/,y/",
+          "etcd.password", "old-sesame");
+
+  private final LinkModel model = new LinkModel(FILE);
+
+  private LinkUpdate plan(String edits) throws InterruptedException {
+    Map<String, String> file = new HashMap<>(FILE);
+    for (String edit : edits.split(" ", -1)) {
+      file.put(edit.substring(0, edit.indexOf('=')), edit.substring(edit.indexOf('=') + 1));
+    }
+    ConnectMirror link = LinkModel.link(file);
+    PairWorkers workers = model.workers(link);
+    return LinkUpdate.plan(workers, link, workers.find(link));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a.etcd.endpoints=a9:1 | false",
+        "etcd.include.prefixes=y/,x/ | false",
+        "picsou.acks=durable | false",
+        "picsou.phi=64 | false",
+        "b.picsou.listen=0.0.0.0:7100-7109 | false",
+        "b.picsou.listen=0.0.0.0:7200-7202 b.picsou.receiving.places=b:7200-7202 | false",
+        "b.etcd.endpoints=b0:1,b1:1,b2:1 | true",
+        "a.etcd.endpoints=a0:1,a1:1 a.topic.sent=wider | true",
+        "b.topic.received=named | true",
+        "topic.creation.default.retention.ms=-1 | true",
+        "picsou.receiving.u=0 | true"
+      })
+  void accepts(String edits, boolean needsHandover) throws InterruptedException {
+    LinkUpdate update = plan(edits);
+    update.check(false);
+    assertThat(update.needsHandover()).isEqualTo(needsHandover);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "etcd.include.prefixes=x/ | picsou connect start pair a b --replace",
+        "picsou.strategy=ost | cannot change picsou.strategy",
+        "b.picsou.acks=memory b.etcd.endpoints=b0:1,b1:1 | cannot change picsou.acks",
+        "a.picsou.phi=64 | without the name of a side",
+        "b.picsou.tls.cert=b.pem | for both sides",
+        "a.picsou.send.window.bytes=40000000 | at least twice",
+        "b.etcd.endpoints=b0:1,b1:1,b2:1,b3:1 | a port for each of its 4 receivers",
+        "b.picsou.listen=0.0.0.0:7200-7202 | Change b.picsou.receiving.places too",
+        "a.etcd.endpoints=a0:1,a1:1 | create a new topic, and name it in a.topic.sent"
+      })
+  void refuses(String edits, String wayForward) {
+    assertThatThrownBy(() -> plan(edits).check(false))
+        .isInstanceOf(RsmException.class)
+        .hasMessageContainingAll("Nothing was changed", wayForward);
+    assertThat(model.changes()).isZero();
+  }
+
+  @Test
+  void aDryRunShowsTheChangesWithoutSecrets() throws InterruptedException {
+    plan("a.etcd.endpoints=a0:1,a1:1 a.topic.sent=wider etcd.password=new-sesame"
+            + " producer.override.sasl.jaas.config=sesame producer.override.ssl.keystore.key=sesame"
+            + " b.etcd.password=${env:PASSWORD}")
+        .describe();
+
+    assertThat(String.join("\n", model.output()))
+        .contains(
+            "Would hand the link over",
+            "Would change in a-to-b-etcd-source: tasks.max from '1' to '2'.",
+            "etcd.password from '[hidden]' to '${env:PASSWORD}'",
+            "a.topic.received must also name a topic with partitions=2")
+        .doesNotContain("sesame");
+    assertThat(model.changes()).isZero();
+  }
+}

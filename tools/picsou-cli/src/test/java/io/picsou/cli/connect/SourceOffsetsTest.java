@@ -1,0 +1,63 @@
+package io.picsou.cli.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.picsou.connect.source.internal.records.OffsetFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The offsets of a handover, in a log that is renumbered after every ten revisions. */
+class SourceOffsetsTest {
+  private static final long MICROS = 1_800_000_000_000_000L;
+
+  private static ObjectNode offsetAt(int revision) {
+    long shift = revision <= 10 ? -1 : MICROS + (revision - 1) / 10 * 1_000L;
+    ObjectNode offset = JsonNodeFactory.instance.objectNode().put("seq", revision + shift);
+    offset.put("cluster", "c").put("digest", "of " + revision);
+    return shift == -1 ? offset : offset.put("shift", shift);
+  }
+
+  @Test
+  void aSourceNeverSkipsAnEntryOrGetsAWrongNumbering() {
+    Random random = new Random(1);
+    int unknown = 0;
+    for (int round = 0; round < 20_000; round++) {
+      int applied = 2 + random.nextInt(29);
+      List<JsonNode> stored =
+          IntStream.range(0, random.nextInt(4))
+              .<JsonNode>mapToObj(replica -> offsetAt(2 + random.nextInt(29)))
+              .toList();
+      long checkpoint = SourceOffsets.sequence(offsetAt(applied));
+
+      Optional<JsonNode> chosen = SourceOffsets.ofEtcdSource(checkpoint, stored);
+
+      if (stored.contains(offsetAt(applied))) {
+        assertThat(chosen).contains(offsetAt(applied));
+      } else if (chosen.isEmpty()) {
+        unknown++;
+        assertThat(applied).as("only a renumbered log is ambiguous").isGreaterThan(10);
+      } else if (chosen.get().isNull()) {
+        assertThat(stored).isEmpty();
+      } else if (stored.contains(chosen.get())) {
+        assertThat(SourceOffsets.sequence(chosen.get())).isLessThan(checkpoint);
+      } else {
+        assertThat(chosen).contains(offsetAt(applied).without("digest"));
+      }
+    }
+    assertThat(unknown).isPositive();
+  }
+
+  @Test
+  void partitionsAreThoseOfTheConnectors() {
+    for (int replica = 0; replica < 3; replica++) {
+      assertThat(SourceOffsets.partition("a", replica).path(OffsetFormat.RSM).asText())
+          .isEqualTo(OffsetFormat.partition("a", replica).get(OffsetFormat.RSM));
+    }
+  }
+}
