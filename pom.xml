@@ -593,11 +593,11 @@
                   <arg>--should-stop=ifError=FLOW</arg>
                   <!-- These checks are off:
                        AddressSelection: tests name the IPv4 loopback address on purpose.
-                       AnnotateFormatMethod, ImmutableEnumChecker: they need Error Prone's annotations as a dependency.
+                       AnnotateFormatMethod, ImmutableEnumChecker, InlineMeSuggester: they need Error Prone's annotations as a dependency.
                        BadImport: we import ConfigDef.Type, as Kafka does.
                        CanonicalDuration: timeouts are easier to compare in one unit.
                        StringSplitter: its remedy is Guava, which several modules do not have. -->
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:AddressSelection:OFF -Xep:AnnotateFormatMethod:OFF -Xep:ImmutableEnumChecker:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:StringSplitter:OFF</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:AddressSelection:OFF -Xep:AnnotateFormatMethod:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:StringSplitter:OFF</arg>
                   <!-- These warnings are off:
                        classfile: libraries refer to annotations that they do not ship.
                        processing: no annotation needs a processor.

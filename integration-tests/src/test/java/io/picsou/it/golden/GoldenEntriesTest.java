@@ -9,7 +9,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import io.picsou.rsm.etcd.internal.entries.DecodedEntry;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ class GoldenEntriesTest {
             put("/shop/c", "3"),
             put("/shop/d", "4"),
             put("/shop/leased", "held"));
-    assertThat(SnapshotPart.decode(chunk.payload()).encode()).isEqualTo(chunk.payload());
+    assertThat(SnapshotChunk.decode(chunk.payload()).encode()).isEqualTo(chunk.payload());
   }
 
   static List<Path> captures() throws IOException {

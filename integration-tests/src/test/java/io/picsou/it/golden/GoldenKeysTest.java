@@ -19,9 +19,9 @@ import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.snapshot.LogOwner;
 import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
-import io.picsou.rsm.etcd.snapshot.Marker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,12 +85,12 @@ class GoldenKeysTest {
   @MethodSource(Golden.RELEASES)
   void theKeysOfASourceAreRead(Path release) throws IOException {
     List<ByteString> values = values(release, LOG_SOURCE, LOG.snapshotMarker());
-    List<ByteString> markers = values.stream().filter(Marker::isMarker).toList();
+    List<ByteString> markers = values.stream().filter(SnapshotMarker::isMarker).toList();
 
     assertThat(values(release, LOG_SOURCE, LOG.sourceName())).containsExactly(LeaseSwitch.ON);
-    assertThat(markers).map(each -> Marker.parse(each).value()).isEqualTo(markers);
-    assertThat(Marker.parse(markers.get(0)).isFirst()).isTrue();
-    assertThat(Marker.parse(last(markers)).isEnd()).isTrue();
+    assertThat(markers).map(each -> SnapshotMarker.parse(each).value()).isEqualTo(markers);
+    assertThat(SnapshotMarker.parse(markers.get(0)).isFirst()).isTrue();
+    assertThat(SnapshotMarker.parse(last(markers)).isEnd()).isTrue();
     assertThat(last(values)).isEqualTo(RestoreGuard.RESTORED);
   }
 

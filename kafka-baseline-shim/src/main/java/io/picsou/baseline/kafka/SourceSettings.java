@@ -4,7 +4,7 @@ import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.generator.GeneratorReader;

@@ -1,8 +1,8 @@
 package io.picsou.baseline.kafka;
 
 import io.picsou.rsm.EntryApplier;
-import io.picsou.rsm.etcd.EtcdApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.file.FileApplier;
 import io.picsou.rsm.file.FileConfig;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.picsou.connect.sink;
 
 import io.picsou.rsm.EntryApplier;
-import io.picsou.rsm.etcd.EtcdApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.StandbyApplier;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
+import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
 import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
 import java.util.List;
 import java.util.function.Supplier;

@@ -7,7 +7,7 @@ import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.transport.settings.SettingList;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;

@@ -5,8 +5,8 @@ import io.picsou.connect.source.internal.checks.MessageLimit;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdLogReader;
-import io.picsou.rsm.etcd.EtcdPlace;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ public final class EtcdSourceTask extends LogSourceTask {
             new EtcdConfig(config).member(replica()),
             config.getString(RsmSettings.ID),
             config.originalsStrings().getOrDefault("name", ""),
-            new EtcdPlace(
+            new EtcdOffset(
                 OffsetFormat.sequence(offset),
                 shift == null ? null : shift.longValue(),
                 (String) offset.get(EtcdSourceConnector.CLUSTER_ID),
@@ -63,12 +63,12 @@ public final class EtcdSourceTask extends LogSourceTask {
 
   @Override
   Map<String, Object> offset(long last, long bytes) {
-    EtcdPlace place = etcd.place(last);
-    Map<String, Object> offset = new HashMap<>(OffsetFormat.offset(place.sequence()));
-    offset.put(EtcdSourceConnector.CLUSTER_ID, place.clusterId());
-    offset.put(EtcdSourceConnector.DIGEST, place.digest());
-    if (place.shift() != null) {
-      offset.put(EtcdSourceConnector.SHIFT, place.shift());
+    EtcdOffset position = etcd.offset(last);
+    Map<String, Object> offset = new HashMap<>(OffsetFormat.offset(position.sequence()));
+    offset.put(EtcdSourceConnector.CLUSTER_ID, position.clusterId());
+    offset.put(EtcdSourceConnector.DIGEST, position.digest());
+    if (position.shift() != null) {
+      offset.put(EtcdSourceConnector.SHIFT, position.shift());
     }
     return offset;
   }

@@ -8,10 +8,10 @@ import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -47,7 +47,7 @@ class EtcdEntryConverterTest {
   void aSnapshotChunkHasItsKeysAndItsRange() {
     KeyInterval range = new KeyInterval(ByteString.copyFromUtf8("a"), ByteString.EMPTY);
     Page.Item item = new Page.Item(ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("v"), 0);
-    byte[] chunk = new SnapshotPart(KeyIntervals.ALL, range, List.of(item)).encode();
+    byte[] chunk = new SnapshotChunk(KeyIntervals.ALL, range, List.of(item)).encode();
 
     assertThat(entries(EntryHeaders.SEQUENCE, chunk, Map.of()).get(0))
         .hasToString(

@@ -2,11 +2,9 @@ package io.picsou.rsm.etcd;
 
 import com.google.protobuf.ByteString;
 import io.netty.handler.ssl.SslContext;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
 import io.picsou.rsm.etcd.internal.config.EtcdEndpoint;
-import io.picsou.rsm.etcd.internal.config.EtcdTls;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
-import io.picsou.rsm.internal.Backoff;
 import io.picsou.transport.settings.SettingList;
 import java.time.Duration;
 import java.util.HashMap;
@@ -95,7 +93,7 @@ public final class EtcdConfig {
     return new EtcdConfig(config, tls, endpoints.get(index));
   }
 
-  /** Returns the same settings with {@link #QUICK} applied, for a {@link ClusterWatch}. */
+  /** Returns the same settings with {@link #QUICK} applied, for a watch that may switch members. */
   public EtcdConfig withFastFailover() {
     Map<String, String> all = new HashMap<>(config.originalsStrings());
     all.putAll(QUICK);
@@ -152,11 +150,6 @@ public final class EtcdConfig {
     return Duration.ofMillis(config.getLong(key));
   }
 
-  /** Returns a new backoff for retries. */
-  Backoff backoff() {
-    return EtcdConfigDefinition.SERVER.backoff(config);
-  }
-
   /** Returns the value of an integer setting. */
   public int getInt(String key) {
     return config.getInt(key);
@@ -209,12 +202,12 @@ public final class EtcdConfig {
 
   /** Returns whether a reader that has missed revisions resumes with a snapshot. */
   public boolean snapshotsEnabled() {
-    return config.getString(ON_COMPACTION).equals(EtcdConfigDefinition.SNAPSHOT);
+    return config.getString(ON_COMPACTION).equals(SettingValues.SNAPSHOT);
   }
 
   /** Returns whether a reader fails if its cluster was restored from a backup or wiped. */
   public boolean failsOnRestore() {
-    return !config.getString(ON_RESTORE).equals(EtcdConfigDefinition.SNAPSHOT);
+    return !config.getString(ON_RESTORE).equals(SettingValues.SNAPSHOT);
   }
 
   /** The value of {@link #LEASES}. */
@@ -224,6 +217,6 @@ public final class EtcdConfig {
 
   /** Returns whether an applier may overwrite foreign keys. */
   public boolean replacesForeignKeys() {
-    return config.getString(FOREIGN_KEYS).equals(EtcdConfigDefinition.REPLACE);
+    return config.getString(FOREIGN_KEYS).equals(SettingValues.REPLACE);
   }
 }

@@ -11,8 +11,8 @@ public interface RevisionWatch extends AutoCloseable {
    *
    * @param last the last revision that was read
    * @return null if none arrives within the timeout, no member responds, or the watch is closed
-   * @throws LostPlaceException if the revisions after the last one cannot be read any more
-   * @throws RsmException if the cluster refuses the watch
+   * @throws RsmException if the cluster refuses the watch, or if the revisions after the last one
+   *     cannot be read any more
    */
   List<RevisionEvents> next(LastRevision last, Duration timeout) throws InterruptedException;
 

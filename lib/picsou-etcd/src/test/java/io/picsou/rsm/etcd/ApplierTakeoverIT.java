@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeySet;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +104,7 @@ class ApplierTakeoverIT {
       assertThat(applier.applied()).isEqualTo(1);
     }
     assertThat(client.content()).containsAllEntriesOf(source);
-    if (foreignKeys.equals(EtcdConfigDefinition.REPLACE)) {
+    if (foreignKeys.equals(SettingValues.REPLACE)) {
       assertThat(client.content()).doesNotContainKey("theirs/1");
     } else {
       assertThat(client.content().keySet()).containsAll(busy.keys());
@@ -258,7 +259,7 @@ class ApplierTakeoverIT {
       List<Page.Item> items = new ArrayList<>();
       source.forEach((key, value) -> items.add(new Page.Item(bytes(key), bytes(value), 0)));
       KeyIntervals replicated = KeyIntervals.ofPrefixes(List.of(bytes("ours/"), bytes("theirs/")));
-      return new SnapshotPart(replicated, new KeyInterval(bytes(""), bytes("")), items).encode();
+      return new SnapshotChunk(replicated, new KeyInterval(bytes(""), bytes("")), items).encode();
     }
 
     /** Adds an entry to the log, and gives the whole log to an applier. */

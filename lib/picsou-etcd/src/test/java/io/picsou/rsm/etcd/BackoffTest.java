@@ -2,21 +2,25 @@ package io.picsou.rsm.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.internal.Backoff;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class BackoffTest {
   private final Backoff retry =
-      ReaderRun.config(
-              "a:1",
-              EtcdConfig.RETRY_BACKOFF,
-              "100",
-              EtcdConfig.RETRY_BACKOFF_MAX,
-              "1000",
-              EtcdConfig.UNREACHABLE_TIMEOUT,
-              "5000")
-          .backoff();
+      EtcdMember.backoff(
+          EtcdConfig.of(
+              Map.of(
+                  EtcdConfig.ENDPOINTS,
+                  "a:1",
+                  EtcdConfig.RETRY_BACKOFF,
+                  "100",
+                  EtcdConfig.RETRY_BACKOFF_MAX,
+                  "1000",
+                  EtcdConfig.UNREACHABLE_TIMEOUT,
+                  "5000")));
 
   private static long ms(long millis) {
     return TimeUnit.MILLISECONDS.toNanos(millis);

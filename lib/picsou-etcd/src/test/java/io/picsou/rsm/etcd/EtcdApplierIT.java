@@ -11,7 +11,9 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -236,7 +238,7 @@ class EtcdApplierIT {
       applier.apply(frame(3, List.of(one("polite/k", "2"))));
       applier.flush();
     }
-    String[] replace = {EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE};
+    String[] replace = {EtcdConfig.FOREIGN_KEYS, SettingValues.REPLACE};
     EtcdConfig replacing = ReaderRun.config(cluster.endpoint(0), replace);
     try (EtcdApplier applier = EtcdApplier.open(replacing, "polite")) {
       applier.apply(frame(4, List.of(one("theirs/later", "ours"))));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Status;
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,6 +11,7 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.picsou.core.entry.Entry;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

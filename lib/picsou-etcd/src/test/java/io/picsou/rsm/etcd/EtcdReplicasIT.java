@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -18,6 +18,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -7,6 +7,8 @@ import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

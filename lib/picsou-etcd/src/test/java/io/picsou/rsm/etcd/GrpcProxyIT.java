@@ -15,6 +15,9 @@ import io.picsou.core.entry.Entry;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.watch.RangeWatch;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,7 +152,8 @@ class GrpcProxyIT {
       revisions(watch, 1, 2);
       cluster.restore(backup, true);
       assertThatThrownBy(() -> ReaderRun.entries(reader, 2)).hasMessageContaining("restored");
-      assertThatThrownBy(() -> revisions(watch, 2, 3)).isInstanceOf(LostPlaceException.class);
+      assertThatThrownBy(() -> revisions(watch, 2, 3))
+          .isInstanceOf(HistoryUnavailableException.class);
     }
   }
 
@@ -185,7 +189,7 @@ class GrpcProxyIT {
       }
       try {
         assertThat(revisions(watch, revision, revision + 1)).containsExactly(revision + 1);
-      } catch (LostPlaceException e) {
+      } catch (HistoryUnavailableException e) {
         // The proxy may also refuse the old token, after which a mirror compares all keys.
         assertThat(e).hasMessageContaining("interrupted");
       }

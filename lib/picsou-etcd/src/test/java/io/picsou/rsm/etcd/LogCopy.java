@@ -3,7 +3,10 @@ package io.picsou.rsm.etcd;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,7 +29,7 @@ public final class LogCopy implements AutoCloseable {
   private final String log;
   private final EtcdConfig source;
   private final EtcdConfig target;
-  private volatile EtcdPlace offset = EtcdPlace.START;
+  private volatile EtcdOffset offset = EtcdOffset.START;
   private volatile Throwable failure;
   private volatile boolean stopped = true;
   private volatile String outage;
@@ -50,7 +53,7 @@ public final class LogCopy implements AutoCloseable {
     Map<String, String> settings = new HashMap<>();
     settings.put(EtcdConfig.ENDPOINTS, endpoints);
     settings.put(EtcdConfig.STALL_TIMEOUT, "1000");
-    settings.put(EtcdConfig.ON_COMPACTION, EtcdConfigDefinition.SNAPSHOT);
+    settings.put(EtcdConfig.ON_COMPACTION, SettingValues.SNAPSHOT);
     for (int i = 0; i < more.length; i += 2) {
       settings.put(more[i], more[i + 1]);
     }
@@ -88,7 +91,7 @@ public final class LogCopy implements AutoCloseable {
 
   /** Entries that were read but not applied are delivered again, as they would be from a topic. */
   private void run() {
-    NavigableMap<Long, EtcdPlace> places = new TreeMap<>(Map.of(offset.sequence(), offset));
+    NavigableMap<Long, EtcdOffset> places = new TreeMap<>(Map.of(offset.sequence(), offset));
     EtcdApplier applier = null;
     try (EtcdLogReader reader =
         EtcdLogReader.open(source, log, connector, offset, maxRecordBytes)) {
@@ -98,14 +101,14 @@ public final class LogCopy implements AutoCloseable {
       failure = e;
     }
     if (applier != null) {
-      Map.Entry<Long, EtcdPlace> applied = places.floorEntry(applier.applied());
+      Map.Entry<Long, EtcdOffset> applied = places.floorEntry(applier.applied());
       offset = applied == null ? offset : applied.getValue();
       applier.close();
     }
   }
 
   private void carry(
-      EtcdLogReader reader, EtcdApplier applier, NavigableMap<Long, EtcdPlace> places)
+      EtcdLogReader reader, EtcdApplier applier, NavigableMap<Long, EtcdOffset> places)
       throws InterruptedException {
     while (!stopped) {
       Frame run = reader.read(1 << 20, Duration.ofMillis(100));
@@ -116,7 +119,7 @@ public final class LogCopy implements AutoCloseable {
         repeat(applier::keepUp);
       }
       if (run != null) {
-        offset = reader.place(run.last());
+        offset = reader.offset(run.last());
         places.put(offset.sequence(), offset);
       }
       outage = reader.outage();
@@ -164,7 +167,7 @@ public final class LogCopy implements AutoCloseable {
     }
   }
 
-  EtcdPlace offset() {
+  EtcdOffset offset() {
     return offset;
   }
 

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
-import io.picsou.rsm.etcd.snapshot.Marker;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -134,10 +134,10 @@ class LogLeasesIT {
   @Test
   void theSwitchStopsReleasesWithoutLeases() {
     // Those releases treat every value of this form as a marker, and fail unless it has version 1.
-    assertThat(Marker.BEGIN_WITH_LEASES.toStringUtf8())
+    assertThat(SnapshotMarker.BEGIN_WITH_LEASES.toStringUtf8())
         .matches("v[0-9]{1,9} start=.*")
         .doesNotStartWith("v1 ");
-    assertThat(Marker.isMarker(Marker.BEGIN_WITH_LEASES)).isFalse();
+    assertThat(SnapshotMarker.isMarker(SnapshotMarker.BEGIN_WITH_LEASES)).isFalse();
   }
 
   @Test

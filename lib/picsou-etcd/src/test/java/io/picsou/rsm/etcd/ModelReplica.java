@@ -3,12 +3,14 @@ package io.picsou.rsm.etcd;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.core.entry.Entry;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import io.picsou.rsm.etcd.internal.snapshot.SnapshotChunkBuilder;
+import io.picsou.rsm.etcd.internal.snapshot.SnapshotSelector;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
-import io.picsou.rsm.etcd.snapshot.Marker;
-import io.picsou.rsm.etcd.snapshot.PartCutter;
-import io.picsou.rsm.etcd.snapshot.Rounds;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +28,11 @@ final class ModelReplica {
   private final ModelSource source;
   private final Random random;
   private RevisionSequencer revisions;
-  private Rounds rounds;
-  private EtcdPlace offset = EtcdPlace.START;
+  private SnapshotSelector rounds;
+  private EtcdOffset offset = EtcdOffset.START;
   private boolean lost;
   private boolean resumed;
-  private Marker next;
+  private SnapshotMarker next;
   private long expectedMarkerRevision;
 
   ModelReplica(EtcdConfig config, KeyIntervals replicatedKeys, ModelSource source, Random random) {
@@ -44,7 +46,7 @@ final class ModelReplica {
   /** Restarts from the stored offset. */
   void restart() {
     revisions = new RevisionSequencer(config, "a", offset);
-    rounds = new Rounds(replicatedKeys.digest(), PART_BYTES);
+    rounds = new SnapshotSelector(replicatedKeys.digest(), PART_BYTES);
     lost = false;
     next = null;
     resumed = false;
@@ -66,7 +68,7 @@ final class ModelReplica {
       } else {
         read();
       }
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       lost = true;
       next = null;
     }
@@ -74,11 +76,13 @@ final class ModelReplica {
 
   private void seekToSnapshot(long micros) {
     KeyValue found = source.get(MARKER);
-    Rounds.Found marker =
+    SnapshotSelector.Found marker =
         found == null
             ? null
-            : new Rounds.Found(Marker.parse(found.getValue()), found.getModRevision());
-    Rounds.Step step = rounds.next(marker, source.revision(), revisions.lastSequence(), micros);
+            : new SnapshotSelector.Found(
+                SnapshotMarker.parse(found.getValue()), found.getModRevision());
+    SnapshotSelector.Step step =
+        rounds.next(marker, source.revision(), revisions.lastSequence(), micros);
     if (step.begin() != null) {
       write(step.begin(), marker == null ? 0 : marker.revision());
     }
@@ -88,7 +92,7 @@ final class ModelReplica {
     }
   }
 
-  private void write(Marker marker, long expectedRevision) {
+  private void write(SnapshotMarker marker, long expectedRevision) {
     KeyValue now = source.get(MARKER);
     if ((now == null ? 0 : now.getModRevision()) == expectedRevision) {
       source.write(Map.of(MARKER, marker.value()));
@@ -101,11 +105,11 @@ final class ModelReplica {
       resume(last.revision());
     }
     if (source.compacted() > last.revision() || source.revision() < last.revision()) {
-      throw new LostPlaceException("gone", "gone");
+      throw new HistoryUnavailableException("gone", "gone");
     }
     List<RevisionEvents> seen = source.watch(last.revision());
     if (!last.continuedBy(seen)) {
-      throw new LostPlaceException("changed", "changed");
+      throw new HistoryUnavailableException("changed", "changed");
     }
     for (RevisionEvents each : seen) {
       if (each.revision() > last.revision()) {
@@ -118,16 +122,16 @@ final class ModelReplica {
   /** Starts a periodic snapshot, although no history is missing. */
   void beginRegularly() {
     if (!lost && resumed && next == null) {
-      next = Marker.first(revisions.shift(), PART_BYTES, replicatedKeys.digest());
+      next = SnapshotMarker.first(revisions.shift(), PART_BYTES, replicatedKeys.digest());
     }
   }
 
   private void resume(long last) {
     KeyValue found = source.get(MARKER);
     if (found != null && found.getModRevision() <= last) {
-      Marker marker = Marker.parse(found.getValue());
+      SnapshotMarker marker = SnapshotMarker.parse(found.getValue());
       if (marker.shift() != revisions.shift()) {
-        throw new LostPlaceException("renumbered", "renumbered");
+        throw new HistoryUnavailableException("renumbered", "renumbered");
       }
       next = marker.isEnd() ? null : marker.again(found.getModRevision());
     }
@@ -137,17 +141,17 @@ final class ModelReplica {
   }
 
   private void accept(RevisionEvents revision) {
-    Marker marker =
+    SnapshotMarker marker =
         revision.events().stream()
             .filter(event -> event.getKv().getKey().equals(MARKER))
-            .map(event -> Marker.parse(event.getKv().getValue()))
+            .map(event -> SnapshotMarker.parse(event.getKv().getValue()))
             .findFirst()
             .orElse(null);
     Entry entry;
     if (marker == null) {
       entry = revisions.next(revision);
     } else {
-      SnapshotPart chunk = marker.isEnd() ? null : cut(revision.revision(), marker);
+      SnapshotChunk chunk = marker.isEnd() ? null : cut(revision.revision(), marker);
       entry = revisions.next(revision, marker, chunk);
       next = chunk == null ? null : marker.next(revision.revision(), chunk);
       expectedMarkerRevision = revision.revision();
@@ -156,10 +160,11 @@ final class ModelReplica {
     offset = revisions.offset("c");
   }
 
-  private SnapshotPart cut(long revision, Marker marker) {
+  private SnapshotChunk cut(long revision, SnapshotMarker marker) {
     int page = 1 + random.nextInt(5);
     try {
-      return new PartCutter(replicatedKeys, marker, keys -> source.pages(keys, revision, page))
+      return new SnapshotChunkBuilder(
+              replicatedKeys, marker, keys -> source.pages(keys, revision, page))
           .cut();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);

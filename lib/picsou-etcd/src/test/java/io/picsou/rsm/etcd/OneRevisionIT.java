@@ -10,6 +10,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

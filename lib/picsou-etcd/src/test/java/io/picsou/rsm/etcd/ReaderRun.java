@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

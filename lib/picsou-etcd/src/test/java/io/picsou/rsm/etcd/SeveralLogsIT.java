@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,7 +81,7 @@ class SeveralLogsIT {
         .failFast(() -> assertThat(log.failure()).isNull())
         .until(
             () -> {
-              EtcdPlace offset = log.offset();
+              EtcdOffset offset = log.offset();
               return offset.sequence() - (offset.shift() == null ? -1 : offset.shift()) >= revision;
             });
   }

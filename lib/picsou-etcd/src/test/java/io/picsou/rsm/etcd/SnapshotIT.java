@@ -3,7 +3,9 @@ package io.picsou.rsm.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Entry;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -195,7 +197,7 @@ class SnapshotIT {
     fill(5, 10);
     long before = source.revision();
     EtcdConfig config = ReaderRun.config(from.endpoint(0));
-    EtcdPlace place;
+    EtcdOffset position;
     try (EtcdLogReader old = EtcdLogReader.open(config, 0, null)) {
       ReaderRun.entries(old, before - 1);
       compact();
@@ -204,9 +206,9 @@ class SnapshotIT {
       copy.close();
       long last = source.revision() - 1;
       ReaderRun.entries(old, last);
-      place = old.place(last);
+      position = old.offset(last);
     }
-    try (EtcdLogReader upgraded = EtcdLogReader.open(config, LogCopy.LOG, place)) {
+    try (EtcdLogReader upgraded = EtcdLogReader.open(config, LogCopy.LOG, position)) {
       Entry next = ReaderRun.entries(upgraded, 1).get(0);
       assertThat(next.isStart()).isTrue();
       assertThat(copy.entries).containsKey(next.sequence());
@@ -344,7 +346,7 @@ class SnapshotIT {
     assertThat(data(target)).isEqualTo(Map.of("theirs", "1"));
 
     copy.close();
-    copy = new LogCopy(from, 0, to, EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE).start();
+    copy = new LogCopy(from, 0, to, EtcdConfig.FOREIGN_KEYS, SettingValues.REPLACE).start();
     awaitEqual();
   }
 

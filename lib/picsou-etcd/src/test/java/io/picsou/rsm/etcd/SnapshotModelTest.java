@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -187,11 +187,11 @@ class SnapshotModelTest {
   }
 
   private static void apply(Entry entry, Map<ByteString, ByteString> target) {
-    if (SnapshotPart.isPart(entry.payload())) {
-      SnapshotPart chunk = SnapshotPart.decode(entry.payload());
+    if (SnapshotChunk.isChunk(entry.payload())) {
+      SnapshotChunk chunk = SnapshotChunk.decode(entry.payload());
       target.keySet().removeIf(chunk.keys()::contains);
       for (Page.Item each : chunk.items()) {
-        target.put(each.rest(), each.value());
+        target.put(each.suffix(), each.value());
       }
       return;
     }

@@ -2,7 +2,7 @@ package io.picsou.rsm.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -102,8 +102,8 @@ class TwoWayIT {
   void convergesDespiteACompactedHistory() {
     atB.put("both", "b");
     // Only one log runs at a time, so its sink does not detect a reverse link.
-    fromA = fromA.with(a, 0, b, EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE).start();
-    fromB = fromB.with(b, 0, a, EtcdConfig.FOREIGN_KEYS, EtcdConfigDefinition.REPLACE);
+    fromA = fromA.with(a, 0, b, EtcdConfig.FOREIGN_KEYS, SettingValues.REPLACE).start();
+    fromB = fromB.with(b, 0, a, EtcdConfig.FOREIGN_KEYS, SettingValues.REPLACE);
     for (String key : new String[] {"both", "other"}) {
       atA.put(key, "a");
       Awaitility.await().until(() -> "a".equals(atB.content().get(key)));

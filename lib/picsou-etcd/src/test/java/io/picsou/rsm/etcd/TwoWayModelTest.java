@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import io.picsou.rsm.etcd.internal.conflict.Echo;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.util.HashSet;
@@ -46,7 +47,7 @@ class TwoWayModelTest {
       this.from = from;
       this.to = to;
       this.checkpoint = APPLIED_PREFIX.concat(bytes(id));
-      this.log = new RevisionSequencer(CONFIG, id, EtcdPlace.START);
+      this.log = new RevisionSequencer(CONFIG, id, EtcdOffset.START);
     }
 
     boolean isDone() {

@@ -4,7 +4,7 @@ import io.picsou.bench.workload.PayloadReader;
 import io.picsou.bench.workload.Payloads;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.file.FileLogReader;
 import java.nio.file.Path;
 import java.util.Map;

@@ -5,8 +5,8 @@ import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.failover.Confirmation;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdLease;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Operator;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
@@ -39,7 +39,7 @@ final class PairSession implements Operator, AutoCloseable {
   private final Consumer<String> out;
   private final Duration timeout;
   private final Side lost;
-  private final Map<Side, EtcdRequests> clusters = new HashMap<>();
+  private final Map<Side, KvClient> clusters = new HashMap<>();
   private final Map<Side, String> outages = new HashMap<>();
   private final LogNames logNames = new LogNames(this);
   private Promotion promotion = new Promotion(Set.of());
@@ -102,9 +102,9 @@ final class PairSession implements Operator, AutoCloseable {
         direction.pair().log(pair.other(side)));
   }
 
-  private EtcdRequests etcd(Side side) {
+  private KvClient etcd(Side side) {
     Duration limit = side.equals(lost) ? LOST_TIMEOUT : ETCD_TIMEOUT;
-    return clusters.computeIfAbsent(side, each -> new EtcdRequests(each.etcd().config(), limit));
+    return clusters.computeIfAbsent(side, each -> new KvClient(each.etcd().config(), limit));
   }
 
   /**
@@ -112,9 +112,9 @@ final class PairSession implements Operator, AutoCloseable {
    * IDs cannot show this, because they are derived from the configuration.
    */
   void requireTwoClusters() throws InterruptedException {
-    EtcdLease first = new EtcdLease(etcd(pair.sides().get(0)));
+    LeaseClient first = new LeaseClient(etcd(pair.sides().get(0)));
     long lease = first.grant(ETCD_TIMEOUT);
-    boolean same = new EtcdLease(etcd(pair.sides().get(1))).lives(lease);
+    boolean same = new LeaseClient(etcd(pair.sides().get(1))).lives(lease);
     first.revoke(lease);
     if (same) {
       throw RsmException.fatal(
@@ -204,6 +204,6 @@ final class PairSession implements Operator, AutoCloseable {
 
   @Override
   public void close() {
-    clusters.values().forEach(EtcdRequests::close);
+    clusters.values().forEach(KvClient::close);
   }
 }

@@ -1,6 +1,6 @@
 package io.picsou.cli.failover;
 
-import io.picsou.rsm.etcd.EtcdLease;
+import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
@@ -94,7 +94,7 @@ final class MirrorCatchUp implements Replication {
 
   private boolean isActive() throws InterruptedException {
     MirrorCheckpoint checkpoint = Standbys.readMirrorCheckpoint(standby);
-    try (EtcdLease leases = new EtcdLease(target.config(), LEASE_TIMEOUT)) {
+    try (LeaseClient leases = new LeaseClient(target.config(), LEASE_TIMEOUT)) {
       return checkpoint != null && leases.lives(checkpoint.lease());
     }
   }

@@ -3,7 +3,7 @@ package io.picsou.cli.failover;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Operator;
 import io.picsou.rsm.etcd.internal.failover.Promotions;
@@ -123,8 +123,8 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     EtcdLogin login = !planned && !targetLogin.isGiven() ? sourceLogin : targetLogin;
     MirrorEnd to = connect(login, "STANDBY", standby);
     MirrorEnd from = planned ? connect(sourceLogin, "--source", mode.source) : null;
-    try (EtcdRequests target = new EtcdRequests(to.config(), ETCD_TIMEOUT);
-        EtcdRequests source = planned ? new EtcdRequests(from.config(), ETCD_TIMEOUT) : null) {
+    try (KvClient target = new KvClient(to.config(), ETCD_TIMEOUT);
+        KvClient source = planned ? new KvClient(from.config(), ETCD_TIMEOUT) : null) {
       Standbys standbys = new Standbys(standby, target, to.config(), to.addresses());
       List<Site> ranges = select(standbys);
       List<Executor> executors = new ArrayList<>();
@@ -180,7 +180,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     return ranges;
   }
 
-  private Executor executor(Site range, MirrorEnd to, MirrorEnd from, EtcdRequests source)
+  private Executor executor(Site range, MirrorEnd to, MirrorEnd from, KvClient source)
       throws InterruptedException {
     Site primary = null;
     if (from != null && range.isMirror()) {

@@ -1,7 +1,7 @@
 package io.picsou.cli.failover;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.failover.RescueFile.Entry;
 import io.picsou.rsm.etcd.internal.failover.RescueIndex;
@@ -91,7 +91,7 @@ public final class RescueCommand implements Callable<Integer> {
       index = new RescueIndex(reader);
     }
     MirrorEnd end = login.connect("CLUSTER", cluster);
-    try (EtcdRequests etcd = new EtcdRequests(end.config(), ETCD_TIMEOUT);
+    try (KvClient etcd = new KvClient(end.config(), ETCD_TIMEOUT);
         RescueReader reader = open()) {
       RescueTarget target =
           new RescueTarget(new Standbys(cluster, etcd, end.config(), end.addresses()), this::warn);

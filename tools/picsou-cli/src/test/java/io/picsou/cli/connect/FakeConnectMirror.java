@@ -3,10 +3,10 @@ package io.picsou.cli.connect;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdLogReader;
-import io.picsou.rsm.etcd.EtcdPlace;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ import java.util.Map;
  */
 final class FakeConnectMirror implements AutoCloseable {
   private final Map<String, FakeWorkers> sides = new HashMap<>();
-  private final Map<String, EtcdPlace> positions = new HashMap<>();
+  private final Map<String, EtcdOffset> positions = new HashMap<>();
 
   /**
    * The settings of the source, the sink and the sender that are replicating; empty if none are.
@@ -65,9 +65,9 @@ final class FakeConnectMirror implements AutoCloseable {
   private void run() {
     Map<String, String> source = active.get(0);
     String link = active.get(2).get(ConnectMirror.LINK);
-    EtcdPlace place = positions.getOrDefault(link, EtcdPlace.START);
+    EtcdOffset position = positions.getOrDefault(link, EtcdOffset.START);
     try (EtcdLogReader reader =
-            EtcdLogReader.open(EtcdConfig.of(source).member(0), source.get("rsm.id"), place);
+            EtcdLogReader.open(EtcdConfig.of(source).member(0), source.get("rsm.id"), position);
         EtcdApplier applier =
             EtcdApplier.open(EtcdConfig.of(active.get(1)), source.get("rsm.id"))) {
       while (!stopped) {
@@ -75,7 +75,7 @@ final class FakeConnectMirror implements AutoCloseable {
         if (next != null) {
           repeat(() -> applier.apply(next));
           repeat(applier::flush);
-          positions.put(link, reader.place(next.last()));
+          positions.put(link, reader.offset(next.last()));
         }
       }
     } catch (InterruptedException e) {

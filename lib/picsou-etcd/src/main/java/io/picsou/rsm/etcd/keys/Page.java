@@ -12,17 +12,27 @@ public record Page(List<Item> items, boolean last) {
   /**
    * One key.
    *
-   * @param rest the key without the prefix that the reader strips, if any
+   * @param suffix the key without the prefix that the reader strips, if any
    * @param value empty if only keys were requested
    * @param revision the key's mod revision
    * @param lease the ID of its lease; 0 if it has none. If only keys were requested, etcd 3.7
    *     always reports 0.
    * @param created its create revision, or 0 if that is not known
    */
-  public record Item(ByteString rest, ByteString value, long revision, long lease, long created) {
+  public record Item(ByteString suffix, ByteString value, long revision, long lease, long created) {
     /** A key whose lease, if it has one, is unknown. */
-    public Item(ByteString rest, ByteString value, long revision, boolean leased) {
-      this(rest, value, revision, leased ? -1 : 0, 0);
+    public Item(ByteString suffix, ByteString value, long revision, boolean leased) {
+      this(suffix, value, revision, leased ? -1 : 0, 0);
+    }
+
+    /**
+     * Returns the key's suffix.
+     *
+     * @deprecated Use {@link #suffix}.
+     */
+    @Deprecated
+    public ByteString rest() {
+      return suffix();
     }
 
     /** Whether it has a lease. */
@@ -31,8 +41,8 @@ public record Page(List<Item> items, boolean last) {
     }
 
     /** A key without a lease. */
-    public Item(ByteString rest, ByteString value, long revision) {
-      this(rest, value, revision, false);
+    public Item(ByteString suffix, ByteString value, long revision) {
+      this(suffix, value, revision, false);
     }
   }
 

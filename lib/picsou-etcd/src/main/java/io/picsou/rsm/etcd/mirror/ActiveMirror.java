@@ -4,14 +4,11 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.ClusterWatch;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.IdlePace;
 import io.picsou.rsm.etcd.LastRevision;
-import io.picsou.rsm.etcd.LostPlaceException;
-import io.picsou.rsm.etcd.RangeWatch;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
@@ -22,7 +19,10 @@ import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
+import io.picsou.rsm.etcd.internal.watch.RangeWatch;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
+import io.picsou.rsm.etcd.internal.write.IdleCheckpointTimer;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import java.time.Duration;
@@ -79,7 +79,8 @@ final class ActiveMirror implements AutoCloseable {
   /** The source's own replication, as of the checkpoint's revision. */
   private final ChainState chain;
 
-  private final IdlePace idlePace = new IdlePace(Duration.ofSeconds(5), Duration.ofMinutes(5));
+  private final IdleCheckpointTimer idleTimer =
+      new IdleCheckpointTimer(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /**
    * The state that the target has reached. The stored checkpoint can be older if no mirrored key
@@ -153,7 +154,7 @@ final class ActiveMirror implements AutoCloseable {
         }
         follow(goal);
         return;
-      } catch (LostPlaceException e) {
+      } catch (HistoryUnavailableException e) {
         if (!sourceVerified) {
           throw otherSource(e.reason());
         }
@@ -268,7 +269,7 @@ final class ActiveMirror implements AutoCloseable {
     sourceVerified = !Collections.disjoint(stored.from(), settings.source().addresses());
     if (source.isLimited()) {
       resynchronize(null, false);
-    } else if (sourceVerified && lag > ClusterWatch.LONG_WAY) {
+    } else if (sourceVerified && lag > ClusterWatch.MAX_LAG_REVISIONS) {
       context.log("source: the target is " + lag + " revisions behind; comparing all keys instead");
       resynchronize(null, false);
     } else if (stored.revision().digest() == 0 || gate.raft(sample) == Raft.RESTARTED) {
@@ -328,7 +329,8 @@ final class ActiveMirror implements AutoCloseable {
       return;
     }
     if (!sample.continues(recorded)) {
-      throw new LostPlaceException("its Raft log has started again", "the source was restored");
+      throw new HistoryUnavailableException(
+          "its Raft log has started again", "the source was restored");
     }
     target.setHistory(target.history().at(sample.position()));
   }
@@ -443,7 +445,7 @@ final class ActiveMirror implements AutoCloseable {
         MirrorCheckpoint advanced = checkpoint.copiedBelow(next).heldBy(leaderLease.id());
         checkpointDirty = true;
         onlyReservedKeysChanged = false;
-        if (!changes.isEmpty() || next == null || idlePace.due(System.nanoTime())) {
+        if (!changes.isEmpty() || next == null || idleTimer.due(System.nanoTime())) {
           if (!target.write(toStore(advanced), changes, checkpoint.copied(), next, revision)) {
             return;
           }
@@ -451,7 +453,7 @@ final class ActiveMirror implements AutoCloseable {
         }
         checkpoint = advanced;
       }
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       // The revision is already compacted. Either newer ones arrive, or the prefetcher reports the
       // failure.
       prefetcher.await(POLL);
@@ -506,9 +508,9 @@ final class ActiveMirror implements AutoCloseable {
 
   private void onWritten(ChangeSet changes) {
     if (changes.isEmpty() && onlyReservedKeysChanged) {
-      idlePace.wroteAlone();
+      idleTimer.wroteWithoutChanges();
     } else {
-      idlePace.wroteChange();
+      idleTimer.wroteWithChanges();
     }
     checkpointDirty = false;
     firstEvidence = false;
@@ -523,7 +525,7 @@ final class ActiveMirror implements AutoCloseable {
         || target.hasStaleLeases()
         || target.checkpoint().partial() != (checkpoint.partial() || isSourceIncomplete())
         || isRecordedRevisionBehind(chain.summary().firstRevision())
-        || (checkpointDirty && idlePace.due(System.nanoTime()))) {
+        || (checkpointDirty && idleTimer.due(System.nanoTime()))) {
       write(new ChangeSet());
     } else if (System.nanoTime() - lastTargetCheckNanos >= TARGET_CHECK_NANOS) {
       target.check();

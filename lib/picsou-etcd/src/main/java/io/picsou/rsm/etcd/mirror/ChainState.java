@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
@@ -73,7 +73,7 @@ final class ChainState {
         ByteString key = factKey(checkpoint);
         read(new KeyInterval(key, KeyInterval.after(key)), revision);
       }
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       return load(0);
     }
     summary = null;

@@ -9,17 +9,17 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdCaller;
-import io.picsou.rsm.etcd.EtcdLease;
-import io.picsou.rsm.etcd.EtcdRequests;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.history.RaftProbe;
 import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.ScanThrottle;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
-import io.picsou.rsm.etcd.keys.Pace;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.time.Duration;
@@ -37,7 +37,7 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
   private static final Duration STOP_CHECK_INTERVAL = Duration.ofMillis(500);
 
   private final MirrorEnd end;
-  private final EtcdRequests requests;
+  private final KvClient requests;
   private final MirrorContext context;
 
   /**
@@ -46,9 +46,9 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
    */
   private final ByteString prefix;
 
-  private final Pace pace = new Pace();
+  private final ScanThrottle throttle = new ScanThrottle();
   private final KeyPages pages = new KeyPages(this::page);
-  private final EtcdLease leases;
+  private final LeaseClient leases;
 
   /** Whether the etcd user may read only a part of the key space. */
   private boolean limited;
@@ -58,8 +58,8 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
   ClusterClient(MirrorEnd end, MirrorContext context, ByteString prefix) {
     this.end = end;
     this.prefix = prefix;
-    this.requests = new EtcdRequests(end.config(), STOP_CHECK_INTERVAL);
-    this.leases = new EtcdLease(requests);
+    this.requests = new KvClient(end.config(), STOP_CHECK_INTERVAL);
+    this.leases = new LeaseClient(requests);
     this.context = context;
   }
 
@@ -92,7 +92,7 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
         A response = sender.send(request);
         context.onResponse(this, requests.toString());
         return response;
-      } catch (LostPlaceException e) {
+      } catch (HistoryUnavailableException e) {
         throw e;
       } catch (RsmException e) {
         RsmException translated = end.inWordsOfUser(e);
@@ -114,7 +114,7 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
   private RangeResponse page(Supplier<RangeRequest> next) throws InterruptedException {
     long start = System.nanoTime();
     RangeResponse response = range("reading keys", next);
-    Thread.sleep(pace.rest(System.nanoTime() - start).toMillis());
+    Thread.sleep(throttle.pauseAfter(System.nanoTime() - start).toMillis());
     return response;
   }
 
@@ -176,7 +176,7 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
         KeyInterval.ofPrefix(ByteString.EMPTY).request().setRevision(Long.MAX_VALUE).build();
     try {
       range("checking the user's permissions", allKeys);
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       limited = false;
     } catch (RsmException e) {
       if (prefix.isEmpty() || !Requests.isDenied(e)) {

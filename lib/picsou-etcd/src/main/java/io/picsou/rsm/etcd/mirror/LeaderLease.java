@@ -3,7 +3,7 @@ package io.picsou.rsm.etcd.mirror;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdLease;
+import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,14 +24,14 @@ final class LeaderLease implements AutoCloseable {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
-  private final EtcdLease leases;
+  private final LeaseClient leases;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::keepAlive, "mirror-lease");
   private volatile long id;
   private volatile String failure;
 
   LeaderLease(EtcdConfig target) {
-    this.leases = new EtcdLease(target, REQUEST_TIMEOUT);
+    this.leases = new LeaseClient(target, REQUEST_TIMEOUT);
     this.thread.setDaemon(true);
     this.thread.start();
   }

@@ -6,16 +6,16 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import io.picsou.rsm.etcd.keys.SideBySide;
-import io.picsou.rsm.etcd.snapshot.Marker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -90,7 +90,7 @@ public final class MirrorCheck implements AutoCloseable {
       try {
         compare(differences);
         return;
-      } catch (LostPlaceException e) {
+      } catch (HistoryUnavailableException e) {
         if (keys > before) {
           deadline = System.nanoTime() + TIMEOUT.toNanos();
         }
@@ -179,35 +179,35 @@ public final class MirrorCheck implements AutoCloseable {
     if (found.getVersion() == 0) {
       return sequence - INITIAL_SHIFT;
     }
-    if (!Marker.isMarker(found.getValue())) {
+    if (!SnapshotMarker.isMarker(found.getValue())) {
       return 0;
     }
-    Marker marker = Marker.parse(found.getValue());
+    SnapshotMarker marker = SnapshotMarker.parse(found.getValue());
     long applied = sequence - marker.shift();
     return marker.isEnd() && applied >= found.getModRevision() ? applied : 0;
   }
 
   /** Continues after the last key that was compared. */
   private void compare(Consumer<Difference> differences) throws InterruptedException {
-    SideBySide comparison =
-        new SideBySide(
+    MergeCursor comparison =
+        new MergeCursor(
             source.pages(revision, nextSuffix, range::containsSuffix),
             target.pages(targetRevision, nextSuffix, range::containsSuffix));
     while (comparison.advance()) {
       context.checkStopped();
       if (!comparison.same()) {
-        String key = KeyText.of(range.targetKey(comparison.rest()));
+        String key = KeyText.of(range.targetKey(comparison.suffix()));
         differences.accept(new Difference(key, kind(comparison)));
       }
       keys++;
       if (keys % PROGRESS_INTERVAL_KEYS == 0) {
         context.recordCompared(PROGRESS_INTERVAL_KEYS, source.keysLeft());
       }
-      nextSuffix = KeyInterval.after(comparison.rest());
+      nextSuffix = KeyInterval.after(comparison.suffix());
     }
   }
 
-  private static Difference.Kind kind(SideBySide comparison) {
+  private static Difference.Kind kind(MergeCursor comparison) {
     if (comparison.targetValue() == null) {
       return Difference.Kind.MISSING;
     }

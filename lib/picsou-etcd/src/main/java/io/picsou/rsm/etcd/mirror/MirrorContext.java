@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
 import io.picsou.rsm.etcd.internal.readiness.StandbyMonitor;
-import io.picsou.rsm.etcd.keys.TimeLeft;
+import io.picsou.rsm.etcd.internal.scan.ScanEstimate;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import io.picsou.transport.metrics.Backlog;
 import io.picsou.transport.metrics.Lag;
@@ -41,7 +41,7 @@ final class MirrorContext {
   private final AtomicLong compared = new AtomicLong();
   private final AtomicLong written = new AtomicLong();
   private volatile Phase phase = Phase.STARTING;
-  private volatile TimeLeft estimate = new TimeLeft(System.nanoTime());
+  private volatile ScanEstimate estimate = new ScanEstimate(System.nanoTime());
   private volatile String remaining;
   private volatile long appliedRevision;
   private volatile Backlog backlog = new Backlog(0);
@@ -108,7 +108,7 @@ final class MirrorContext {
   /** Resets the progress when a copy starts from the first key. */
   void resetCompared() {
     compared.set(0);
-    estimate = new TimeLeft(System.nanoTime());
+    estimate = new ScanEstimate(System.nanoTime());
     remaining = null;
   }
 

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.history.HistoryGate;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
@@ -18,9 +18,9 @@ import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.Page;
-import io.picsou.rsm.etcd.keys.SideBySide;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -128,7 +128,7 @@ final class MirrorGate {
     KeyEvidence keys;
     try {
       keys = compare(target.checkpoint().revision().revision(), (key, value) -> {});
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       keys = compare(CURRENT_REVISION, (key, value) -> {});
     }
     return HistoryGate.judge(rewritten, raft(sample), keys);
@@ -176,13 +176,14 @@ final class MirrorGate {
         new KeyEvidence(checkpoint.revision().revision(), revision != CURRENT_REVISION, newest);
     ByteString copied = checkpoint.partial() ? ByteString.EMPTY : checkpoint.copied();
     Page.Reader sourcePages = source.pages(revision, ByteString.EMPTY, range::containsSuffix);
-    SideBySide keys = new SideBySide(sourcePages, target.pages(ByteString.EMPTY, CURRENT_REVISION));
+    MergeCursor keys =
+        new MergeCursor(sourcePages, target.pages(ByteString.EMPTY, CURRENT_REVISION));
     boolean upToDate = true;
     while ((upToDate || keys.targetHasMore()) && keys.advance()) {
       context.checkStopped();
-      upToDate = KeyRange.isBelow(keys.rest(), copied);
+      upToDate = KeyRange.isBelow(keys.suffix(), copied);
       if (evidence.add(keys.sourceItem(), keys.targetItem(), upToDate)) {
-        onLost.accept(range.targetKey(keys.rest()), keys.targetValue());
+        onLost.accept(range.targetKey(keys.suffix()), keys.targetValue());
       }
     }
     return evidence;

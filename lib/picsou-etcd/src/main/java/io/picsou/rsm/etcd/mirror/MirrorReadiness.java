@@ -1,6 +1,6 @@
 package io.picsou.rsm.etcd.mirror;
 
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.readiness.StatusPoller;
 import java.time.Duration;
@@ -8,15 +8,15 @@ import java.time.Duration;
 /** Feeds a mirror's readiness metrics and warnings. It never waits for etcd. Not thread-safe. */
 final class MirrorReadiness implements AutoCloseable {
   private final MirrorContext context;
-  private final EtcdRequests source;
-  private final EtcdRequests target;
+  private final KvClient source;
+  private final KvClient target;
   private final StatusPoller sourceStatus;
   private final StatusPoller targetStatus;
 
   MirrorReadiness(MirrorSettings settings, MirrorContext context) {
     this.context = context;
-    this.source = new EtcdRequests(settings.source().config(), Duration.ZERO);
-    this.target = new EtcdRequests(settings.target().config(), Duration.ZERO);
+    this.source = new KvClient(settings.source().config(), Duration.ZERO);
+    this.target = new KvClient(settings.target().config(), Duration.ZERO);
     this.sourceStatus = new StatusPoller(source::status);
     this.targetStatus = new StatusPoller(target::status);
   }

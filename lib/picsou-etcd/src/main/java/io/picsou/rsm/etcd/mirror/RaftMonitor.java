@@ -1,7 +1,7 @@
 package io.picsou.rsm.etcd.mirror;
 
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.history.RaftProbe;
 import io.picsou.rsm.etcd.internal.history.RaftSample;
 import java.time.Duration;
@@ -11,12 +11,12 @@ final class RaftMonitor implements AutoCloseable {
   private static final long INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long REFUSED_NANOS = Duration.ofMinutes(10).toNanos();
 
-  private final EtcdRequests requests;
+  private final KvClient requests;
   private final RaftProbe probe;
   private long dueNanos = System.nanoTime() + INTERVAL_NANOS;
 
   RaftMonitor(MirrorSettings settings) {
-    this.requests = new EtcdRequests(settings.source().config(), Duration.ZERO);
+    this.requests = new KvClient(settings.source().config(), Duration.ZERO);
     this.probe = new RaftProbe(requests, ClusterClient.readableKey(settings.range().prefix()));
   }
 

@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.keys.Page;
-import io.picsou.rsm.etcd.keys.SideBySide;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -98,7 +98,7 @@ final class RangeSynchronizer implements AutoCloseable {
    */
   final class Pass implements AutoCloseable {
     private final Page.Reader pages;
-    private final SideBySide keys;
+    private final MergeCursor keys;
     private Future<SourcePage> prefetched;
 
     /** The TTLs of the leases in the page that is being compared. */
@@ -108,7 +108,7 @@ final class RangeSynchronizer implements AutoCloseable {
       this.pages = sourceAt(checkpoint.revision().revision(), checkpoint.copied());
       this.prefetched = sourceThread.submit(() -> read(pages));
       this.keys =
-          new SideBySide(this::nextPage, target.pages(checkpoint.copied(), target.revision()));
+          new MergeCursor(this::nextPage, target.pages(checkpoint.copied(), target.revision()));
     }
 
     private Page nextPage() throws InterruptedException {
@@ -143,11 +143,14 @@ final class RangeSynchronizer implements AutoCloseable {
               () -> {
                 KeyLease lease = lease(changes);
                 changes.set(
-                    range.targetKey(keys.rest()), keys.sourceValue(), lease.id(), lease.created());
+                    range.targetKey(keys.suffix()),
+                    keys.sourceValue(),
+                    lease.id(),
+                    lease.created());
               },
               () -> {
                 lease(changes);
-                reconcileLease.accept(range.targetKey(keys.rest()), keys.sourceItem());
+                reconcileLease.accept(range.targetKey(keys.suffix()), keys.sourceItem());
               });
       context.recordCompared(keys.takeCount(), source.keysLeft());
       return end;

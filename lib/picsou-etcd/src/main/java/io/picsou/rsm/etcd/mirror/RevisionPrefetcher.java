@@ -4,9 +4,9 @@ import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.LastRevision;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.ReadAhead;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ final class RevisionPrefetcher implements AutoCloseable {
           last = LastRevision.of(revisions.get(revisions.size() - 1));
         }
       }
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       failure = e;
     } catch (RsmException e) {
       failure = source.inWordsOfUser(e);

@@ -2,8 +2,8 @@ package io.picsou.rsm.etcd.mirror;
 
 import com.google.common.collect.Iterables;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdLease;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,13 +18,13 @@ import java.util.concurrent.CancellationException;
 final class SourceTtls implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(500);
 
-  private final EtcdLease leases;
+  private final LeaseClient leases;
   private final MirrorContext context;
   private boolean refused;
   private volatile boolean closed;
 
   SourceTtls(MirrorEnd source, MirrorContext context) {
-    this.leases = new EtcdLease(source.config(), POLL);
+    this.leases = new LeaseClient(source.config(), POLL);
     this.context = context;
   }
 
@@ -34,7 +34,7 @@ final class SourceTtls implements AutoCloseable {
    */
   Map<Long, Long> of(Collection<Long> ids) throws InterruptedException {
     Map<Long, Long> ttls = new HashMap<>();
-    for (List<Long> window : Iterables.partition(ids, EtcdRequests.MAX_IN_FLIGHT)) {
+    for (List<Long> window : Iterables.partition(ids, KvClient.MAX_IN_FLIGHT)) {
       ttls.putAll(await(window));
     }
     return ttls;

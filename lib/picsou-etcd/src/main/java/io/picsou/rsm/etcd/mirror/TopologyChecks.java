@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -51,7 +51,7 @@ final class TopologyChecks {
   private static String clusterAt(MirrorEnd member) throws InterruptedException {
     RangeRequest anyKey =
         RangeRequest.newBuilder().setKey(ReservedKeys.MIRRORS).setSerializable(true).build();
-    try (EtcdRequests requests = new EtcdRequests(member.config(), TIMEOUT)) {
+    try (KvClient requests = new KvClient(member.config(), TIMEOUT)) {
       return Long.toHexString(
           requests.range("asking for the cluster", anyKey).getHeader().getClusterId());
     } catch (RsmException e) {

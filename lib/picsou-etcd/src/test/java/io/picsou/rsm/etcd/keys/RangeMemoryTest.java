@@ -60,7 +60,7 @@ class RangeMemoryTest {
       Page page;
       do {
         page = pages.next();
-        page.items().forEach(each -> read.add(each.rest()));
+        page.items().forEach(each -> read.add(each.suffix()));
       } while (!page.last());
       return read;
     }

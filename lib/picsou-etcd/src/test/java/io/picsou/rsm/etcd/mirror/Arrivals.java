@@ -1,12 +1,12 @@
 package io.picsou.rsm.etcd.mirror;
 
 import io.etcd.jetcd.api.Event;
-import io.picsou.rsm.etcd.ClusterWatch;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

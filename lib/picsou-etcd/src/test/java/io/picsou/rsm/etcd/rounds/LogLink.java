@@ -4,8 +4,8 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.rounds.History.Revision;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -61,8 +61,8 @@ final class LogLink extends Link {
       if (others != null && others != hash && !from.wasRestored()) {
         disagreement = new AssertionError("replicas have different entries " + each.sequence());
       }
-      if (SnapshotPart.isPart(each.payload())) {
-        boolean last = SnapshotPart.decode(each.payload()).isLast();
+      if (SnapshotChunk.isChunk(each.payload())) {
+        boolean last = SnapshotChunk.decode(each.payload()).isLast();
         if (last || each.isStart()) {
           snapshots.put(each.sequence(), !last);
         }

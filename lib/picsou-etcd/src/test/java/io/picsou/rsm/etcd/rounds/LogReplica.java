@@ -4,10 +4,10 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
-import io.picsou.rsm.etcd.EtcdApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdLogReader;
-import io.picsou.rsm.etcd.StandbyApplier;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
+import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -65,7 +65,7 @@ final class LogReplica implements Instance {
         Frame frame = reader.read(1 << 20, TICK);
         if (frame != null) {
           link.recordFrame(frame);
-          topic.add(frame, reader.place(frame.last()));
+          topic.add(frame, reader.offset(frame.last()));
         }
       }
     }

@@ -2,21 +2,21 @@ package io.picsou.rsm.etcd.rounds;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.etcd.EtcdPlace;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A replica's copy of the log, and how far its source has read. Thread-safe. */
 final class Topic {
   private final List<Frame> frames = new ArrayList<>();
-  private EtcdPlace offset = EtcdPlace.START;
+  private EtcdOffset offset = EtcdOffset.START;
 
-  synchronized EtcdPlace offset() {
+  synchronized EtcdOffset offset() {
     return offset;
   }
 
   /** Appends entries. Each snapshot among them starts a new frame. */
-  synchronized void add(Frame frame, EtcdPlace next) {
+  synchronized void add(Frame frame, EtcdOffset next) {
     Frame left = frame;
     for (Entry each : frame.entries()) {
       if (each.isStart() && each.sequence() > left.first()) {

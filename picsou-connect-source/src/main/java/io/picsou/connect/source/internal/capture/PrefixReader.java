@@ -3,11 +3,11 @@ package io.picsou.connect.source.internal.capture;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.internal.capture.Change;
 import io.picsou.rsm.etcd.internal.capture.ChangeStream;
 import io.picsou.rsm.etcd.internal.capture.MemberConnection;
 import io.picsou.rsm.etcd.internal.capture.Position;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -99,7 +99,7 @@ public final class PrefixReader implements AutoCloseable {
 
   private ConnectException explain(Throwable cause) {
     String keys = prefix.isEmpty() ? "all keys" : "the prefix " + prefix.toStringUtf8();
-    if (cause instanceof LostPlaceException lost) {
+    if (cause instanceof HistoryUnavailableException lost) {
       String advice =
           lost.isHistoryRewritten()
               ? "Check " + EtcdConfig.ENDPOINTS + ". If this is the right cluster, set"

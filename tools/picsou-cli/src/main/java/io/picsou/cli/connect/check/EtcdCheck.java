@@ -9,7 +9,7 @@ import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class EtcdCheck {
   static List<Finding> run(ConnectMirror mirror, Side side) throws InterruptedException {
     boolean source = side.equals(mirror.from());
     List<Finding> findings = new ArrayList<>();
-    try (EtcdRequests etcd = new EtcdRequests(side.etcd().config(), TIMEOUT)) {
+    try (KvClient etcd = new KvClient(side.etcd().config(), TIMEOUT)) {
       etcd.range("reading all keys", interval("").request().setCountOnly(true).build());
       probeWrite(etcd, OWN_KEYS);
       if (source) {
@@ -55,7 +55,7 @@ final class EtcdCheck {
   }
 
   private static void addUnmatchedPrefixes(
-      EtcdRequests etcd, ConnectMirror mirror, List<Finding> findings) throws InterruptedException {
+      KvClient etcd, ConnectMirror mirror, List<Finding> findings) throws InterruptedException {
     for (boolean included : List.of(true, false)) {
       for (String prefix : included ? mirror.prefixes() : mirror.excluded()) {
         var count = interval(prefix).request().setCountOnly(true).build();
@@ -76,7 +76,7 @@ final class EtcdCheck {
    * etcd checks the permissions for both branches of a transaction. No key has a negative version,
    * so the branch with the write never runs.
    */
-  private static void probeWrite(EtcdRequests etcd, String prefix) throws InterruptedException {
+  private static void probeWrite(KvClient etcd, String prefix) throws InterruptedException {
     KeyInterval keys = interval(prefix);
     TxnRequest probe =
         TxnRequest.newBuilder()

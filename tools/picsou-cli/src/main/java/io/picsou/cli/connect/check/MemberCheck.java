@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,8 +65,7 @@ public final class MemberCheck {
             .setKey(ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX))
             .setCountOnly(true)
             .build();
-    try (EtcdRequests etcd =
-        new EtcdRequests(member, isNew ? NEW_MEMBER_TIMEOUT : OLD_MEMBER_TIMEOUT)) {
+    try (KvClient etcd = new KvClient(member, isNew ? NEW_MEMBER_TIMEOUT : OLD_MEMBER_TIMEOUT)) {
       return etcd.range("reading the cluster ID", request).getHeader().getClusterId();
     }
   }

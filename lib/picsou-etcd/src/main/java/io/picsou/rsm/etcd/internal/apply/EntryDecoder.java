@@ -10,10 +10,10 @@ import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import io.picsou.rsm.etcd.internal.conflict.Echo;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,19 +83,19 @@ public final class EntryDecoder {
    *
    * @throws IllegalArgumentException if the entry is damaged
    */
-  public static SnapshotPart chunk(Entry entry) {
-    SnapshotPart chunk = SnapshotPart.decode(entry.payload());
+  public static SnapshotChunk chunk(Entry entry) {
+    SnapshotChunk chunk = SnapshotChunk.decode(entry.payload());
     Map<ByteString, KeyLease> leases =
-        LeaseHeaders.leasesOf(entry, () -> chunk.items().stream().map(Page.Item::rest).toList());
+        LeaseHeaders.leasesOf(entry, () -> chunk.items().stream().map(Page.Item::suffix).toList());
     if (leases.isEmpty()) {
       return chunk;
     }
     List<Page.Item> items = new ArrayList<>();
     for (Page.Item each : chunk.items()) {
-      KeyLease lease = leases.getOrDefault(each.rest(), KeyLease.NONE);
-      items.add(new Page.Item(each.rest(), each.value(), 0, lease.id(), lease.created()));
+      KeyLease lease = leases.getOrDefault(each.suffix(), KeyLease.NONE);
+      items.add(new Page.Item(each.suffix(), each.value(), 0, lease.id(), lease.created()));
     }
-    return new SnapshotPart(chunk.carried(), chunk.interval(), items);
+    return new SnapshotChunk(chunk.replicated(), chunk.interval(), items);
   }
 
   private static EtcdRevision decode(Entry entry) {

@@ -2,7 +2,7 @@ package io.picsou.rsm.etcd.internal.apply;
 
 import io.etcd.jetcd.api.StatusResponse;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
 public final class SinkReadiness implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SinkReadiness.class);
 
-  private final EtcdRequests target;
+  private final KvClient target;
   private final StatusPoller status;
   private final StandbyMonitor monitor;
 
   public SinkReadiness(EtcdConfig config, String log) {
-    this.target = new EtcdRequests(config, Duration.ZERO);
+    this.target = new KvClient(config, Duration.ZERO);
     this.status = new StatusPoller(target::status);
     this.monitor = new StandbyMonitor(text -> LOG.warn("etcd {}, log {}: {}", target, log, text));
   }

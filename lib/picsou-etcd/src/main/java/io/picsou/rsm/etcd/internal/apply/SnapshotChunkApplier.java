@@ -5,14 +5,16 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
@@ -22,8 +24,6 @@ import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import io.picsou.rsm.etcd.keys.SideBySide;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ public final class SnapshotChunkApplier {
     private final long sequence;
     private final KeyIntervals keys;
     private final long revision = writer.revision();
-    private final SideBySide comparison;
+    private final MergeCursor comparison;
     private final LeaseChanges metadata;
 
     /** The first key that is not written yet. */
@@ -109,23 +109,23 @@ public final class SnapshotChunkApplier {
 
     private final boolean lastChunk;
 
-    Attempt(long sequence, SnapshotPart chunk, LeaseChanges metadata, boolean afterGap) {
+    Attempt(long sequence, SnapshotChunk chunk, LeaseChanges metadata, boolean afterGap) {
       this.metadata = metadata;
       this.afterGap = afterGap;
       this.lastChunk = chunk.isLast();
       this.sequence = sequence;
       this.keys = chunk.keys().without(reserved.prefixes());
       List<Page.Item> items =
-          chunk.items().stream().filter(each -> keys.contains(each.rest())).toList();
+          chunk.items().stream().filter(each -> keys.contains(each.suffix())).toList();
       this.comparison =
-          new SideBySide(() -> new Page(items, true), writer.pages().at(revision, keys, false));
+          new MergeCursor(() -> new Page(items, true), writer.pages().at(revision, keys, false));
     }
 
     private void addDifference() {
       if (comparison.sourceValue() != null
-          || !foreignKeys.mustKeep(comparison.rest(), comparison.targetRevision())) {
+          || !foreignKeys.mustKeep(comparison.suffix(), comparison.targetRevision())) {
         changes.set(
-            comparison.rest(), comparison.sourceValue(), KeyLease.of(comparison.sourceItem()));
+            comparison.suffix(), comparison.sourceValue(), KeyLease.of(comparison.sourceItem()));
       }
     }
 
@@ -170,7 +170,7 @@ public final class SnapshotChunkApplier {
             comparison.compare(
                 this::isFull,
                 this::addDifference,
-                () -> changes.reconcileLease(comparison.rest(), comparison.sourceItem(), ledger));
+                () -> changes.reconcileLease(comparison.suffix(), comparison.sourceItem(), ledger));
         needsComparison = false;
         comparedChanges = changeCount();
       }
@@ -272,7 +272,7 @@ public final class SnapshotChunkApplier {
    * @throws io.picsou.rsm.RsmException if the chunk would overwrite foreign keys
    */
   public long apply(
-      long sequence, boolean start, SnapshotPart chunk, LeaseChanges metadata, long applied)
+      long sequence, boolean start, SnapshotChunk chunk, LeaseChanges metadata, long applied)
       throws InterruptedException {
     long deadline = System.nanoTime() + SLICE_NANOS;
     while (true) {
@@ -287,7 +287,7 @@ public final class SnapshotChunkApplier {
             return stored;
           }
           if (start && sequence > stored + 1) {
-            guard.check(chunk.carried().without(reserved.prefixes()));
+            guard.check(chunk.replicated().without(reserved.prefixes()));
           }
           attempt =
               new Attempt(
@@ -305,7 +305,7 @@ public final class SnapshotChunkApplier {
         if (outcome != Outcome.WRITTEN || generation != writer.generation()) {
           attempt = null;
         }
-      } catch (LostPlaceException e) {
+      } catch (HistoryUnavailableException e) {
         // The target revision of this attempt was compacted. Start again at a newer one.
         attempt = null;
       }

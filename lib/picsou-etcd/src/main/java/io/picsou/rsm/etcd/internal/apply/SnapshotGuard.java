@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
@@ -63,9 +63,9 @@ public final class SnapshotGuard {
                     + " source; or empty the cluster, or use another one")
                 .formatted(
                     target,
-                    KeyText.someOf(first.items().stream().map(Page.Item::rest).toList()),
+                    KeyText.someOf(first.items().stream().map(Page.Item::suffix).toList()),
                     EtcdConfig.FOREIGN_KEYS,
-                    EtcdConfigDefinition.REPLACE));
+                    SettingValues.REPLACE));
       }
     }
   }
@@ -93,7 +93,7 @@ public final class SnapshotGuard {
                   stored.getValue().toStringUtf8(),
                   checkpoint,
                   EtcdConfig.FOREIGN_KEYS,
-                  EtcdConfigDefinition.REPLACE));
+                  SettingValues.REPLACE));
     }
   }
 }

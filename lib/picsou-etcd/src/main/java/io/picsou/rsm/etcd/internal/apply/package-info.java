@@ -1,6 +1,6 @@
 /**
- * The parts behind {@link io.picsou.rsm.etcd.EtcdApplier}, which applies log entries to a target
- * cluster.
+ * The parts behind {@link io.picsou.rsm.etcd.internal.apply.EtcdApplier}, which applies log entries
+ * to a target cluster.
  *
  * <p>{@link EntryDecoder} turns an entry into changes, and {@link PendingEntries} batches the
  * changes of consecutive entries into one transaction. {@link MergePolicy} decides whether a batch

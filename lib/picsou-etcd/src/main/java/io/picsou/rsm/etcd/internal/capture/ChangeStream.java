@@ -8,7 +8,7 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.watch.RevisionAssembler;
 import io.picsou.rsm.etcd.internal.watch.WatchErrors;
 import io.picsou.rsm.etcd.internal.watch.WatchStream;
@@ -94,8 +94,8 @@ public final class ChangeStream {
    * Takes one step, and returns the changes that it has found, if any.
    *
    * @param mayScan whether a snapshot may read a page. With false, only the watch is read.
-   * @throws LostPlaceException if etcd cannot continue from the position, unless the mode is {@link
-   *     SnapshotMode#WHEN_NEEDED}
+   * @throws HistoryUnavailableException if etcd cannot continue from the position, unless the mode
+   *     is {@link SnapshotMode#WHEN_NEEDED}
    * @throws RsmException if etcd refuses a request permanently
    */
   public List<Change> next(Duration timeout, boolean mayScan) throws InterruptedException {
@@ -104,7 +104,7 @@ public final class ChangeStream {
     } catch (StatusRuntimeException e) {
       guard = null;
       connection.recover(e.getStatus());
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       if (mode != SnapshotMode.WHEN_NEEDED) {
         throw e;
       }
@@ -169,7 +169,7 @@ public final class ChangeStream {
       String reason =
           "etcd has compacted its history up to revision %d, and it was read only up to revision %d"
               .formatted(response.getCompactRevision(), position.completed());
-      throw new LostPlaceException(reason, reason);
+      throw new HistoryUnavailableException(reason, reason);
     }
     if (response.getCanceled()) {
       throw WatchErrors.cancelled(response).asRuntimeException();
@@ -266,7 +266,7 @@ public final class ChangeStream {
     if (++gaps >= MAX_GAPS) {
       gaps = 0;
       String reason = "etcd leaves out revisions after revision " + position.completed();
-      throw new LostPlaceException(reason, reason);
+      throw new HistoryUnavailableException(reason, reason);
     }
   }
 }

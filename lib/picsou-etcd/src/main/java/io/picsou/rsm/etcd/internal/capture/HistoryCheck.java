@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.keys.KeyText;
 
 /**
@@ -33,7 +33,7 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
   /**
    * Checks that the cluster continues from a position.
    *
-   * @throws LostPlaceException if it was replaced, restored or wiped
+   * @throws HistoryUnavailableException if it was replaced, restored or wiped
    */
   void verify(Position position, ResponseHeader current) {
     verifyCluster(position, current);
@@ -56,8 +56,8 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
     if (position.clusterId() != null && !position.clusterId().equals(actual)) {
       String reason =
           "etcd has the cluster ID %s instead of %s, so it is another cluster, or it was %s"
-              .formatted(actual, position.clusterId(), LostPlaceException.REWRITTEN);
-      throw new LostPlaceException(reason, reason, false);
+              .formatted(actual, position.clusterId(), HistoryUnavailableException.REWRITTEN);
+      throw new HistoryUnavailableException(reason, reason, false);
     }
   }
 
@@ -87,8 +87,9 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
     return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
   }
 
-  private static LostPlaceException restored(String evidence) {
-    return new LostPlaceException(
-        LostPlaceException.REWRITTEN, "etcd was " + LostPlaceException.REWRITTEN + ": " + evidence);
+  private static HistoryUnavailableException restored(String evidence) {
+    return new HistoryUnavailableException(
+        HistoryUnavailableException.REWRITTEN,
+        "etcd was " + HistoryUnavailableException.REWRITTEN + ": " + evidence);
   }
 }

@@ -68,11 +68,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
         config.endpoints().stream().map(each -> new EtcdMember(config, each, true)).toList();
     this.prefix = prefix;
     this.previousValues = previousValues;
-    this.backoff =
-        new Backoff(
-            config.getDuration(EtcdConfig.RETRY_BACKOFF),
-            config.getDuration(EtcdConfig.RETRY_BACKOFF_MAX),
-            config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
+    this.backoff = EtcdMember.backoff(config);
   }
 
   /** Returns when a watch last responded, on the scale of {@link System#nanoTime}. */

@@ -3,7 +3,6 @@ package io.picsou.rsm.etcd.internal.client;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -226,7 +225,7 @@ public final class EtcdErrors {
   /** Returns the fatal error for a request that etcd has rejected permanently. */
   public static RsmException refused(String what, String by, Status status) {
     if (isLost(status)) {
-      return new LostPlaceException(
+      return new HistoryUnavailableException(
           text(status), what + " is not possible any more: " + text(status));
     }
     return new RsmException(

@@ -23,6 +23,7 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.config.EtcdEndpoint;
+import io.picsou.rsm.internal.Backoff;
 import io.picsou.transport.DirectChannel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -115,6 +116,14 @@ public final class EtcdMember implements AutoCloseable {
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .build();
     this.credentials = config.user().isEmpty() ? null : login(config);
+  }
+
+  /** Returns a new backoff for the retries of one request or watch. */
+  public static Backoff backoff(EtcdConfig config) {
+    return new Backoff(
+        config.getDuration(EtcdConfig.RETRY_BACKOFF),
+        config.getDuration(EtcdConfig.RETRY_BACKOFF_MAX),
+        config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
   }
 
   private TokenCredentials login(EtcdConfig config) {

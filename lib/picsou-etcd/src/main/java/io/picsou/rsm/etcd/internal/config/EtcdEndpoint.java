@@ -1,6 +1,5 @@
 package io.picsou.rsm.etcd.internal.config;
 
-import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.transport.settings.HostPort;
 import java.util.Locale;
 import org.apache.kafka.common.config.ConfigException;
@@ -17,9 +16,7 @@ public record EtcdEndpoint(HostPort address, boolean tls) {
     if (text.indexOf('@') >= 0) {
       String host = text.substring(text.lastIndexOf('@') + 1);
       throw new ConfigException(
-          key,
-          host,
-          "must not contain a user name; set " + EtcdConfig.USER + " and " + EtcdConfig.PASSWORD);
+          key, host, "must not contain a user name; set etcd.user and etcd.password");
     }
     int end = text.indexOf(AFTER_SCHEME);
     String scheme = end < 0 ? "http" : text.substring(0, end).strip().toLowerCase(Locale.ROOT);

@@ -1,6 +1,5 @@
 /**
- * The parts behind {@link io.picsou.rsm.etcd.EtcdConfig}. {@link EtcdConfigDefinition} defines and
- * validates the settings, {@link EtcdEndpoint} parses client URLs, and {@link EtcdTls} builds TLS
- * contexts from the configured files.
+ * The values of {@link io.picsou.rsm.etcd.EtcdConfig}'s settings. {@link EtcdEndpoint} parses
+ * client URLs, and {@link SettingValues} names the choices of other settings.
  */
 package io.picsou.rsm.etcd.internal.config;

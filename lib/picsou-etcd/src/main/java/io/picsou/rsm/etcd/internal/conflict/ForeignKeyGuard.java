@@ -8,8 +8,8 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -159,7 +159,7 @@ public final class ForeignKeyGuard {
                   target,
                   checkpoint,
                   EtcdConfig.FOREIGN_KEYS,
-                  EtcdConfigDefinition.REPLACE,
+                  SettingValues.REPLACE,
                   conflicts.stream().allMatch(foreignKeys::containsExactly)
                       ? ""
                       : IMPRECISE_SET_HINT));
@@ -229,7 +229,7 @@ public final class ForeignKeyGuard {
         throw new UnansweredException("still scanning the keys of the target");
       }
       page = initialScan.next();
-      page.items().forEach(each -> initialKeys.add(each.rest()));
+      page.items().forEach(each -> initialKeys.add(each.suffix()));
     } while (!page.last());
     initialScan = null;
     dirty = !initialKeys.isEmpty();
@@ -279,7 +279,7 @@ public final class ForeignKeyGuard {
     try {
       return target.get("reading " + checkpoint, checkpoint.key(), revision).getModRevision()
           == revision;
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       return false;
     }
   }

@@ -7,9 +7,9 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class TwoWayConflictResolver {
   /** Stands for a revision that is unknown because of a compaction. */
   private static final long COMPACTED = -1;
 
-  private final EtcdRequests target;
+  private final KvClient target;
   private final SinkCheckpoint checkpoint;
   private final String log;
   private final int maxTxnOps;
@@ -59,7 +59,7 @@ public final class TwoWayConflictResolver {
   private long cachedSequence;
 
   public TwoWayConflictResolver(
-      EtcdRequests target, SinkCheckpoint checkpoint, String log, int maxTxnOps, int maxTxnBytes) {
+      KvClient target, SinkCheckpoint checkpoint, String log, int maxTxnOps, int maxTxnBytes) {
     this.target = target;
     this.checkpoint = checkpoint;
     this.log = log;

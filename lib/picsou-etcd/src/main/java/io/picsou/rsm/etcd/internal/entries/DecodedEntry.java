@@ -4,8 +4,8 @@ import io.picsou.core.entry.Entry;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import io.picsou.rsm.etcd.internal.conflict.Echo;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.keys.KeyInterval;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.util.List;
 
 /**
@@ -23,10 +23,10 @@ public record DecodedEntry(
    * @throws IllegalArgumentException if it is not an entry of an etcd log
    */
   public static DecodedEntry of(Entry entry) {
-    if (SnapshotPart.isPart(entry.payload())) {
-      SnapshotPart chunk = SnapshotPart.decode(entry.payload());
+    if (SnapshotChunk.isChunk(entry.payload())) {
+      SnapshotChunk chunk = SnapshotChunk.decode(entry.payload());
       List<Operation> puts =
-          chunk.items().stream().map(each -> Operation.put(each.rest(), each.value())).toList();
+          chunk.items().stream().map(each -> Operation.put(each.suffix(), each.value())).toList();
       return new DecodedEntry(entry.sequence(), "snapshot", puts, chunk.interval());
     }
     List<Operation> operations = EtcdRevision.decode(entry.payload()).operations();

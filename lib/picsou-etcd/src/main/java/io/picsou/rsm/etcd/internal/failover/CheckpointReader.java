@@ -13,11 +13,11 @@ import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import io.picsou.rsm.etcd.snapshot.Marker;
 
 /**
  * Converts the stored checkpoint of a mirror or sink into the planner's {@link Checkpoint}.
@@ -119,8 +119,8 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
     if (sequence == 0) {
       return 0;
     }
-    if (marker != null && Marker.isMarker(marker.getValue())) {
-      long translated = sequence - Marker.parse(marker.getValue()).shift();
+    if (marker != null && SnapshotMarker.isMarker(marker.getValue())) {
+      long translated = sequence - SnapshotMarker.parse(marker.getValue()).shift();
       return translated > 0 && translated < RENUMBERED ? translated : 0;
     }
     long base = baseRevision(keys, marker);
@@ -163,8 +163,8 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
    */
   private static boolean hasPassedSnapshot(KeyValue marker, long sourceRevision) {
     return marker != null
-        && Marker.isMarker(marker.getValue())
-        && Marker.parse(marker.getValue()).isEnd()
+        && SnapshotMarker.isMarker(marker.getValue())
+        && SnapshotMarker.parse(marker.getValue()).isEnd()
         && sourceRevision >= marker.getModRevision();
   }
 

@@ -2,14 +2,14 @@ package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
-import io.picsou.rsm.etcd.keys.SideBySide;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -118,7 +118,7 @@ public final class CopyVerifier {
    * cannot be read.
    */
   private Result scan(long sourceRevision, long targetRevision) throws InterruptedException {
-    SideBySide keys = comparison.at(sourceRevision, targetRevision);
+    MergeCursor keys = comparison.at(sourceRevision, targetRevision);
     List<String> differences = new ArrayList<>();
     List<String> expired = new ArrayList<>();
     long keysWithoutLease = 0;
@@ -133,7 +133,7 @@ public final class CopyVerifier {
         if (keys.same()) {
           continue;
         }
-        ByteString key = target.root().concat(keys.rest());
+        ByteString key = target.root().concat(keys.suffix());
         if (item != null && keys.targetItem() == null && isSaved(key, item, targetRevision)) {
           continue;
         }
@@ -143,7 +143,7 @@ public final class CopyVerifier {
           expired.add(KeyText.of(key));
         }
       }
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       return null;
     }
     Status status = Status.LAGGING;

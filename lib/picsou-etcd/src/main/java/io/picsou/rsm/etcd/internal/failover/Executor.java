@@ -2,7 +2,7 @@ package io.picsou.rsm.etcd.internal.failover;
 
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
@@ -377,7 +377,7 @@ public final class Executor {
         step.fence()
             ? List.of(RoleStore.fenceOperation(observed.source().checkpoint().key(), record))
             : List.of();
-    try (EtcdRequests etcd = new EtcdRequests(source.config(), SOURCE_WRITE_TIMEOUT)) {
+    try (KvClient etcd = new KvClient(source.config(), SOURCE_WRITE_TIMEOUT)) {
       StaleObservationException.throwUnless(sourceStore.write(etcd, record, List.of(), fence));
     } catch (RsmException e) {
       // Mirrors and promotions work without write access to the source, so plan again without it.

@@ -1,15 +1,15 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
 import io.picsou.rsm.etcd.internal.planner.Deletions;
 import io.picsou.rsm.etcd.internal.planner.Differences;
+import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
-import io.picsou.rsm.etcd.keys.SideBySide;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -53,10 +53,11 @@ final class KeyComparison {
   /**
    * Opens both sites for reading at the given revisions.
    *
-   * @return a reader whose methods throw {@link LostPlaceException} if a revision cannot be read
+   * @return a reader whose methods throw {@link HistoryUnavailableException} if a revision cannot
+   *     be read
    */
-  SideBySide at(long primaryRevision, long otherRevision) {
-    return new SideBySide(
+  MergeCursor at(long primaryRevision, long otherRevision) {
+    return new MergeCursor(
         reader(primary, primaryPages, primaryRevision, /* keysOnly= */ false),
         reader(other, otherPages, otherRevision, /* keysOnly= */ false));
   }
@@ -84,14 +85,14 @@ final class KeyComparison {
       throws InterruptedException {
     try {
       return classify(baseline, at(baseline.primaryRevision(), otherRevision), saver);
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       // A revision was compacted. Comparing current values is safe, because it can only classify
       // more keys as diverged. Some keys may be saved twice.
       return classify(baseline, at(CURRENT_REVISION, CURRENT_REVISION), saver);
     }
   }
 
-  private Differences classify(Baseline baseline, SideBySide keys, Saver saver)
+  private Differences classify(Baseline baseline, MergeCursor keys, Saver saver)
       throws InterruptedException {
     // Without a shared history, keys that only the primary has are of no interest.
     boolean readAllPrimaryKeys = !baseline.equals(Baseline.NONE);
@@ -105,12 +106,12 @@ final class KeyComparison {
       if (keys.same()) {
         continue;
       }
-      ByteString key = other.root().concat(keys.rest());
+      ByteString key = other.root().concat(keys.suffix());
       Verdict verdict = baseline.classify(key, keys.sourceItem(), keys.targetItem());
       if (verdict == Verdict.DIVERGED
           && keys.targetItem() == null
           && deletions.proofRevision() > 0) {
-        verdict = deletions.verdictAfter(past.lookUp(keys.rest()));
+        verdict = deletions.verdictAfter(past.lookUp(keys.suffix()));
       }
       if (verdict != Verdict.EXPENDABLE) {
         saver.save(verdict, key, keys.targetItem());

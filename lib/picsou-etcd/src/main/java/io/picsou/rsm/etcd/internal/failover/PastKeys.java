@@ -1,7 +1,7 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.planner.Deletions.Proof;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.Page;
@@ -25,7 +25,7 @@ final class PastKeys {
   Proof lookUp(ByteString suffix) throws InterruptedException {
     while (!compacted) {
       for (; position < page.items().size(); position++) {
-        int order = KeyInterval.ORDER.compare(page.items().get(position).rest(), suffix);
+        int order = KeyInterval.ORDER.compare(page.items().get(position).suffix(), suffix);
         if (order >= 0) {
           return order == 0 ? Proof.EXISTED : Proof.ABSENT;
         }
@@ -36,7 +36,7 @@ final class PastKeys {
       try {
         page = reader.next();
         position = 0;
-      } catch (LostPlaceException e) {
+      } catch (HistoryUnavailableException e) {
         compacted = true;
       }
     }

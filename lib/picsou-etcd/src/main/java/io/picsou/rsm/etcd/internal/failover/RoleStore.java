@@ -10,7 +10,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCaller;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
@@ -91,7 +91,7 @@ final class RoleStore {
     for (int attempt = 1; ; attempt++) {
       try {
         return readAt(header(site), peer);
-      } catch (LostPlaceException e) {
+      } catch (HistoryUnavailableException e) {
         if (attempt == ATTEMPTS) {
           throw e;
         }

@@ -46,14 +46,14 @@ public final class KeyEvidence {
     if (copy == null) {
       lost = upToDate && source.created() <= checkpoint;
       if (lost && undeleted == null) {
-        undeleted = source.rest();
+        undeleted = source.suffix();
       }
     } else {
       lost = !same;
       losesKeys |= source == null;
       boolean unchanged = source == null ? readAtCheckpoint : source.revision() <= checkpoint;
       if (lost && upToDate && unchanged && contradicting == null) {
-        contradicting = copy.rest();
+        contradicting = copy.suffix();
       }
       if (upToDate && source != null) {
         hasLastChange |= same && source.revision() == checkpoint;

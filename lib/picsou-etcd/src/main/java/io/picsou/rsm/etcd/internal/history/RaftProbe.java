@@ -6,14 +6,14 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.StatusResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 
 /** Takes {@link RaftSample}s of a cluster. It needs no write permission. Not thread-safe. */
 public final class RaftProbe {
   /** After this many failures of a cluster that serves reads, its status counts as refused. */
   private static final int STATUS_ATTEMPTS = 5;
 
-  private final EtcdRequests requests;
+  private final KvClient requests;
   private final RangeRequest read;
   private ResponseHeader before;
   private StatusResponse status;
@@ -24,7 +24,7 @@ public final class RaftProbe {
    *
    * @param key any key that the etcd user may read
    */
-  public RaftProbe(EtcdRequests requests, ByteString key) {
+  public RaftProbe(KvClient requests, ByteString key) {
     this.requests = requests;
     this.read = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
   }

@@ -7,8 +7,8 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdCaller;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import java.time.Duration;
 
 /**
@@ -58,7 +58,7 @@ public final class LeaseSwitch {
    * Advances to a revision. After a retriable exception, call it again with the same revision.
    *
    * @return whether this revision switches leases on
-   * @throws LostPlaceException if the state at this revision cannot be read any more
+   * @throws HistoryUnavailableException if the state at this revision cannot be read any more
    */
   public boolean advance(RevisionEvents revision) throws InterruptedException {
     for (Event event : revision.events()) {
@@ -86,7 +86,7 @@ public final class LeaseSwitch {
     }
     try {
       return first(read(revision)).getValue();
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       if (current.getVersion() > 1) {
         throw e;
       }
@@ -112,7 +112,7 @@ public final class LeaseSwitch {
     String why = "the member is at revision %d, but its watch showed %d".formatted(reached, wanted);
     if (now - laggingSinceNanos > TIMEOUT_NANOS) {
       laggingSinceNanos = null;
-      throw new LostPlaceException(why, why);
+      throw new HistoryUnavailableException(why, why);
     }
     throw new UnansweredException(why);
   }

@@ -53,7 +53,7 @@ public final class StoredLeases {
       for (Page.Item item : page.items()) {
         boolean recognized = tryAddRecord(item) || tryAddTable(item) || tryAddFact(item);
         if (!recognized) {
-          unrecognizedKeys.add(item.rest());
+          unrecognizedKeys.add(item.suffix());
         }
       }
       complete = page.last();
@@ -63,21 +63,21 @@ public final class StoredLeases {
 
   private boolean tryAddRecord(Page.Item item) {
     ByteString prefix = layout.records();
-    LeaseRecord record = item.rest().startsWith(prefix) ? LeaseRecord.decode(item.value()) : null;
+    LeaseRecord record = item.suffix().startsWith(prefix) ? LeaseRecord.decode(item.value()) : null;
     if (record != null) {
-      records.put(item.rest().substring(prefix.size()), new Stored(record, item.revision()));
+      records.put(item.suffix().substring(prefix.size()), new Stored(record, item.revision()));
     }
     return record != null;
   }
 
   private boolean tryAddTable(Page.Item item) {
     String text = item.value().toStringUtf8();
-    if (!KeyInterval.ofPrefix(layout.tables()).contains(item.rest())
+    if (!KeyInterval.ofPrefix(layout.tables()).contains(item.suffix())
         || !text.startsWith(TABLE_VERSION)) {
       return false;
     }
     try {
-      String number = item.rest().substring(layout.tables().size()).toStringUtf8();
+      String number = item.suffix().substring(layout.tables().size()).toStringUtf8();
       tables.put(
           HexFormat.fromHexDigitsToLong(number),
           TtlTable.decode(text.substring(TABLE_VERSION.length())));
@@ -90,7 +90,7 @@ public final class StoredLeases {
   private boolean tryAddFact(Page.Item item) {
     Long number = SourceFact.decode(item.value());
     for (SourceFact fact : SourceFact.values()) {
-      if (number != null && item.rest().equals(layout.fact(fact))) {
+      if (number != null && item.suffix().equals(layout.fact(fact))) {
         facts.put(fact, number);
         return true;
       }

@@ -1,15 +1,15 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdRequests;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 
 /**
  * Compacts a standby at the end of its promotion. A watch from an earlier revision then fails, so
  * its client lists the keys again and notices any lost writes. Since etcd 3.4.42, 3.5.28 and 3.6.9
  * only root may compact.
  */
-record Compaction(EtcdRequests etcd, Standby standby, RevisionPlan plan) {
+record Compaction(KvClient etcd, Standby standby, RevisionPlan plan) {
   /**
    * Returns whether the user may compact. It changes nothing, because etcd checks the permission
    * first, and then rejects the future revision.
@@ -28,7 +28,7 @@ record Compaction(EtcdRequests etcd, Standby standby, RevisionPlan plan) {
   boolean tryAt(long revision) throws InterruptedException {
     try {
       etcd.compact(revision);
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       // The revision is in the future, or an earlier attempt or etcd itself has compacted it.
     } catch (RsmException e) {
       if (e.retriable()) {
@@ -51,7 +51,7 @@ record Compaction(EtcdRequests etcd, Standby standby, RevisionPlan plan) {
     try {
       etcd.get("checking the compaction", standby.checkpointKey(), resumed);
       return false;
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       return true;
     }
   }

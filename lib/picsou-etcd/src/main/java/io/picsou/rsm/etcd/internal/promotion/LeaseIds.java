@@ -3,7 +3,7 @@ package io.picsou.rsm.etcd.internal.promotion;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.TxnRequest;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.util.List;
 import java.util.UUID;
@@ -17,11 +17,11 @@ import java.util.UUID;
  *     promotion is interrupted and repeated. It is empty until leases are restored
  */
 record LeaseIds(ByteString salt) {
-  static LeaseIds read(EtcdRequests etcd, Standby standby) throws InterruptedException {
+  static LeaseIds read(KvClient etcd, Standby standby) throws InterruptedException {
     return new LeaseIds(etcd.get("reading the salt of lease IDs", key(standby), 0).getValue());
   }
 
-  static LeaseIds readOrCreate(EtcdRequests etcd, Ownership owner, Standby standby)
+  static LeaseIds readOrCreate(KvClient etcd, Ownership owner, Standby standby)
       throws InterruptedException {
     ByteString key = key(standby);
     TxnRequest.Builder create =

@@ -12,8 +12,8 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdLease;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
 import java.util.Comparator;
@@ -36,7 +36,7 @@ final class LeaseRestorer {
   /** A bound for the bytes of one key's operations, without their keys and the value. */
   private static final int OPERATION_BYTES = 160;
 
-  private final EtcdRequests etcd;
+  private final KvClient etcd;
   private final Ownership owner;
   private final Standby standby;
   private final LeaseKeys layout;
@@ -44,7 +44,7 @@ final class LeaseRestorer {
   private final RecordedLeases recorded;
   private LeaseIds ids;
 
-  LeaseRestorer(EtcdRequests etcd, Ownership owner, Standby standby, PromotionPlan plan) {
+  LeaseRestorer(KvClient etcd, Ownership owner, Standby standby, PromotionPlan plan) {
     this.etcd = etcd;
     this.owner = owner;
     this.standby = standby;
@@ -98,10 +98,10 @@ final class LeaseRestorer {
         sourceIds.stream()
             .sorted(Comparator.comparing(recorded.ttls()::get, Comparator.reverseOrder()))
             .toList();
-    for (List<Long> window : Lists.partition(sorted, EtcdRequests.MAX_IN_FLIGHT)) {
+    for (List<Long> window : Lists.partition(sorted, KvClient.MAX_IN_FLIGHT)) {
       Map<Long, Long> ttls = new LinkedHashMap<>();
       window.forEach(id -> ttls.put(ids.newId(id), recorded.ttls().get(id)));
-      new EtcdLease(etcd).grant(ttls);
+      new LeaseClient(etcd).grant(ttls);
     }
   }
 

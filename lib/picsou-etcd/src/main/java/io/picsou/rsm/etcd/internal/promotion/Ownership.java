@@ -9,8 +9,8 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdLease;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class Ownership implements AutoCloseable {
 
   private final EtcdConfig config;
   private final ByteString key;
-  private final EtcdRequests etcd;
+  private final KvClient etcd;
   private final CountDownLatch closed = new CountDownLatch(1);
   private long lease;
 
@@ -50,7 +50,7 @@ public final class Ownership implements AutoCloseable {
   public Ownership(EtcdConfig config, ByteString checkpointKey) {
     this.config = config;
     this.key = LeaseKeys.of(checkpointKey, config.appliedPrefix()).promotion("owner");
-    this.etcd = new EtcdRequests(config, Promotion.TIMEOUT);
+    this.etcd = new KvClient(config, Promotion.TIMEOUT);
   }
 
   /**
@@ -60,7 +60,7 @@ public final class Ownership implements AutoCloseable {
    * @return false if another command is the owner, or if a premise does not hold
    */
   public boolean tryAcquire(List<Compare> premises) throws InterruptedException {
-    lease = new EtcdLease(etcd).grant(TTL);
+    lease = new LeaseClient(etcd).grant(TTL);
     Thread renewer = new Thread(this::keepAlive, "picsou-promotion-owner");
     renewer.setDaemon(true);
     renewer.start();
@@ -144,7 +144,7 @@ public final class Ownership implements AutoCloseable {
   }
 
   private void keepAlive() {
-    try (EtcdLease leases = new EtcdLease(config, TTL)) {
+    try (LeaseClient leases = new LeaseClient(config, TTL)) {
       boolean owns = true;
       while (owns) {
         owns = renew(leases) && !closed.await(RENEWAL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -155,7 +155,7 @@ public final class Ownership implements AutoCloseable {
   }
 
   /** Returns false if the lease has ended. */
-  private boolean renew(EtcdLease leases) throws InterruptedException {
+  private boolean renew(LeaseClient leases) throws InterruptedException {
     try {
       return leases.renew(lease);
     } catch (RsmException e) {
@@ -172,7 +172,7 @@ public final class Ownership implements AutoCloseable {
     if (lease == 0) {
       return;
     }
-    try (EtcdLease leases = new EtcdLease(config, TTL)) {
+    try (LeaseClient leases = new LeaseClient(config, TTL)) {
       leases.revoke(lease);
     } catch (RsmException e) {
       LOG.debug("Cannot revoke the lease of the promotion's owner", e);

@@ -1,7 +1,7 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.Page;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth) {
    * @param lastSeen the highest revision that a client may have seen at the source
    */
   static PlainKeys read(
-      EtcdRequests etcd, Standby standby, long revision, Set<ByteString> leased, long lastSeen)
+      KvClient etcd, Standby standby, long revision, Set<ByteString> leased, long lastSeen)
       throws InterruptedException {
     Page.Reader reader =
         new KeyPages(next -> etcd.range("reading the keys", next.get()))
@@ -40,15 +40,15 @@ record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth) {
     do {
       page = reader.next();
       for (Page.Item item : page.items()) {
-        if (leased.contains(item.rest())) {
+        if (leased.contains(item.suffix())) {
           continue;
         }
         if (!item.leased()) {
-          checksum = checksum.plus(item.rest(), item.value());
+          checksum = checksum.plus(item.suffix(), item.value());
         }
         if (item.revision() <= lastSeen && outdated.size() <= KeyRewriter.MAX_KEYS) {
-          outdated.add(new Outdated(item.rest(), item.value().size()));
-          growth += Storage.growth(1, (long) item.rest().size() + item.value().size());
+          outdated.add(new Outdated(item.suffix(), item.value().size()));
+          growth += Storage.growth(1, (long) item.suffix().size() + item.value().size());
         }
       }
     } while (!page.last());

@@ -3,7 +3,7 @@ package io.picsou.rsm.etcd.internal.promotion;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class Promotion {
    * @throws RsmException if it does not, with a message that names the ways forward
    */
   public void check(Standby standby) throws InterruptedException {
-    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
+    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
       check(standby, new PromotionPlan(etcd, standby, skipped));
     }
   }
@@ -63,7 +63,7 @@ public final class Promotion {
    * #check} would. It changes nothing.
    */
   public void report(Standby standby, Consumer<String> out) throws InterruptedException {
-    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
+    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
       PromotionPlan plan = new PromotionPlan(etcd, standby, skipped);
       boolean compacts = !skipped.contains(Skip.COMPACTION) && plan.compaction().isAllowed();
       out.accept(Readiness.lag(standby, plan.revision()));
@@ -103,7 +103,7 @@ public final class Promotion {
    */
   public boolean prepareClients(Standby standby, Ownership owner, Consumer<String> out)
       throws InterruptedException {
-    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
+    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
       PromotionPlan plan = new PromotionPlan(etcd, standby, skipped);
       check(standby, plan);
       Verification verification = new Verification(etcd, standby);
@@ -155,7 +155,7 @@ public final class Promotion {
     long reportedNanos = System.nanoTime();
     long left = plan.writes();
     while (left > 0) {
-      int window = (int) Math.min(left, EtcdRequests.MAX_IN_FLIGHT);
+      int window = (int) Math.min(left, KvClient.MAX_IN_FLIGHT);
       left = plan.goal() - owner.commit("raising the revision", write, window);
       if (left > 0 && System.nanoTime() - reportedNanos > PROGRESS_NANOS) {
         out.accept(
@@ -210,7 +210,7 @@ public final class Promotion {
 
   /** Returns the source revision of a standby's checkpoint, or 0 if it is unknown. */
   public static long appliedRevision(Standby standby) throws InterruptedException {
-    try (EtcdRequests etcd = new EtcdRequests(standby.config(), TIMEOUT)) {
+    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
       return RevisionPlan.read(etcd, standby, /* isSkipped= */ false).applied();
     }
   }

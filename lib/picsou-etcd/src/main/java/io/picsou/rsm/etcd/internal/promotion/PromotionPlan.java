@@ -4,7 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.promotion.PlainKeys.Outdated;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class PromotionPlan {
           List.of(Skip.LEASES),
           List.of(Skip.LEASES, Skip.REVISION));
 
-  private final EtcdRequests etcd;
+  private final KvClient etcd;
   private final Standby standby;
   private final Set<Skip> skipped;
   private final RevisionPlan revision;
@@ -50,7 +50,7 @@ final class PromotionPlan {
   private final Storage storage;
   private final RequestLimits limits;
 
-  PromotionPlan(EtcdRequests etcd, Standby standby, Set<Skip> skipped) throws InterruptedException {
+  PromotionPlan(KvClient etcd, Standby standby, Set<Skip> skipped) throws InterruptedException {
     this.etcd = etcd;
     this.standby = standby;
     this.skipped = skipped;

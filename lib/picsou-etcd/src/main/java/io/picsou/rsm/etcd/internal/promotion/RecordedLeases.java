@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
 import io.picsou.rsm.etcd.internal.lease.StoredLeases;
 import io.picsou.rsm.etcd.keys.KeyPages;
@@ -38,7 +38,7 @@ record RecordedLeases(
   static final long DEFAULT_TTL_SECONDS = 60;
 
   /** Reads the lease records in the standby's scope, and the keys that they describe. */
-  static RecordedLeases read(EtcdRequests etcd, Standby standby) throws InterruptedException {
+  static RecordedLeases read(KvClient etcd, Standby standby) throws InterruptedException {
     KeyPages pages = new KeyPages(next -> etcd.range("reading lease records", next.get()));
     StoredLeases stored = new StoredLeases(standby.leaseKeys(), pages).read();
     Iterable<ByteString> recorded =
@@ -50,7 +50,7 @@ record RecordedLeases(
     List<LeasedKey> finished = new ArrayList<>();
     List<Long> missingTtls = new ArrayList<>();
     int stale = 0;
-    for (List<ByteString> window : Iterables.partition(recorded, EtcdRequests.MAX_IN_FLIGHT)) {
+    for (List<ByteString> window : Iterables.partition(recorded, KvClient.MAX_IN_FLIGHT)) {
       List<RangeResponse> responses =
           etcd.ranges(
               "reading leased keys",

@@ -6,8 +6,8 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,19 +32,19 @@ final class RequestLimits {
   /** Allows for the owner's conditions, in addition to the keys that they share with a probe. */
   private static final int ENVELOPE_BYTES = 256;
 
-  private final EtcdRequests etcd;
+  private final KvClient etcd;
   private final ByteString absentKey;
   private int ops;
   private int batchBytes = MAX_BATCH_BYTES;
 
-  private RequestLimits(EtcdRequests etcd, Standby standby) {
+  private RequestLimits(KvClient etcd, Standby standby) {
     this.etcd = etcd;
     this.absentKey = standby.leaseKeys().promotion("absent");
     this.ops = standby.config().maxTxnOps();
   }
 
   /** Probes the limits of a standby, without changing it. */
-  static RequestLimits probe(EtcdRequests etcd, Standby standby) throws InterruptedException {
+  static RequestLimits probe(KvClient etcd, Standby standby) throws InterruptedException {
     RequestLimits limits = new RequestLimits(etcd, standby);
     while (!limits.acceptsBytes(limits.batchBytes) && limits.batchBytes > MIN_BATCH_BYTES) {
       limits.batchBytes /= 2;

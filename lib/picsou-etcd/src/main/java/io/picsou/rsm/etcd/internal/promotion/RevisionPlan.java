@@ -2,7 +2,7 @@ package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import java.util.Locale;
@@ -28,7 +28,7 @@ record RevisionPlan(
 
   private static final long PLANNED_MARGIN = 1_000;
 
-  static RevisionPlan read(EtcdRequests etcd, Standby standby, boolean isSkipped)
+  static RevisionPlan read(KvClient etcd, Standby standby, boolean isSkipped)
       throws InterruptedException {
     Long recorded =
         fact(etcd, standby, standby.isMirrored() ? SourceFact.REVISION : SourceFact.SHIFT);
@@ -48,14 +48,14 @@ record RevisionPlan(
         isSkipped);
   }
 
-  private static Long fact(EtcdRequests etcd, Standby standby, SourceFact fact)
+  private static Long fact(KvClient etcd, Standby standby, SourceFact fact)
       throws InterruptedException {
     ByteString key = standby.leaseKeys().fact(fact);
     return SourceFact.decode(etcd.get("reading the source's revision", key, 0).getValue());
   }
 
   /** Returns the standby's own revision. */
-  private static long revision(EtcdRequests etcd, Standby standby) throws InterruptedException {
+  private static long revision(KvClient etcd, Standby standby) throws InterruptedException {
     RangeRequest checkpoint = RangeRequest.newBuilder().setKey(standby.checkpointKey()).build();
     return etcd.range("reading the revision", checkpoint).getHeader().getRevision();
   }

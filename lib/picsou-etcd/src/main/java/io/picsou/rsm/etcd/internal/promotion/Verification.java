@@ -3,8 +3,8 @@ package io.picsou.rsm.etcd.internal.promotion;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdRequests;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Instant;
@@ -17,11 +17,11 @@ import java.util.Locale;
  * of the fence may be compacted before an interrupted promotion is repeated. Not thread-safe.
  */
 final class Verification {
-  private final EtcdRequests etcd;
+  private final KvClient etcd;
   private final Standby standby;
   private Manifest manifest;
 
-  Verification(EtcdRequests etcd, Standby standby) {
+  Verification(KvClient etcd, Standby standby) {
     this.etcd = etcd;
     this.standby = standby;
   }
@@ -46,7 +46,7 @@ final class Verification {
     PlainKeys plain;
     try {
       plain = plan.readPlainKeys(untouched ? checkpoint.getModRevision() : 0);
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       plain = plan.readPlainKeys(0);
     }
     manifest =

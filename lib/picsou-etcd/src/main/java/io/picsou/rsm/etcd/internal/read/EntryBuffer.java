@@ -2,7 +2,6 @@ package io.picsou.rsm.etcd.internal.read;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
-import io.picsou.rsm.etcd.EtcdPlace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -19,7 +18,7 @@ public final class EntryBuffer {
    * @param offset the offset from which a later reader resumes after it
    * @param revision the revision from which it was made
    */
-  public record Item(Entry entry, EtcdPlace offset, long revision) {
+  public record Item(Entry entry, EtcdOffset offset, long revision) {
     private long bytes() {
       return EntryCodec.encodedBytes(entry);
     }

@@ -6,17 +6,17 @@ import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.core.entry.Header;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.RevisionEvents;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.snapshot.SnapshotMarkerStore;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class LeaseReplicator implements AutoCloseable {
 
   private final String log;
   private final KeyIntervals replicatedKeys;
-  private final EtcdRequests requests;
+  private final KvClient requests;
   private final LeaseSwitch leaseSwitch;
   private final SourceMetadataPublisher publisher;
   private final boolean warns;
@@ -71,11 +71,11 @@ public final class LeaseReplicator implements AutoCloseable {
     this.log = log;
     this.replicatedKeys =
         config.replicatedKeys().without(ReservedKeys.of(config.appliedPrefix()).prefixes());
-    this.requests = new EtcdRequests(config, TIMEOUT);
+    this.requests = new KvClient(config, TIMEOUT);
     this.leaseSwitch = new LeaseSwitch(requests, SnapshotMarkerStore.registrationKey(config, log));
     this.publisher = new SourceMetadataPublisher(requests, config.appliedPrefix(), log);
     this.mayHaveMissed = resuming || config.baseRevision() > 1;
-    this.warns = resuming && config.leases().equals(EtcdConfigDefinition.LEASES_AUTO);
+    this.warns = resuming && config.leases().equals(SettingValues.LEASES_AUTO);
   }
 
   public static boolean hasLease(RevisionEvents revision) {
@@ -192,7 +192,7 @@ public final class LeaseReplicator implements AutoCloseable {
   }
 
   /** Writes the TTLs for a snapshot chunk, which may be null. */
-  public void publishTtls(long revision, SnapshotPart chunk) throws InterruptedException {
+  public void publishTtls(long revision, SnapshotChunk chunk) throws InterruptedException {
     List<Page.Item> keys = chunk == null ? List.of() : chunk.items();
     List<Long> leases = keys.stream().filter(Page.Item::leased).map(Page.Item::lease).toList();
     if (isOn()) {

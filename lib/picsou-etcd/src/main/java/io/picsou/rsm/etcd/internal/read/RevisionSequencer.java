@@ -7,20 +7,19 @@ import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Header;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdPlace;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import io.picsou.rsm.etcd.LastRevision;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.apply.BackupAdoption;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.conflict.Echo;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.watch.WatchErrors;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
-import io.picsou.rsm.etcd.snapshot.Marker;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -58,7 +57,7 @@ public final class RevisionSequencer {
    *
    * @param rsmId the name of the log, or null if it has none
    */
-  public RevisionSequencer(EtcdConfig config, String rsmId, EtcdPlace after) {
+  public RevisionSequencer(EtcdConfig config, String rsmId, EtcdOffset after) {
     this.rsmId = rsmId;
     this.sendsEchoes = rsmId != null && config.snapshotsEnabled();
     this.config = config;
@@ -86,8 +85,8 @@ public final class RevisionSequencer {
   }
 
   /** Returns the offset from which a reader resumes after the last entry. */
-  public EtcdPlace offset(String clusterId) {
-    return new EtcdPlace(lastSequence, shift == -base ? null : shift, clusterId, last.toString());
+  public EtcdOffset offset(String clusterId) {
+    return new EtcdOffset(lastSequence, shift == -base ? null : shift, clusterId, last.toString());
   }
 
   /**
@@ -157,17 +156,18 @@ public final class RevisionSequencer {
    * Returns the entry for the next revision, which wrote a snapshot marker, and advances to it.
    *
    * @param chunk the marker's chunk, or null at the end of a snapshot
-   * @throws LostPlaceException if the marker's numbering does not continue the log
+   * @throws HistoryUnavailableException if the marker's numbering does not continue the log
    */
-  public Entry next(RevisionEvents revision, Marker marker, SnapshotPart chunk) {
+  public Entry next(RevisionEvents revision, SnapshotMarker marker, SnapshotChunk chunk) {
     return next(revision, marker, chunk, false);
   }
 
   /**
-   * Like {@link #next(RevisionEvents, Marker, SnapshotPart)}, for a log that may replicate leases.
+   * Like {@link #next(RevisionEvents, SnapshotMarker, SnapshotChunk)}, for a log that may replicate
+   * leases.
    */
   public Entry next(
-      RevisionEvents revision, Marker marker, SnapshotPart chunk, boolean withLeases) {
+      RevisionEvents revision, SnapshotMarker marker, SnapshotChunk chunk, boolean withLeases) {
     checkNext(revision);
     boolean follows =
         marker.isFirst()
@@ -191,8 +191,8 @@ public final class RevisionSequencer {
     return first.isEmpty() ? second : Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private LostPlaceException otherHistory(long revision) {
-    return new LostPlaceException(
+  private HistoryUnavailableException otherHistory(long revision) {
+    return new HistoryUnavailableException(
         "revision " + revision + " does not continue the log",
         "etcd member %s has another history at revision %d than what was read up to entry %d: its"
                 .formatted(config.endpoints(), revision, lastSequence)

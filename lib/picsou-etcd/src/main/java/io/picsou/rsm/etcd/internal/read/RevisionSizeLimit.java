@@ -7,8 +7,8 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 
@@ -54,7 +54,7 @@ public final class RevisionSizeLimit {
    * for a record, because a snapshot would contain that key too. The error for the record then says
    * which limit to raise.
    *
-   * @throws LostPlaceException if a snapshot must replace the revision
+   * @throws HistoryUnavailableException if a snapshot must replace the revision
    * @throws RsmException if it is too large for any entry, and the log has no snapshots
    */
   public void check(RevisionEvents revision) {
@@ -96,7 +96,8 @@ public final class RevisionSizeLimit {
   }
 
   /** Returns the error for a revision that needs a snapshot, which then cannot be taken. */
-  public static RsmException withoutSnapshot(LostPlaceException oversized, RsmException failure) {
+  public static RsmException withoutSnapshot(
+      HistoryUnavailableException oversized, RsmException failure) {
     return new RsmException(
         ("%s. The snapshot is needed because %s. Records can hold up to %d bytes if you raise"
                 + " producer.override.max.request.size and producer.override.buffer.memory of the"
@@ -113,10 +114,11 @@ public final class RevisionSizeLimit {
         : bytes + CodedOutputStream.computeBytesSizeNoTag(event.getKv().getValue());
   }
 
-  private static LostPlaceException needsSnapshot(RevisionEvents revision, long limit, String of) {
+  private static HistoryUnavailableException needsSnapshot(
+      RevisionEvents revision, long limit, String of) {
     String reason =
         "revision %d changes more than the %d bytes that %s"
             .formatted(revision.revision(), limit, of);
-    return new LostPlaceException(reason, reason);
+    return new HistoryUnavailableException(reason, reason);
   }
 }

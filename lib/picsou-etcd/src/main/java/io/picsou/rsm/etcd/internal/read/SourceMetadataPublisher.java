@@ -8,9 +8,9 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.core.entry.Header;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdLease;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.lease.TtlTable;
@@ -56,8 +56,8 @@ final class SourceMetadataPublisher {
 
   private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final EtcdRequests source;
-  private final EtcdLease leases;
+  private final KvClient source;
+  private final LeaseClient leases;
   private final StatusPoller status;
   private final String logName;
   private final ByteString ttlKey;
@@ -68,9 +68,9 @@ final class SourceMetadataPublisher {
   private long retryAtNanos = System.nanoTime();
   private boolean failing;
 
-  SourceMetadataPublisher(EtcdRequests source, String appliedPrefix, String logName) {
+  SourceMetadataPublisher(KvClient source, String appliedPrefix, String logName) {
     this.source = source;
-    this.leases = new EtcdLease(source);
+    this.leases = new LeaseClient(source);
     this.status = new StatusPoller(source::status);
     this.logName = logName;
     this.ttlKey = ByteString.copyFromUtf8(appliedPrefix + "ttl/" + logName);
@@ -186,7 +186,7 @@ final class SourceMetadataPublisher {
 
   private ByteString table() throws InterruptedException {
     Map<Long, Long> ttls = new LinkedHashMap<>();
-    for (List<Long> window : Iterables.partition(pending, EtcdRequests.MAX_IN_FLIGHT)) {
+    for (List<Long> window : Iterables.partition(pending, KvClient.MAX_IN_FLIGHT)) {
       ttls.putAll(leases.grantedTtls(window));
     }
     ttls.values().removeIf(ttl -> ttl <= 0);

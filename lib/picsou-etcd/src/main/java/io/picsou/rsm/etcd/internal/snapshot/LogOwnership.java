@@ -2,10 +2,10 @@ package io.picsou.rsm.etcd.internal.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.snapshot.SnapshotMarkerStore.State;
-import io.picsou.rsm.etcd.snapshot.Marker;
 
 /**
  * Decides whether one reader may use the name of its log. All readers of a name share its keys in
@@ -85,7 +85,7 @@ final class LogOwnership {
       return has(EtcdConfig.ON_RESTORE, "fail");
     }
     if (state.marker() != null) {
-      Marker marker = state.marker().marker();
+      SnapshotMarker marker = state.marker().marker();
       if (!marker.keys().equals(own.keys())) {
         return OTHER_KEYS;
       }
@@ -98,7 +98,7 @@ final class LogOwnership {
   }
 
   private String leaseConflict(State state) {
-    if (leases.equals(EtcdConfigDefinition.LEASES_AUTO) || !state.isRegistered()) {
+    if (leases.equals(SettingValues.LEASES_AUTO) || !state.isRegistered()) {
       return null;
     }
     ByteString value = state.registration().getValue();

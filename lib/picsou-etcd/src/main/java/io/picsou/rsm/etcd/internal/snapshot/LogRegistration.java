@@ -2,7 +2,7 @@ package io.picsou.rsm.etcd.internal.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
@@ -78,7 +78,7 @@ public final class LogRegistration {
 
   /** Applies explicit or changed settings without waiting for the cluster's next revision. */
   public void writeIfRequested() throws InterruptedException {
-    boolean explicit = !setting.equals(EtcdConfigDefinition.LEASES_AUTO);
+    boolean explicit = !setting.equals(SettingValues.LEASES_AUTO);
     if (state != null && (resuming ? state.known() : explicit)) {
       write();
     }
@@ -158,7 +158,7 @@ public final class LogRegistration {
 
   /** Returns the value that the key should have, or null to leave it unchanged. */
   private ByteString desiredValue() {
-    if (!setting.equals(EtcdConfigDefinition.LEASES_AUTO)) {
+    if (!setting.equals(SettingValues.LEASES_AUTO)) {
       return setting.equals("true") ? LeaseSwitch.ON : LeaseSwitch.OFF;
     }
     if (state.isRegistered()) {

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
-import io.picsou.rsm.etcd.EtcdRequests;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.history.RaftProbe;
 import io.picsou.rsm.etcd.internal.history.RaftSample;
@@ -32,7 +32,7 @@ public final class RaftRecorder {
   private static final int PADDING_BATCHES = 2;
 
   private final SnapshotMarkerStore store;
-  private final EtcdRequests requests;
+  private final KvClient requests;
   private final RaftProbe probe;
   private final String rsmId;
   private final boolean required;
@@ -55,7 +55,7 @@ public final class RaftRecorder {
    * @param required whether to store a position if there is none. An existing one is always kept up
    *     to date, because {@code etcd.on.restore} may change back
    */
-  RaftRecorder(SnapshotMarkerStore store, EtcdRequests requests, String rsmId, boolean required) {
+  RaftRecorder(SnapshotMarkerStore store, KvClient requests, String rsmId, boolean required) {
     this.store = store;
     this.requests = requests;
     this.probe = new RaftProbe(requests, store.historyKey());
@@ -113,8 +113,7 @@ public final class RaftRecorder {
   private void record() throws InterruptedException {
     String what = "writing the key " + store.historyKey().toStringUtf8();
     for (; paddedBatches < PADDING_BATCHES; paddedBatches++) {
-      requests.calls(
-          what, Collections.nCopies(EtcdRequests.MAX_IN_FLIGHT, put(ByteString.EMPTY, -1)));
+      requests.calls(what, Collections.nCopies(KvClient.MAX_IN_FLIGHT, put(ByteString.EMPTY, -1)));
     }
     if (write == null) {
       RaftSample padded = probe.sample();

@@ -4,17 +4,16 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
-import io.picsou.rsm.etcd.EtcdRequests;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import io.picsou.rsm.etcd.internal.scan.ScanEstimate;
+import io.picsou.rsm.etcd.internal.scan.ScanThrottle;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
-import io.picsou.rsm.etcd.keys.Pace;
 import io.picsou.rsm.etcd.keys.RangeMemory;
-import io.picsou.rsm.etcd.keys.TimeLeft;
-import io.picsou.rsm.etcd.snapshot.Marker;
-import io.picsou.rsm.etcd.snapshot.PartCutter;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -34,12 +33,12 @@ final class SnapshotChunkReader {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotChunkReader.class);
   private static final long PROGRESS_LOG_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final Pace pace = new Pace();
+  private final ScanThrottle throttle = new ScanThrottle();
   private final KeyPages pages = new KeyPages(this::send, new RangeMemory(PAGE_BYTES));
-  private final EtcdRequests requests;
+  private final KvClient requests;
   private final String rsmId;
   private final KeyIntervals replicatedKeys;
-  private PartCutter cutter;
+  private SnapshotChunkBuilder cutter;
   private long cutterRevision;
 
   /** The request that has no response yet, or null. */
@@ -51,11 +50,11 @@ final class SnapshotChunkReader {
   private long futureSinceNanos;
 
   /** Null if the current snapshot started before this reader. */
-  private TimeLeft estimate;
+  private ScanEstimate estimate;
 
   private long loggedNanos;
 
-  SnapshotChunkReader(EtcdRequests requests, String rsmId, KeyIntervals replicatedKeys) {
+  SnapshotChunkReader(KvClient requests, String rsmId, KeyIntervals replicatedKeys) {
     this.requests = requests;
     this.rsmId = rsmId;
     this.replicatedKeys = replicatedKeys;
@@ -71,9 +70,10 @@ final class SnapshotChunkReader {
    * Reads the chunk of a marker. After a retriable exception, repeating the call resumes the read.
    *
    * @return null for the marker that ends a snapshot
-   * @throws LostPlaceException if the revision was compacted
+   * @throws HistoryUnavailableException if the revision was compacted
    */
-  SnapshotPart read(long revision, Marker marker, boolean withLeases) throws InterruptedException {
+  SnapshotChunk read(long revision, SnapshotMarker marker, boolean withLeases)
+      throws InterruptedException {
     if (marker.isEnd()) {
       return null;
     }
@@ -81,20 +81,20 @@ final class SnapshotChunkReader {
       pendingRequest = null;
       int leaseBytes = withLeases ? LeaseHeaders.BYTES_PER_KEY : 0;
       cutter =
-          new PartCutter(
+          new SnapshotChunkBuilder(
               replicatedKeys, marker, leaseBytes, keys -> pages.at(revision, keys, false));
       cutterRevision = revision;
     }
-    SnapshotPart chunk = cutter.cut();
+    SnapshotChunk chunk = cutter.cut();
     cutter = null;
     return chunk;
   }
 
   /** Records that a marker has become an entry. The chunk is null at the end of a snapshot. */
-  void recordProgress(Marker marker, SnapshotPart chunk) {
+  void recordProgress(SnapshotMarker marker, SnapshotChunk chunk) {
     long now = System.nanoTime();
     if (marker.isFirst()) {
-      estimate = new TimeLeft(now);
+      estimate = new ScanEstimate(now);
       loggedNanos = now;
     }
     if (chunk == null || estimate == null) {
@@ -126,13 +126,15 @@ final class SnapshotChunkReader {
       RangeResponse response = requests.range("reading keys", pendingRequest);
       pendingRequest = null;
       futureSinceNanos = 0;
-      Thread.sleep(pace.rest(System.nanoTime() - requestedNanos).toMillis());
+      Thread.sleep(throttle.pauseAfter(System.nanoTime() - requestedNanos).toMillis());
       return response;
     } catch (RsmException e) {
       if (!(e instanceof UnansweredException)) {
         pendingRequest = null;
       }
-      if (e instanceof LostPlaceException lost && lost.isAhead() && mayStillReachRevision()) {
+      if (e instanceof HistoryUnavailableException lost
+          && lost.isAhead()
+          && mayStillReachRevision()) {
         throw new RsmException(e.getMessage(), true, e);
       }
       throw e;

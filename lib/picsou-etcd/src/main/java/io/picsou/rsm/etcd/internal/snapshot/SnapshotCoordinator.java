@@ -2,17 +2,16 @@ package io.picsou.rsm.etcd.internal.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.ClusterWatch;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.history.RaftProbe;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import io.picsou.rsm.etcd.snapshot.Marker;
-import io.picsou.rsm.etcd.snapshot.Rounds;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -54,13 +53,13 @@ public final class SnapshotCoordinator implements AutoCloseable {
   private final String rsmId;
   private final String keysDigest;
   private final SnapshotMarkerStore store;
-  private final EtcdRequests requests;
+  private final KvClient requests;
   private final SnapshotChunkReader chunks;
-  private final Rounds rounds;
+  private final SnapshotSelector rounds;
   private final long intervalMicros;
 
   /** The marker to write next, or null. */
-  private Marker nextMarker;
+  private SnapshotMarker nextMarker;
 
   /** The mod revision that the marker key must have for that write to succeed. */
   private long expectedMarkerRevision;
@@ -75,7 +74,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
   private final boolean resumes;
 
   /** A request on these can stay pending while the marker is read. */
-  private final EtcdRequests raftRequests;
+  private final KvClient raftRequests;
 
   /** How long a replica that may not start a snapshot waits for one. */
   private final long joinTimeoutMicros;
@@ -106,14 +105,14 @@ public final class SnapshotCoordinator implements AutoCloseable {
     KeyIntervals keys = config.replicatedKeys().without(reserved);
     this.rsmId = rsmId;
     this.keysDigest = keys.digest();
-    this.requests = new EtcdRequests(config, REQUEST_TIMEOUT);
+    this.requests = new KvClient(config, REQUEST_TIMEOUT);
     LogOwner own =
         new LogOwner(connector, keysDigest, config.baseRevision(), config.failsOnRestore(), false);
     LogOwnership ownership = new LogOwnership(own, config.leases(), resumes);
     this.store = new SnapshotMarkerStore(config, requests, rsmId, ownership);
     this.admission = new LogAdmission(config, store, ownership, resumes);
     this.registration = new LogRegistration(store, ownership, rsmId, config.leases(), resumes);
-    this.raftRequests = new EtcdRequests(config, REQUEST_TIMEOUT);
+    this.raftRequests = new KvClient(config, REQUEST_TIMEOUT);
     RaftProbe probe =
         new RaftProbe(raftRequests, SnapshotMarkerStore.registrationKey(config, rsmId));
     this.restoreGuard = new RestoreGuard(store, probe, rsmId, config.failsOnRestore());
@@ -124,7 +123,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
             config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT).toNanos() / 1_000);
     this.resumes = resumes;
     this.chunks = new SnapshotChunkReader(requests, rsmId, keys);
-    this.rounds = new Rounds(keysDigest, CHUNK_BYTES);
+    this.rounds = new SnapshotSelector(keysDigest, CHUNK_BYTES);
     this.intervalMicros = config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL).toNanos() / 1_000;
   }
 
@@ -135,28 +134,28 @@ public final class SnapshotCoordinator implements AutoCloseable {
   /**
    * Returns the marker of this log that a revision wrote, or null.
    *
-   * @throws LostPlaceException if the marker predates a change of the key filter, or the revision
-   *     deleted the log's registration
+   * @throws HistoryUnavailableException if the marker predates a change of the key filter, or the
+   *     revision deleted the log's registration
    * @throws RsmException if another replica has a different key filter
    */
-  public Marker markerIn(RevisionEvents revision) throws InterruptedException {
+  public SnapshotMarker markerIn(RevisionEvents revision) throws InterruptedException {
     if (store.isEndedIn(revision)) {
       // The target may have changed since then, and the changes that came back from it would not be
       // sent again. Only a snapshot can make it equal.
       String why = "the keys of log " + rsmId + " were deleted in revision " + revision.revision();
       abandonedHistory = true;
-      throw new LostPlaceException(why, why);
+      throw new HistoryUnavailableException(why, why);
     }
     ByteString written = store.writtenIn(revision);
     restoreGuard.checkMarker(written);
-    if (written != null && !Marker.isMarker(written)) {
+    if (written != null && !SnapshotMarker.isMarker(written)) {
       // Deleting the marker, or writing any other value, requests a new snapshot.
       snapshotRequested = true;
       nextMarker = null;
       expectedMarkerRevision = revision.revision();
       return null;
     }
-    Marker marker = written == null ? null : store.parse(written);
+    SnapshotMarker marker = written == null ? null : store.parse(written);
     if (marker != null && !marker.keys().equals(keysDigest)) {
       throw otherKeys();
     }
@@ -182,7 +181,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
     }
     sawOtherKeys = true;
     abandonedHistory = true;
-    return new LostPlaceException("a snapshot was started with a different key filter", why);
+    return new HistoryUnavailableException(
+        "a snapshot was started with a different key filter", why);
   }
 
   /** Records that the reader gives up a revision that it could read, and needs a snapshot. */
@@ -191,13 +191,13 @@ public final class SnapshotCoordinator implements AutoCloseable {
   }
 
   /** See {@link SnapshotChunkReader#read}. */
-  public SnapshotPart readChunk(long revision, Marker marker, boolean withLeases)
+  public SnapshotChunk readChunk(long revision, SnapshotMarker marker, boolean withLeases)
       throws InterruptedException {
     return chunks.read(revision, marker, withLeases);
   }
 
   /** Records that a marker has become an entry, and prepares the next marker. */
-  public void onMarkerRead(long revision, Marker marker, SnapshotPart chunk) {
+  public void onMarkerRead(long revision, SnapshotMarker marker, SnapshotChunk chunk) {
     nextMarker = chunk == null ? null : marker.next(revision, chunk);
     chunks.recordProgress(marker, chunk);
     expectedMarkerRevision = revision;
@@ -216,8 +216,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
    * @param last the last revision that was read
    * @param shift the difference between its sequence number and the revision
    * @return false if the member has not responded
-   * @throws LostPlaceException if the reader is so far behind that a snapshot is cheaper, or if the
-   *     log was renumbered at an earlier revision
+   * @throws HistoryUnavailableException if the reader is so far behind that a snapshot is cheaper,
+   *     or if the log was renumbered at an earlier revision
    */
   public boolean resume(long last, long shift) throws InterruptedException {
     SnapshotMarkerStore.State state = store.tryRead();
@@ -236,18 +236,19 @@ public final class SnapshotCoordinator implements AutoCloseable {
     registration.onStateRead(state);
     if (maySkip && prefersSnapshot(last, state)) {
       String reason = state.revision() - last + " revisions are still to be read";
-      throw new LostPlaceException(reason, "log " + rsmId + ": " + reason);
+      throw new HistoryUnavailableException(reason, "log " + rsmId + ": " + reason);
     }
-    Rounds.Found found = state.marker();
+    SnapshotSelector.Found found = state.marker();
     boolean isRead = state.markerRevision() <= last;
     if (found != null && isRead && found.marker().keys().equals(keysDigest)) {
       if (found.marker().shift() != shift) {
         // Either a release without snapshots has read past the marker, or the marker is from a
         // backup. The restore guard assumes the latter. A reader without an offset has seen no
         // history that could be gone: its base revision is simply later than the marker.
-        throw new LostPlaceException(
+        throw new HistoryUnavailableException(
             restoreGuard.isEnabled() && resumes
-                ? "the snapshot marker is outdated: the cluster was " + LostPlaceException.REWRITTEN
+                ? "the snapshot marker is outdated: the cluster was "
+                    + HistoryUnavailableException.REWRITTEN
                 : "a snapshot began before revision " + last + ", and has renumbered the entries",
             "log " + rsmId + " has different sequence numbers at revision " + last);
       }
@@ -264,7 +265,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
    */
   private boolean prefersSnapshot(long last, SnapshotMarkerStore.State state)
       throws InterruptedException {
-    boolean isFarBehind = state.revision() - last > ClusterWatch.LONG_WAY && state.sink() == null;
+    boolean isFarBehind =
+        state.revision() - last > ClusterWatch.MAX_LAG_REVISIONS && state.sink() == null;
     boolean hasBegun = state.marker() != null && state.markerRevision() > last;
     return isFarBehind && (hasBegun || requestOnce(state));
   }
@@ -301,7 +303,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
    */
   public boolean requestAfter(long revision) throws InterruptedException {
     SnapshotMarkerStore.State state = store.read();
-    Rounds.Found found = state.marker();
+    SnapshotSelector.Found found = state.marker();
     if (found == null ? state.markerRevision() >= revision : found.start() > revision) {
       return true;
     }
@@ -322,7 +324,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
         if (isDue) {
           store.failIfSinkWritesHere(state);
         }
-        nextMarker = isDue || mayBegin(state) ? Marker.first(shift, CHUNK_BYTES, keysDigest) : null;
+        nextMarker =
+            isDue || mayBegin(state) ? SnapshotMarker.first(shift, CHUNK_BYTES, keysDigest) : null;
         if (state.markerRevision() == 0) {
           expectedMarkerRevision = 0; // The marker key was deleted, or never written.
         }
@@ -376,7 +379,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
     chunks.reset();
     SnapshotMarkerStore.State state = store.read();
     restoreGuard.checkMarker(state.markerValue());
-    Rounds.Step step = rounds.next(state.marker(), state.revision(), last, epochMicros());
+    SnapshotSelector.Step step = rounds.next(state.marker(), state.revision(), last, epochMicros());
     if (step.begin() != null) {
       store.failIfSinkWritesHere(state);
       if (!holdsName() || isWaitingForPeers(state)) {

@@ -13,12 +13,11 @@ import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import io.picsou.rsm.etcd.snapshot.Marker;
-import io.picsou.rsm.etcd.snapshot.Rounds;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -108,7 +107,7 @@ public final class SnapshotMarkerStore {
    * @param storedOwner the key of the {@link LogOwner}, with version 0 if it is absent
    */
   record State(
-      Rounds.Found marker,
+      SnapshotSelector.Found marker,
       ByteString markerValue,
       long markerRevision,
       long revision,
@@ -173,9 +172,9 @@ public final class SnapshotMarkerStore {
                     && event.getKv().getKey().equals(registrationKey));
   }
 
-  Marker parse(ByteString value) {
+  SnapshotMarker parse(ByteString value) {
     try {
-      return Marker.parse(value);
+      return SnapshotMarker.parse(value);
     } catch (IllegalArgumentException e) {
       throw new RsmException(
           ("etcd key %s should hold a snapshot marker, but %s; run one release at all sources"
@@ -193,9 +192,9 @@ public final class SnapshotMarkerStore {
     List<KeyValue> found = response.getKvsList();
     KeyValue marker = find(found, markerKey);
     long written = marker.getModRevision();
-    Rounds.Found latest =
-        Marker.isMarker(marker.getValue())
-            ? new Rounds.Found(parse(marker.getValue()), written)
+    SnapshotSelector.Found latest =
+        SnapshotMarker.isMarker(marker.getValue())
+            ? new SnapshotSelector.Found(parse(marker.getValue()), written)
             : null;
     ByteString sink =
         found.stream()
@@ -355,7 +354,7 @@ public final class SnapshotMarkerStore {
    * since the state was read.
    *
    * @param value the value of the registration key, or null to leave it unchanged
-   * @param stopsOldSources whether to write {@link Marker#BEGIN_WITH_LEASES} as well
+   * @param stopsOldSources whether to write {@link SnapshotMarker#BEGIN_WITH_LEASES} as well
    * @param owner the owner to record, or null to leave it unchanged
    */
   boolean register(State state, ByteString value, boolean stopsOldSources, LogOwner owner)
@@ -368,7 +367,7 @@ public final class SnapshotMarkerStore {
       write.addSuccess(Requests.put(registrationKey, value));
     }
     if (stopsOldSources) {
-      write.addSuccess(Requests.put(markerKey, Marker.BEGIN_WITH_LEASES));
+      write.addSuccess(Requests.put(markerKey, SnapshotMarker.BEGIN_WITH_LEASES));
     }
     if (owner != null) {
       write.addSuccess(Requests.put(ownerKey, owner.value()));

@@ -6,11 +6,11 @@ import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LastRevision;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.List;
@@ -83,11 +83,7 @@ public final class MemberWatch implements RevisionWatch {
       EtcdConfig config, EtcdMember member, String clusterId, Consumer<RevisionEvents> sizeCheck) {
     this.sizeCheck = sizeCheck;
     this.member = member;
-    this.backoff =
-        new Backoff(
-            config.getDuration(EtcdConfig.RETRY_BACKOFF),
-            config.getDuration(EtcdConfig.RETRY_BACKOFF_MAX),
-            config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
+    this.backoff = EtcdMember.backoff(config);
     this.errors = new WatchErrors(config, member);
     this.stallDetector = new StallDetector(config, member, errors, backoff);
     this.streams = new WatchStreams(member, config.getInt(EtcdConfig.CATCH_UP_STREAMS));
@@ -166,7 +162,7 @@ public final class MemberWatch implements RevisionWatch {
   private Status checkForStall(LastRevision last) {
     try {
       return stallDetector.check(head.created(), last.revision());
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       failIfOtherCluster();
       throw e;
     }

@@ -4,10 +4,10 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
-import io.picsou.rsm.etcd.internal.config.EtcdConfigDefinition;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,7 +26,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
           + " this log and set "
           + EtcdConfig.ON_COMPACTION
           + "="
-          + EtcdConfigDefinition.SNAPSHOT;
+          + SettingValues.SNAPSHOT;
 
   /** Recovers the status of a watch that etcd has cancelled, which etcd reports only as text. */
   public static Status cancelled(WatchResponse response) {
@@ -66,7 +66,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
   }
 
   public RsmException otherCluster(String actual, String read) {
-    return new LostPlaceException(
+    return new HistoryUnavailableException(
         "the cluster was replaced",
         "etcd member %s belongs to cluster %s, but the log read so far is that of cluster %s:"
                 .formatted(member, actual, read)
@@ -79,7 +79,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
   }
 
   public RsmException compacted(long nextRevision, long compactRevision) {
-    return new LostPlaceException(
+    return new HistoryUnavailableException(
         "revision " + nextRevision + " was compacted",
         "etcd member %s has compacted its history up to revision %d, but revision %d was not read"
                 .formatted(member, compactRevision, nextRevision)
@@ -89,7 +89,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
 
   /** Returns the error for a watch that repeatedly skips revisions. */
   RsmException skipped(long revision) {
-    return new LostPlaceException(
+    return new HistoryUnavailableException(
         "revisions after " + revision + " are missing",
         ("etcd member %s leaves out revisions after %d; compare it with its cluster (etcdctl"
                     + " endpoint")
@@ -100,8 +100,11 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
 
   /** Returns the error for a last revision whose events have changed. */
   RsmException rewritten(long revision) {
-    return new LostPlaceException(
-        "revision " + revision + " has changed: the cluster was " + LostPlaceException.REWRITTEN,
+    return new HistoryUnavailableException(
+        "revision "
+            + revision
+            + " has changed: the cluster was "
+            + HistoryUnavailableException.REWRITTEN,
         "etcd member %s shows other changes at revision %d than were read there before:"
                 .formatted(member, revision)
             + " its cluster was restored from a backup or wiped, and has used revisions again."
@@ -120,11 +123,11 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
               + " snapshot that the target was started from, or 1 to replicate the whole"
               + " history");
     }
-    return new LostPlaceException(
+    return new HistoryUnavailableException(
         "the cluster went back to revision "
             + clusterRevision
             + ": it was "
-            + LostPlaceException.REWRITTEN,
+            + HistoryUnavailableException.REWRITTEN,
         "The cluster of etcd member %s is at revision %d, but was read up to revision %d before: it"
                 .formatted(member, clusterRevision, revision)
             + " was restored from a backup or wiped, and will use revisions again."

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.EtcdCaller;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.regex.Matcher;
@@ -72,7 +72,7 @@ final class ConflictScanCheckpoint {
           target.get(
               "reading the previous checkpoint", checkpoint.getKey(), checkpointRevision - 1);
       return previous.getVersion() == 0 ? checkpointRevision : previous.getModRevision();
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       return checkpointRevision;
     }
   }

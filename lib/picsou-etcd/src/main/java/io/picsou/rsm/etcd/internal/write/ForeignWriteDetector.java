@@ -6,12 +6,12 @@ import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
-import io.picsou.rsm.etcd.ClusterWatch;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LastRevision;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.Page;
@@ -213,7 +213,7 @@ final class ForeignWriteDetector implements AutoCloseable {
       Map<ByteString, Boolean> found = readHistory(last);
       checkedRevision = targetRevision;
       return found;
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       return scan(checkpointRevision, targetRevision);
     } catch (RsmException e) {
       if (e.retriable()) {
@@ -310,7 +310,7 @@ final class ForeignWriteDetector implements AutoCloseable {
       keys += page.items().size();
       page.items().stream()
           .filter(each -> each.revision() > checkedRevision)
-          .forEach(each -> newer.put(each.rest(), each.revision()));
+          .forEach(each -> newer.put(each.suffix(), each.revision()));
     } while (!page.last());
     scannedKeys = keys;
     return newer;

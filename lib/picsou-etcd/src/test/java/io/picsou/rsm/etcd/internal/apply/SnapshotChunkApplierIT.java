@@ -10,14 +10,13 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
 import io.picsou.rsm.SetBackException;
-import io.picsou.rsm.etcd.EtcdApplier;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -60,8 +59,8 @@ class SnapshotChunkApplierIT {
             .mapToObj(i -> EtcdClient.bytes("%s/%05d".formatted(log, i)))
             .map(key -> new Page.Item(key, ByteString.EMPTY, 0))
             .toList();
-    SnapshotPart part =
-        new SnapshotPart(
+    SnapshotChunk part =
+        new SnapshotChunk(
             KeyIntervals.ofPrefixes(List.of(EtcdClient.bytes(log + "/"))),
             new KeyInterval(ByteString.EMPTY, ByteString.EMPTY),
             items);

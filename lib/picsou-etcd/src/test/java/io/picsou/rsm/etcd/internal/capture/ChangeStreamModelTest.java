@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -209,7 +209,7 @@ class ChangeStreamModelTest {
         }
         run.catchUp();
         run.assertExactCopy();
-      } catch (LostPlaceException e) {
+      } catch (HistoryUnavailableException e) {
         failed++;
         assertThat(e).hasMessageContaining("compacted");
         run.assertChanges(run.stored.completed());

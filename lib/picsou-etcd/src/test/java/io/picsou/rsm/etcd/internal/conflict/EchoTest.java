@@ -10,11 +10,11 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Header;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdPlace;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import io.picsou.rsm.etcd.ReaderRun;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,7 +40,7 @@ class EchoTest {
             .map(EchoTest::event)
             .toList();
     EtcdConfig config = ReaderRun.config("a:1", settings);
-    return new RevisionSequencer(config, log, EtcdPlace.START).next(new RevisionEvents(2, events));
+    return new RevisionSequencer(config, log, EtcdOffset.START).next(new RevisionEvents(2, events));
   }
 
   private static Event event(Operation operation) {

@@ -10,11 +10,11 @@ import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import io.picsou.rsm.etcd.FakeMember;
 import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,13 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 class TwoWayConflictResolverIT {
   private static final int MANY = 300;
 
-  private static TwoWayConflictResolver checks(EtcdRequests target) {
+  private static TwoWayConflictResolver checks(KvClient target) {
     SinkCheckpoint checkpoint = SinkCheckpoint.of(EtcdConfig.DEFAULT_APPLIED_PREFIX, "a");
     return new TwoWayConflictResolver(target, checkpoint, "a", 128, 1 << 19);
   }
 
-  private static EtcdRequests requests(String endpoint, Duration timeout) {
-    return new EtcdRequests(ReaderRun.config(endpoint), timeout);
+  private static KvClient requests(String endpoint, Duration timeout) {
+    return new KvClient(ReaderRun.config(endpoint), timeout);
   }
 
   private static EtcdRevision puts(int count, String value) {
@@ -51,7 +51,7 @@ class TwoWayConflictResolverIT {
   void republishesAnyNumberOfKeys(@TempDir Path directory) throws InterruptedException {
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
         EtcdClient client = new EtcdClient(cluster.endpoint(0));
-        EtcdRequests target = requests(cluster.endpoint(0), Duration.ofMinutes(1))) {
+        KvClient target = requests(cluster.endpoint(0), Duration.ofMinutes(1))) {
       for (int i = 0; i < MANY; i++) {
         client.put("k" + i, "here");
       }
@@ -79,7 +79,7 @@ class TwoWayConflictResolverIT {
                     written(observer, ofCheckpoint ? 8 : 9, "new");
                   }
                 });
-        EtcdRequests target = requests(member.endpoint(), Duration.ofSeconds(1))) {
+        KvClient target = requests(member.endpoint(), Duration.ofSeconds(1))) {
       TwoWayConflictResolver checks = checks(target);
       assertThatThrownBy(() -> checks.operationsToReapply(5, "b", puts(1, "old")))
           .isInstanceOf(UnansweredException.class);

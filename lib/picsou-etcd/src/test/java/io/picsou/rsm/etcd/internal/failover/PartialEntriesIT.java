@@ -11,8 +11,8 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
@@ -20,8 +20,8 @@ import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
-import io.picsou.rsm.etcd.snapshot.Marker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ class PartialEntriesIT {
   private EtcdCluster cluster;
   private EtcdClient client;
   private EtcdConfig config;
-  private EtcdRequests requests;
+  private KvClient requests;
   private final List<SteppingSink> sinks = new ArrayList<>();
   private final List<ChangeSet> log = new ArrayList<>();
 
@@ -72,7 +72,7 @@ class PartialEntriesIT {
             directory, 1, "--max-request-bytes=" + REQUEST_BYTES, "--max-txn-ops=" + maxTxnOps);
     client = cluster.client(0);
     config = ReaderRun.config(cluster.endpoint(0));
-    requests = new EtcdRequests(config, Duration.ofSeconds(60));
+    requests = new KvClient(config, Duration.ofSeconds(60));
     reset();
   }
 
@@ -280,7 +280,7 @@ class PartialEntriesIT {
     stopHalfway();
     // The cluster also plays the source, whose last snapshot has ended before entry 1.
     long shift = 1 - (client.revision() + 1);
-    Marker end = new Marker(1, shift, 1 << 10, "00000000", null);
+    SnapshotMarker end = new SnapshotMarker(1, shift, 1 << 10, "00000000", null);
     client.put(LOG.snapshotMarker().toStringUtf8(), end.value().toStringUtf8());
 
     assertThat(new RoleStore(site()).read(site()).state().checkpoint().isIncomplete()).isTrue();

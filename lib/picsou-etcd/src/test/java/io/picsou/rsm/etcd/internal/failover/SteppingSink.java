@@ -6,9 +6,9 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.internal.apply.PendingEntries;
 import io.picsou.rsm.etcd.internal.apply.RevisionApplier;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
@@ -23,7 +23,7 @@ import java.util.List;
 final class SteppingSink implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final EtcdRequests requests;
+  private final KvClient requests;
   private final CheckpointedWriter writer;
   private final RevisionApplier applier;
   private final PendingEntries pending = new PendingEntries();
@@ -56,7 +56,7 @@ final class SteppingSink implements AutoCloseable {
   }
 
   SteppingSink(EtcdConfig config, SinkKeys keys) throws InterruptedException {
-    requests = new EtcdRequests(config, TIMEOUT);
+    requests = new KvClient(config, TIMEOUT);
     EtcdCaller path = new LossyPath();
     KeyIntervals scope = KeyIntervals.ALL.without(ReservedKeys.of(keys.prefix()).prefixes());
     writer =

@@ -6,9 +6,9 @@ import com.google.common.collect.Lists;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdLease;
-import io.picsou.rsm.etcd.EtcdRequests;
-import io.picsou.rsm.etcd.LostPlaceException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.promotion.Pair.By;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.nio.file.Path;
@@ -37,17 +37,17 @@ class LeaseSpeedIT {
 
   @TempDir Path directory;
 
-  private static EtcdRequests connect(Pair pair) {
-    return new EtcdRequests(
+  private static KvClient connect(Pair pair) {
+    return new KvClient(
         EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, pair.from.endpoints())), Duration.ofMinutes(1));
   }
 
   /** The leases have the IDs 1 to {@link #LEASES}. */
   private static void grant(Pair pair) throws InterruptedException {
-    try (EtcdLease leases = new EtcdLease(connect(pair))) {
+    try (LeaseClient leases = new LeaseClient(connect(pair))) {
       for (List<Long> ids :
           Lists.partition(
-              LongStream.rangeClosed(1, LEASES).boxed().toList(), EtcdRequests.MAX_IN_FLIGHT)) {
+              LongStream.rangeClosed(1, LEASES).boxed().toList(), KvClient.MAX_IN_FLIGHT)) {
         leases.grant(ids.stream().collect(Collectors.toMap(id -> id, id -> (long) TTL)));
       }
     }
@@ -55,10 +55,9 @@ class LeaseSpeedIT {
 
   /** Writes as many concurrent clients do, each key in a revision of its own. */
   private static void write(Pair pair, IntFunction<RequestOp> put) throws InterruptedException {
-    try (EtcdRequests etcd = connect(pair)) {
+    try (KvClient etcd = connect(pair)) {
       for (List<Integer> some :
-          Lists.partition(
-              IntStream.range(0, LEASES).boxed().toList(), EtcdRequests.MAX_IN_FLIGHT)) {
+          Lists.partition(IntStream.range(0, LEASES).boxed().toList(), KvClient.MAX_IN_FLIGHT)) {
         etcd.calls("writing", some.stream().map(i -> Requests.txn(List.of(put.apply(i)))).toList());
       }
     }
@@ -88,9 +87,9 @@ class LeaseSpeedIT {
                 .toList());
       }
       // Compacting a million keys takes longer than the test client waits.
-      try (EtcdRequests etcd = connect(pair)) {
+      try (KvClient etcd = connect(pair)) {
         etcd.compact(pair.source.revision());
-      } catch (LostPlaceException e) {
+      } catch (HistoryUnavailableException e) {
         // The first of two attempts has compacted it.
       }
       pair.start();

@@ -8,7 +8,6 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdPlace;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.ReaderRun;
 import io.picsou.rsm.etcd.RevisionEvents;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class RevisionSequencerTest {
   private static RevisionSequencer log(long after, String... settings) {
     return new RevisionSequencer(
-        ReaderRun.config("a:1", settings), null, new EtcdPlace(after, null, null, null));
+        ReaderRun.config("a:1", settings), null, new EtcdOffset(after, null, null, null));
   }
 
   private static RevisionEvents revision(long revision, String... keys) {

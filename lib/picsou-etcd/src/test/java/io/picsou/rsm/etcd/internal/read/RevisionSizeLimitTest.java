@@ -7,8 +7,8 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.LostPlaceException;
 import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ class RevisionSizeLimitTest {
   void asksForASnapshotOnlyAboveTheLimit() {
     assertThatCode(() -> limit.check(deletion("k", 997, 1_000))).doesNotThrowAnyException();
     assertThatThrownBy(() -> limit.check(deletion("k", 997, 1_001)))
-        .isInstanceOf(LostPlaceException.class)
+        .isInstanceOf(HistoryUnavailableException.class)
         .hasMessageContainingAll("revision 7", "1000000 bytes");
   }
 
@@ -40,7 +40,7 @@ class RevisionSizeLimitTest {
   void excludedKeysCountOnlyAgainstTheBuffer() {
     assertThatCode(() -> limit.check(deletion("x", 997, 100_000))).doesNotThrowAnyException();
     assertThatThrownBy(() -> limit.check(deletion("x", 997, 140_000)))
-        .isInstanceOf(LostPlaceException.class);
+        .isInstanceOf(HistoryUnavailableException.class);
   }
 
   @Test
@@ -57,7 +57,7 @@ class RevisionSizeLimitTest {
 
     assertThatCode(() -> strict.check(deletion("k", 997, 60_000))).doesNotThrowAnyException();
     assertThatThrownBy(() -> strict.check(deletion("k", 997, 70_000)))
-        .isNotInstanceOf(LostPlaceException.class)
+        .isNotInstanceOf(HistoryUnavailableException.class)
         .hasMessageContainingAll("revision 7", EtcdConfig.ON_COMPACTION, EtcdConfig.EXCLUDE);
   }
 }

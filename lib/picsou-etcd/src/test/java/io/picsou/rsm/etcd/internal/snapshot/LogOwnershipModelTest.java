@@ -7,7 +7,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
-import io.picsou.rsm.etcd.snapshot.Marker;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,7 @@ class LogOwnershipModelTest {
   }
 
   private static ByteString marker(LogOwner log) {
-    return Marker.first(-log.baseRevision(), 1, log.keys()).value();
+    return SnapshotMarker.first(-log.baseRevision(), 1, log.keys()).value();
   }
 
   private LogOwner randomLog(String connector) {
@@ -117,8 +117,8 @@ class LogOwnershipModelTest {
 
   private void assertMarkerIsOf(LogOwner log) {
     ByteString value = etcd.get(KEYS.snapshotMarker()).getValue();
-    if (Marker.isMarker(value)) {
-      assertThat(Marker.parse(value).keys()).isEqualTo(log.keys());
+    if (SnapshotMarker.isMarker(value)) {
+      assertThat(SnapshotMarker.parse(value).keys()).isEqualTo(log.keys());
     }
   }
 

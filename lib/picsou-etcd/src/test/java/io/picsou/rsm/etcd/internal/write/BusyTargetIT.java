@@ -11,8 +11,8 @@ import io.picsou.rsm.etcd.CuttingProxy;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
@@ -38,7 +38,7 @@ class BusyTargetIT {
   private EtcdCluster cluster;
   private EtcdClient client;
   private CuttingProxy proxy;
-  private EtcdRequests target;
+  private KvClient target;
   private CheckpointedWriter writer;
   private int written;
 
@@ -48,7 +48,7 @@ class BusyTargetIT {
     client = new EtcdClient(cluster.endpoint(0));
     proxy = new CuttingProxy(cluster.port(0), 1);
     EtcdConfig config = ReaderRun.config(proxy.endpoint(), EtcdConfig.STALL_TIMEOUT, "60000");
-    target = new EtcdRequests(config, TIMEOUT);
+    target = new KvClient(config, TIMEOUT);
     writer =
         new CheckpointedWriter(
             target,

@@ -6,9 +6,9 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class CheckpointedWriterIT {
       EtcdConfig config = ReaderRun.config(cluster.endpoint(0));
       Duration timeout = Duration.ofSeconds(20);
       KeyIntervals scope = KeyIntervals.ALL.without(List.of(CHECKPOINT, SCAN_CHECKPOINT));
-      try (EtcdRequests target = new EtcdRequests(config, timeout);
+      try (KvClient target = new KvClient(config, timeout);
           CheckpointedWriter writer =
               new CheckpointedWriter(target, config, CHECKPOINT, SCAN_CHECKPOINT, scope, timeout)) {
         writer.readCheckpoint();
@@ -62,7 +62,7 @@ class CheckpointedWriterIT {
       Duration timeout = Duration.ofSeconds(20);
       KeyIntervals scope = KeyIntervals.ofPrefixes(List.of(EtcdClient.bytes("copy/")));
       try (EtcdClient client = cluster.client(0);
-          EtcdRequests target = new EtcdRequests(config, timeout);
+          KvClient target = new KvClient(config, timeout);
           CheckpointedWriter writer =
               new CheckpointedWriter(target, config, CHECKPOINT, SCAN_CHECKPOINT, scope, timeout)) {
         writer.readCheckpoint();

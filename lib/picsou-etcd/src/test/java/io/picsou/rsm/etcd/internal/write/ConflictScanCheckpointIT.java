@@ -8,9 +8,9 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.nio.file.Path;
@@ -33,14 +33,14 @@ class ConflictScanCheckpointIT {
   @TempDir private Path directory;
   private EtcdCluster cluster;
   private EtcdClient client;
-  private EtcdRequests target;
+  private KvClient target;
   private CheckpointedWriter writer;
 
   @BeforeEach
   void start() throws InterruptedException {
     cluster = EtcdCluster.start(directory.resolve("etcd"), 1);
     client = new EtcdClient(cluster.endpoint(0));
-    target = new EtcdRequests(ReaderRun.config(cluster.endpoint(0)), TIMEOUT);
+    target = new KvClient(ReaderRun.config(cluster.endpoint(0)), TIMEOUT);
     writer = open();
     write("ours/1");
   }

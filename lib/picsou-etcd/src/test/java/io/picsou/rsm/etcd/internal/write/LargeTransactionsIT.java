@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.EtcdRequests;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.nio.file.Path;
@@ -29,12 +29,12 @@ class LargeTransactionsIT {
 
   @TempDir private Path directory;
   private EtcdCluster cluster;
-  private EtcdRequests target;
+  private KvClient target;
   private CheckpointedWriter writer;
 
   private void openWriter(String... settings) throws InterruptedException {
     EtcdConfig config = ReaderRun.config(cluster.endpoint(0), settings);
-    target = new EtcdRequests(config, TIMEOUT);
+    target = new KvClient(config, TIMEOUT);
     KeyIntervals scope = KeyIntervals.ofPrefixes(List.of(bytes("copy/")));
     writer =
         new CheckpointedWriter(

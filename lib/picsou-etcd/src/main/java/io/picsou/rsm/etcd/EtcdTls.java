@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.internal.config;
+package io.picsou.rsm.etcd;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.util.AdvancedTlsX509TrustManager;
@@ -8,7 +8,6 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.transport.settings.OwnCertificate;
 import io.picsou.transport.settings.PemFile;
 import io.picsou.transport.settings.Renewed;
@@ -34,7 +33,7 @@ import org.apache.kafka.common.config.ConfigException;
  * Builds the TLS contexts for etcd members from the files in {@code etcd.ssl.*}. New connections
  * pick up renewed files.
  */
-public final class EtcdTls {
+final class EtcdTls {
   private final Renewed<Content> files;
 
   /**
@@ -56,7 +55,7 @@ public final class EtcdTls {
    *
    * @throws ConfigException that names the setting whose file cannot be used
    */
-  public EtcdTls(AbstractConfig config) {
+  EtcdTls(AbstractConfig config) {
     PemFile authorities = file(config, EtcdConfig.SSL_CA);
     PemFile certificate = file(config, EtcdConfig.SSL_CERTIFICATE);
     PemFile key = file(config, EtcdConfig.SSL_KEY);
@@ -72,12 +71,12 @@ public final class EtcdTls {
   }
 
   /** Returns a context for connections to this host, whose name must be in its certificate. */
-  public SslContext context(String host) {
+  SslContext context(String host) {
     return new RenewedTls<>(files, content -> context(host, content, GrpcSslContexts::configure));
   }
 
   /** Returns a factory for HTTPS connections to this host, with the current files. */
-  public SSLSocketFactory socketFactory(String host) {
+  SSLSocketFactory socketFactory(String host) {
     SslContext context = context(host, files.get(), client -> client.sslProvider(SslProvider.JDK));
     return ((JdkSslContext) context).context().getSocketFactory();
   }

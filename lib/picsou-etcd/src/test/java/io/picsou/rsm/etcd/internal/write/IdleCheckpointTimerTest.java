@@ -1,13 +1,14 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class IdlePaceTest {
+class IdleCheckpointTimerTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
-  private final IdlePace pace = new IdlePace(Duration.ofSeconds(1), Duration.ofSeconds(5));
+  private final IdleCheckpointTimer pace =
+      new IdleCheckpointTimer(Duration.ofSeconds(1), Duration.ofSeconds(5));
 
   /** Returns how many seconds pass until a checkpoint without changes is due. */
   private long pause(long from) {
@@ -22,16 +23,16 @@ class IdlePaceTest {
   void doublesThePauseUntilSomethingChanges() {
     for (long expected : new long[] {1, 2, 4, 5, 5}) {
       assertThat(pause(100)).isEqualTo(expected);
-      pace.wroteAlone();
+      pace.wroteWithoutChanges();
     }
-    pace.wroteChange();
+    pace.wroteWithChanges();
     assertThat(pause(500)).isEqualTo(1);
   }
 
   @Test
   void aWriteRestartsTheDelay() {
     assertThat(pace.due(0)).isFalse();
-    pace.wroteChange();
+    pace.wroteWithChanges();
     assertThat(pace.due(2 * SECOND)).isFalse();
     assertThat(pace.due(3 * SECOND)).isTrue();
   }

@@ -1,8 +1,11 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.watch;
 
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.LastRevision;
+import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.RevisionWatch;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
-import io.picsou.rsm.etcd.internal.watch.MemberWatch;
 import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +26,7 @@ public final class ClusterWatch implements RevisionWatch {
    * A reader that lags by more revisions than this should compare all keys instead. For a watch
    * that is far behind, etcd repeatedly loads all newer events, and blocks writes while it does so.
    */
-  public static final long LONG_WAY = 50_000;
+  public static final long MAX_LAG_REVISIONS = 50_000;
 
   private final List<MemberWatch> members;
   private final Backoff backoff;
@@ -42,7 +45,7 @@ public final class ClusterWatch implements RevisionWatch {
         config.endpoints().stream()
             .map(each -> new MemberWatch(config, new EtcdMember(config, each, true), clusterId))
             .toList();
-    this.backoff = config.backoff();
+    this.backoff = EtcdMember.backoff(config);
   }
 
   @Override

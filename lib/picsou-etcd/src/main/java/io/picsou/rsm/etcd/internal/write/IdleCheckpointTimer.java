@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.write;
 
 import java.time.Duration;
 
@@ -6,20 +6,18 @@ import java.time.Duration;
  * Decides when to write a checkpoint that has no changes to accompany it.
  *
  * <p>Such a write creates a revision in the target. In two-way replication, that revision comes
- * back as another entry without changes, which would go on forever. The delay therefore doubles
+ * back as another entry without changes, which would repeat forever. The delay therefore doubles
  * after each of these writes, and is reset by a real change. Times are values of {@link
  * System#nanoTime}. Not thread-safe.
- *
- * <p>This class is an implementation detail, and is public only for compatibility.
  */
-public final class IdlePace {
+public final class IdleCheckpointTimer {
   private final long initialDelayNanos;
   private final long maxDelayNanos;
   private long delayNanos;
   private long waitingSinceNanos;
   private boolean waiting;
 
-  public IdlePace(Duration initialDelay, Duration maxDelay) {
+  public IdleCheckpointTimer(Duration initialDelay, Duration maxDelay) {
     this.initialDelayNanos = initialDelay.toNanos();
     this.maxDelayNanos = maxDelay.toNanos();
     this.delayNanos = initialDelayNanos;
@@ -38,13 +36,13 @@ public final class IdlePace {
   }
 
   /** Records that the checkpoint was written without changes. */
-  public void wroteAlone() {
+  public void wroteWithoutChanges() {
     waiting = false;
     delayNanos = Math.min(2 * delayNanos, maxDelayNanos);
   }
 
   /** Records that the checkpoint was written together with changes. */
-  public void wroteChange() {
+  public void wroteWithChanges() {
     waiting = false;
     delayNanos = initialDelayNanos;
   }

@@ -1,6 +1,8 @@
-package io.picsou.rsm.etcd.snapshot;
+package io.picsou.rsm.etcd.internal.snapshot;
 
 import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
@@ -13,9 +15,9 @@ import java.util.function.Function;
  * the chunk depends only on the keys, and not on how they are paged, so all replicas build the same
  * chunk. Not thread-safe.
  */
-public final class PartCutter {
+public final class SnapshotChunkBuilder {
   private final KeyIntervals replicated;
-  private final Marker marker;
+  private final SnapshotMarker marker;
   private final int leaseBytes;
   private final Page.Reader keys;
   private final List<Page.Item> items = new ArrayList<>();
@@ -27,8 +29,8 @@ public final class PartCutter {
    * @param replicated all keys that the log replicates
    * @param open opens a reader for some of these keys at the marker's revision
    */
-  public PartCutter(
-      KeyIntervals replicated, Marker marker, Function<KeyIntervals, Page.Reader> open) {
+  public SnapshotChunkBuilder(
+      KeyIntervals replicated, SnapshotMarker marker, Function<KeyIntervals, Page.Reader> open) {
     this(replicated, marker, 0, open);
   }
 
@@ -37,9 +39,9 @@ public final class PartCutter {
    *
    * @param leaseBytes how much a lease adds to the size of its key
    */
-  public PartCutter(
+  public SnapshotChunkBuilder(
       KeyIntervals replicated,
-      Marker marker,
+      SnapshotMarker marker,
       int leaseBytes,
       Function<KeyIntervals, Page.Reader> open) {
     this.leaseBytes = leaseBytes;
@@ -49,15 +51,15 @@ public final class PartCutter {
   }
 
   /** Returns the chunk. If a read fails, the next call resumes where it stopped. */
-  public SnapshotPart cut() throws InterruptedException {
+  public SnapshotChunk cut() throws InterruptedException {
     while (true) {
       Page page = keys.next();
       for (Page.Item each : page.items()) {
-        int size = each.rest().size() + each.value().size() + (each.leased() ? leaseBytes : 0);
-        if (!items.isEmpty() && bytes + size > marker.partBytes()) {
-          return chunk(KeyInterval.after(items.get(items.size() - 1).rest()));
+        int size = each.suffix().size() + each.value().size() + (each.leased() ? leaseBytes : 0);
+        if (!items.isEmpty() && bytes + size > marker.chunkBytes()) {
+          return chunk(KeyInterval.after(items.get(items.size() - 1).suffix()));
         }
-        items.add(new Page.Item(each.rest(), each.value(), 0, each.lease(), each.created()));
+        items.add(new Page.Item(each.suffix(), each.value(), 0, each.lease(), each.created()));
         bytes += size;
       }
       if (page.last()) {
@@ -66,7 +68,7 @@ public final class PartCutter {
     }
   }
 
-  private SnapshotPart chunk(ByteString end) {
-    return new SnapshotPart(replicated, new KeyInterval(marker.from(), end), items);
+  private SnapshotChunk chunk(ByteString end) {
+    return new SnapshotChunk(replicated, new KeyInterval(marker.from(), end), items);
   }
 }

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.read;
 
 /**
  * The offset of a reader in the log of an etcd cluster. A source stores it in order to resume from
@@ -11,7 +11,7 @@ package io.picsou.rsm.etcd;
  * @param digest identifies the entry's revision, so that a later reader detects a rewritten
  *     history; null if it is unknown
  */
-public record EtcdPlace(long sequence, Long shift, String clusterId, String digest) {
+public record EtcdOffset(long sequence, Long shift, String clusterId, String digest) {
   /** The beginning of any log. */
-  public static final EtcdPlace START = new EtcdPlace(0, null, null, null);
+  public static final EtcdOffset START = new EtcdOffset(0, null, null, null);
 }

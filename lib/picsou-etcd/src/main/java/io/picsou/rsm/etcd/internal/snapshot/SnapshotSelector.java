@@ -1,11 +1,13 @@
-package io.picsou.rsm.etcd.snapshot;
+package io.picsou.rsm.etcd.internal.snapshot;
+
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 
 /**
  * Decides where a replica resumes after it has lost its offset in the source's history. It joins
  * the latest snapshot if that can still be read from its first marker, and otherwise starts a new
  * one. Not thread-safe.
  */
-public final class Rounds {
+public final class SnapshotSelector {
   /** How long a snapshot in progress may stall before a new one is started. */
   static final long STALL_TIMEOUT_MICROS = 5_000_000;
 
@@ -21,7 +23,7 @@ public final class Rounds {
    * @param keysDigest the digest of the log's key filter
    * @param chunkBytes the maximum chunk size of a new snapshot
    */
-  public Rounds(String keysDigest, int chunkBytes) {
+  public SnapshotSelector(String keysDigest, int chunkBytes) {
     this.keysDigest = keysDigest;
     this.chunkBytes = chunkBytes;
   }
@@ -31,7 +33,7 @@ public final class Rounds {
    *
    * @param revision the revision in which it was written
    */
-  public record Found(Marker marker, long revision) {
+  public record Found(SnapshotMarker marker, long revision) {
     /** The revision of the snapshot's first marker. */
     public long start() {
       return marker.isFirst() ? revision : marker.start();
@@ -45,7 +47,7 @@ public final class Rounds {
    * @param begin the marker to write, provided that the marker key is unchanged; null if there is
    *     none
    */
-  public record Step(long join, Marker begin) {
+  public record Step(long join, SnapshotMarker begin) {
     private static final Step WAIT = new Step(0, null);
   }
 
@@ -86,6 +88,7 @@ public final class Rounds {
    * gets that far by counting, so no replica has used them, even if the source was restored.
    */
   private Step begin(long highestUsedSequence, long revision) {
-    return new Step(0, Marker.first(highestUsedSequence - revision, chunkBytes, keysDigest));
+    return new Step(
+        0, SnapshotMarker.first(highestUsedSequence - revision, chunkBytes, keysDigest));
   }
 }

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.snapshot;
+package io.picsou.rsm.etcd.internal.records;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -26,19 +26,19 @@ import java.util.List;
  * Each key and value is preceded by its length as a varint. An empty first key or end means that
  * there is no bound. Immutable.
  *
- * @param carried all keys that the log replicates
+ * @param replicated all keys that the log replicates
  * @param interval the interval that this chunk covers
  * @param items the replicated keys in the interval, without their revisions
  */
-public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page.Item> items) {
+public record SnapshotChunk(KeyIntervals replicated, KeyInterval interval, List<Page.Item> items) {
   private static final int VERSION = 2;
 
-  public SnapshotPart {
+  public SnapshotChunk {
     items = List.copyOf(items);
   }
 
   /** Returns whether a payload starts with the version byte of a snapshot chunk. */
-  public static boolean isPart(byte[] payload) {
+  public static boolean isChunk(byte[] payload) {
     return payload != null && payload.length > 0 && payload[0] == VERSION;
   }
 
@@ -49,7 +49,7 @@ public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page
 
   /** Returns the replicated keys that this chunk covers. */
   public KeyIntervals keys() {
-    return carried.within(interval);
+    return replicated.within(interval);
   }
 
   /** The entry payload. */
@@ -58,13 +58,13 @@ public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
     try {
       out.writeRawByte((byte) VERSION);
-      out.writeUInt32NoTag(carried.intervals().size());
-      for (KeyInterval each : carried.intervals()) {
+      out.writeUInt32NoTag(replicated.intervals().size());
+      for (KeyInterval each : replicated.intervals()) {
         write(out, each.first(), each.end());
       }
       write(out, interval.first(), interval.end());
       for (Page.Item each : items) {
-        write(out, each.rest(), each.value());
+        write(out, each.suffix(), each.value());
       }
       out.flush();
     } catch (IOException e) {
@@ -84,22 +84,22 @@ public record SnapshotPart(KeyIntervals carried, KeyInterval interval, List<Page
    *
    * @throws IllegalArgumentException if the bytes are not an encoded chunk
    */
-  public static SnapshotPart decode(byte[] payload) {
-    if (!isPart(payload)) {
+  public static SnapshotChunk decode(byte[] payload) {
+    if (!isChunk(payload)) {
       throw new IllegalArgumentException("not a snapshot chunk of version " + VERSION);
     }
     CodedInputStream in = CodedInputStream.newInstance(payload, 1, payload.length - 1);
     try {
-      List<KeyInterval> carried = new ArrayList<>();
+      List<KeyInterval> replicated = new ArrayList<>();
       for (int left = in.readUInt32(); left > 0; left--) {
-        carried.add(new KeyInterval(in.readBytes(), in.readBytes()));
+        replicated.add(new KeyInterval(in.readBytes(), in.readBytes()));
       }
       KeyInterval interval = new KeyInterval(in.readBytes(), in.readBytes());
       List<Page.Item> items = new ArrayList<>();
       while (!in.isAtEnd()) {
         items.add(new Page.Item(in.readBytes(), in.readBytes(), 0));
       }
-      return new SnapshotPart(new KeyIntervals(carried), interval, items);
+      return new SnapshotChunk(new KeyIntervals(replicated), interval, items);
     } catch (IOException e) {
       throw new IllegalArgumentException("snapshot chunk is truncated or corrupt", e);
     }

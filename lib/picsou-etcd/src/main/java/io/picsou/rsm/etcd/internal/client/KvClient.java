@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.client;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
@@ -14,8 +14,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
-import io.picsou.rsm.etcd.internal.client.EtcdErrors;
-import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,11 +34,11 @@ import org.slf4j.LoggerFactory;
  * that member responds, and switches to the next after a failure. A request may reach etcd more
  * than once, so it must be safe to repeat. Not thread-safe, except for {@link #close}.
  */
-public final class EtcdRequests implements EtcdCaller, AutoCloseable {
+public final class KvClient implements EtcdCaller, AutoCloseable {
   /** How many requests callers should pass at once to the methods that take several. */
   public static final int MAX_IN_FLIGHT = 256;
 
-  private static final Logger LOG = LoggerFactory.getLogger(EtcdRequests.class);
+  private static final Logger LOG = LoggerFactory.getLogger(KvClient.class);
 
   private static final long MIN_RESPONSE_ALLOWANCE = 100_000;
   private static final long MAX_RESPONSE_ALLOWANCE = 1_600_000;
@@ -70,11 +70,11 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
    *
    * @param timeout how long one {@link #call} waits for a response
    */
-  public EtcdRequests(EtcdConfig config, Duration timeout) {
+  public KvClient(EtcdConfig config, Duration timeout) {
     this.members = config.endpoints().stream().map(e -> new EtcdMember(config, e)).toList();
     this.authenticates = !config.user().isEmpty();
     this.timeout = timeout;
-    this.backoff = config.backoff();
+    this.backoff = EtcdMember.backoff(config);
   }
 
   /**
@@ -124,7 +124,7 @@ public final class EtcdRequests implements EtcdCaller, AutoCloseable {
   /**
    * Discards the history before a revision.
    *
-   * @throws LostPlaceException if that revision is compacted already
+   * @throws HistoryUnavailableException if that revision is compacted already
    */
   public void compact(long revision) throws InterruptedException {
     CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();

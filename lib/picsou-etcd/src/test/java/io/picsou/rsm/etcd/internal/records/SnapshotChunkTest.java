@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.snapshot;
+package io.picsou.rsm.etcd.internal.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -12,7 +12,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-class SnapshotPartTest {
+class SnapshotChunkTest {
   @Property(seed = "33")
   void survivesEncoding(@ForAll List<byte[]> keys, @ForAll byte[] value, @ForAll byte[] end) {
     List<Page.Item> items =
@@ -20,9 +20,9 @@ class SnapshotPartTest {
             .map(key -> new Page.Item(ByteString.copyFrom(key), ByteString.copyFrom(value), 0))
             .toList();
     KeyInterval interval = new KeyInterval(ByteString.EMPTY, ByteString.copyFrom(end));
-    SnapshotPart chunk =
-        new SnapshotPart(KeyIntervals.ALL.without(ByteString.copyFromUtf8("x")), interval, items);
-    assertThat(SnapshotPart.decode(chunk.encode())).isEqualTo(chunk);
+    SnapshotChunk chunk =
+        new SnapshotChunk(KeyIntervals.ALL.without(ByteString.copyFromUtf8("x")), interval, items);
+    assertThat(SnapshotChunk.decode(chunk.encode())).isEqualTo(chunk);
   }
 
   @Property(seed = "34")
@@ -32,7 +32,7 @@ class SnapshotPartTest {
       payload[0] = 2;
     }
     try {
-      SnapshotPart.decode(payload);
+      SnapshotChunk.decode(payload);
     } catch (IllegalArgumentException e) {
       assertThat(e).hasMessageContaining("snapshot chunk");
     }
@@ -40,20 +40,21 @@ class SnapshotPartTest {
 
   @Property(seed = "35")
   void markersSurviveEncoding(@ForAll long shift, @ForAll byte[] from, @ForAll boolean end) {
-    Marker marker =
-        new Marker(
+    SnapshotMarker marker =
+        new SnapshotMarker(
             end ? 812 : 0, shift, 262_144, "5d0c1f3a", end ? null : ByteString.copyFrom(from));
-    assertThat(Marker.isMarker(marker.value())).isTrue();
-    assertThat(Marker.parse(marker.value())).isEqualTo(marker);
+    assertThat(SnapshotMarker.isMarker(marker.value())).isTrue();
+    assertThat(SnapshotMarker.parse(marker.value())).isEqualTo(marker);
   }
 
   @Test
   void otherValuesAreNotMarkers() {
     for (String value : List.of("", "812", "v1 start=1", "v2 start=1 shift=0 bytes=1 keys=0 end")) {
       assertThatIllegalArgumentException()
-          .isThrownBy(() -> Marker.parse(ByteString.copyFromUtf8(value)))
+          .isThrownBy(() -> SnapshotMarker.parse(ByteString.copyFromUtf8(value)))
           .withMessageContaining("not a version 1 snapshot marker");
-      assertThat(Marker.isMarker(ByteString.copyFromUtf8(value))).isEqualTo(value.startsWith("v"));
+      assertThat(SnapshotMarker.isMarker(ByteString.copyFromUtf8(value)))
+          .isEqualTo(value.startsWith("v"));
     }
   }
 }

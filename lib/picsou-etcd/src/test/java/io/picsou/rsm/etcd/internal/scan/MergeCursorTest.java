@@ -1,10 +1,9 @@
-package io.picsou.rsm.etcd.mirror;
+package io.picsou.rsm.etcd.internal.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.keys.Page;
-import io.picsou.rsm.etcd.keys.SideBySide;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +17,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
 /** Two ranges, compared and made equal. */
-class SideBySideTest {
+class MergeCursorTest {
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
 
@@ -46,17 +45,17 @@ class SideBySideTest {
       @ForAll("contents") Map<ByteString, ByteString> target,
       @ForAll @IntRange(min = 1, max = 7) int page)
       throws InterruptedException {
-    SideBySide both = new SideBySide(pages(source, page), pages(target, 8 - page));
+    MergeCursor both = new MergeCursor(pages(source, page), pages(target, 8 - page));
     Map<ByteString, ByteString> result = new TreeMap<>(ORDER);
     result.putAll(target);
     List<ByteString> seen = new ArrayList<>();
     while (both.advance()) {
-      seen.add(both.rest());
+      seen.add(both.suffix());
       if (!both.same()) {
         ByteString before =
             both.sourceValue() == null
-                ? result.remove(both.rest())
-                : result.put(both.rest(), both.sourceValue());
+                ? result.remove(both.suffix())
+                : result.put(both.suffix(), both.sourceValue());
         assertThat(before).isNotEqualTo(both.sourceValue());
       }
     }
@@ -73,7 +72,7 @@ class SideBySideTest {
             .array(byte[].class)
             .ofMaxSize(3)
             .map(ByteString::copyFrom);
-    return Arbitraries.maps(keys, Arbitraries.of("1", "2").map(SideBySideTest::bytes))
+    return Arbitraries.maps(keys, Arbitraries.of("1", "2").map(MergeCursorTest::bytes))
         .ofMaxSize(30)
         .map(
             each -> {

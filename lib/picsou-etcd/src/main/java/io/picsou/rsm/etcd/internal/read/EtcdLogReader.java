@@ -1,22 +1,23 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.read;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.EtcdRevision;
+import io.picsou.rsm.etcd.LastRevision;
+import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.conflict.ReverseLinkProbe;
 import io.picsou.rsm.etcd.internal.lease.ReadAhead;
-import io.picsou.rsm.etcd.internal.read.EntryBuffer;
-import io.picsou.rsm.etcd.internal.read.LeaseReplicator;
-import io.picsou.rsm.etcd.internal.read.RevisionSequencer;
-import io.picsou.rsm.etcd.internal.read.RevisionSizeLimit;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.snapshot.LogAdmission;
 import io.picsou.rsm.etcd.internal.snapshot.SnapshotCoordinator;
 import io.picsou.rsm.etcd.internal.watch.MemberWatch;
-import io.picsou.rsm.etcd.snapshot.Marker;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Reads the committed log of an etcd cluster from one of its members.
  *
  * <p>Each revision becomes one entry. Its payload is an {@link EtcdRevision}, or a {@link
- * SnapshotPart} if the revision wrote a snapshot marker. Revisions are contiguous only over the
+ * SnapshotChunk} if the revision wrote a snapshot marker. Revisions are contiguous only over the
  * whole key space, so the reader watches all keys and filters them itself. All members therefore
  * produce the same sequence numbers, and a missing revision is detected.
  *
@@ -78,7 +79,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private final EntryBuffer ready = new EntryBuffer();
 
   /** The offsets of the entries in the last frame. */
-  private List<EtcdPlace> returnedOffsets = List.of();
+  private List<EtcdOffset> returnedOffsets = List.of();
 
   /** A failure that is thrown once the entries before it have been read. */
   private RsmException failure;
@@ -87,7 +88,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private boolean needsSnapshotStart;
 
   /** Why that snapshot has to replace a revision that could be read, or null. */
-  private LostPlaceException oversized;
+  private HistoryUnavailableException oversized;
 
   /** How the cluster is known to have lost revisions that were read, or null. */
   private String historyRewritten;
@@ -99,7 +100,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private volatile long lastRevision;
 
   private EtcdLogReader(
-      EtcdConfig config, String rsmId, String connector, EtcdPlace after, long maxRecordBytes) {
+      EtcdConfig config, String rsmId, String connector, EtcdOffset after, long maxRecordBytes) {
     EtcdMember member = new EtcdMember(config, config.endpoints().get(0));
     this.probeResponder =
         rsmId == null
@@ -135,11 +136,13 @@ public final class EtcdLogReader implements CommittedLogReader {
    */
   public static EtcdLogReader open(
       EtcdConfig config, long afterSequence, String clusterId, String digest) {
-    return open(config, null, new EtcdPlace(afterSequence, null, clusterId, digest));
+    return open(config, null, new EtcdOffset(afterSequence, null, clusterId, digest));
   }
 
-  /** Like {@link #open(EtcdConfig, String, String, EtcdPlace)}, for a reader outside of Connect. */
-  public static EtcdLogReader open(EtcdConfig config, String rsmId, EtcdPlace after) {
+  /**
+   * Like {@link #open(EtcdConfig, String, String, EtcdOffset)}, for a reader outside of Connect.
+   */
+  public static EtcdLogReader open(EtcdConfig config, String rsmId, EtcdOffset after) {
     return open(config, rsmId, "", after);
   }
 
@@ -150,23 +153,23 @@ public final class EtcdLogReader implements CommittedLogReader {
    *     without an offset fails if a log with other settings has that name in the cluster
    * @param connector the name of the connector that runs the reader. Only the connector that has
    *     begun a log may change its settings
-   * @param after the {@link #place} of the last entry that was read before
+   * @param after the {@link #offset} of the last entry that was read before
    * @throws ConfigException if the configuration names more than one member
    */
   public static EtcdLogReader open(
-      EtcdConfig config, String rsmId, String connector, EtcdPlace after) {
+      EtcdConfig config, String rsmId, String connector, EtcdOffset after) {
     return open(config, rsmId, connector, after, Long.MAX_VALUE);
   }
 
   /**
-   * Like {@link #open(EtcdConfig, String, String, EtcdPlace)}, for entries that become Kafka
+   * Like {@link #open(EtcdConfig, String, String, EtcdOffset)}, for entries that become Kafka
    * records.
    *
    * @param maxRecordBytes how large the payload and the headers of one record may be. A snapshot
    *     replaces a revision that needs more, unless snapshots are disabled
    */
   public static EtcdLogReader open(
-      EtcdConfig config, String rsmId, String connector, EtcdPlace after, long maxRecordBytes) {
+      EtcdConfig config, String rsmId, String connector, EtcdOffset after, long maxRecordBytes) {
     if (config.endpoints().size() != 1) {
       throw new ConfigException(
           EtcdConfig.ENDPOINTS, config.endpoints(), "a source reads one member: name exactly one");
@@ -190,7 +193,7 @@ public final class EtcdLogReader implements CommittedLogReader {
    * @param sequence an entry of the last frame that {@link #read} returned
    */
   public String digest(long sequence) {
-    return place(sequence).digest();
+    return offset(sequence).digest();
   }
 
   /**
@@ -198,7 +201,7 @@ public final class EtcdLogReader implements CommittedLogReader {
    *
    * @param sequence an entry of the last frame that {@link #read} returned
    */
-  public EtcdPlace place(long sequence) {
+  public EtcdOffset offset(long sequence) {
     return returnedOffsets.get((int) (sequence - returnedOffsets.get(0).sequence()));
   }
 
@@ -296,7 +299,7 @@ public final class EtcdLogReader implements CommittedLogReader {
         unread.removeFirst();
       }
       return unread.isEmpty();
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       onHistoryLost(e);
       return false;
     } catch (RsmException e) {
@@ -356,7 +359,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     }
   }
 
-  private void onHistoryLost(LostPlaceException e) throws InterruptedException {
+  private void onHistoryLost(HistoryUnavailableException e) throws InterruptedException {
     if (!snapshotsEnabled || !(e.isSameCluster() || snapshots.knowsCluster())) {
       failure = e;
       return;
@@ -430,7 +433,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private void checkSize(RevisionEvents revision) {
     try {
       sizeLimit.check(revision);
-    } catch (LostPlaceException e) {
+    } catch (HistoryUnavailableException e) {
       snapshots.abandonHistory();
       oversized = e;
       throw e;
@@ -438,10 +441,10 @@ public final class EtcdLogReader implements CommittedLogReader {
   }
 
   private Entry entryOfNamedLog(RevisionEvents revision) throws InterruptedException {
-    Marker marker = snapshots.markerIn(revision);
+    SnapshotMarker marker = snapshots.markerIn(revision);
     leases.advance(revision);
     if (marker != null) {
-      SnapshotPart chunk = snapshots.readChunk(revision.revision(), marker, leases.isOn());
+      SnapshotChunk chunk = snapshots.readChunk(revision.revision(), marker, leases.isOn());
       leases.publishTtls(revision.revision(), chunk);
       Entry entry = sequencer.next(revision, marker, chunk, leases.isOn());
       snapshots.onMarkerRead(revision.revision(), marker, chunk);

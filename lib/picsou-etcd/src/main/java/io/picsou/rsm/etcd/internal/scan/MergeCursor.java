@@ -1,6 +1,8 @@
-package io.picsou.rsm.etcd.keys;
+package io.picsou.rsm.etcd.internal.scan;
 
 import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.Page;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -9,7 +11,7 @@ import java.util.function.BooleanSupplier;
  * A cursor over the keys of a source and a target, merged in key order, for comparing the two. Not
  * thread-safe.
  */
-public final class SideBySide {
+public final class MergeCursor {
   private static final int MAX_KEYS_PER_CALL = 5_000;
 
   private final Side source;
@@ -45,7 +47,7 @@ public final class SideBySide {
     }
 
     private Page.Item take(ByteString suffix) {
-      if (next == null || !next.rest().equals(suffix)) {
+      if (next == null || !next.suffix().equals(suffix)) {
         return null;
       }
       Page.Item taken = next;
@@ -54,7 +56,7 @@ public final class SideBySide {
     }
   }
 
-  public SideBySide(Page.Reader source, Page.Reader target) {
+  public MergeCursor(Page.Reader source, Page.Reader target) {
     this.source = new Side(source);
     this.target = new Side(target);
   }
@@ -69,8 +71,8 @@ public final class SideBySide {
     boolean sourceFirst =
         nextTarget == null
             || (nextSource != null
-                && KeyInterval.ORDER.compare(nextSource.rest(), nextTarget.rest()) <= 0);
-    suffix = sourceFirst ? nextSource.rest() : nextTarget.rest();
+                && KeyInterval.ORDER.compare(nextSource.suffix(), nextTarget.suffix()) <= 0);
+    suffix = sourceFirst ? nextSource.suffix() : nextTarget.suffix();
     atSource = source.take(suffix);
     count += atSource == null ? 0 : 1;
     atTarget = target.take(suffix);
@@ -125,7 +127,7 @@ public final class SideBySide {
   }
 
   /** Returns the current key, without the prefix that the readers strip. */
-  public ByteString rest() {
+  public ByteString suffix() {
     return suffix;
   }
 

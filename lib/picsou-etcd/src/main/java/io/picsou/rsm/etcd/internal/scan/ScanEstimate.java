@@ -1,18 +1,14 @@
-package io.picsou.rsm.etcd.keys;
+package io.picsou.rsm.etcd.internal.scan;
 
 import java.time.Duration;
 import java.util.Locale;
 
-/**
- * Estimates the remaining time of a scan from its rate so far. Not thread-safe.
- *
- * <p>This class is an implementation detail, and is public only for compatibility.
- */
-public final class TimeLeft {
+/** Estimates the remaining time of a scan from its rate so far. Not thread-safe. */
+public final class ScanEstimate {
   private final long beginNanos;
   private long done;
 
-  public TimeLeft(long nowNanos) {
+  public ScanEstimate(long nowNanos) {
     this.beginNanos = nowNanos;
   }
 

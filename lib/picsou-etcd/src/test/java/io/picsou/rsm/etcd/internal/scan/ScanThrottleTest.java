@@ -1,31 +1,31 @@
-package io.picsou.rsm.etcd.keys;
+package io.picsou.rsm.etcd.internal.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class PaceTest {
+class ScanThrottleTest {
   private static final long MILLIS = 1_000_000;
 
   @Test
   void pausesAsLongAsTheClusterWorked() {
-    Pace pace = new Pace();
-    assertThat(pace.rest(50 * MILLIS)).as("the line").isZero();
-    assertThat(pace.rest(60 * MILLIS)).isEqualTo(Duration.ofMillis(10));
-    assertThat(pace.rest(250 * MILLIS)).isEqualTo(Duration.ofMillis(200));
+    ScanThrottle throttle = new ScanThrottle();
+    assertThat(throttle.pauseAfter(50 * MILLIS)).as("the line").isZero();
+    assertThat(throttle.pauseAfter(60 * MILLIS)).isEqualTo(Duration.ofMillis(10));
+    assertThat(throttle.pauseAfter(250 * MILLIS)).isEqualTo(Duration.ofMillis(200));
   }
 
   @Test
   void capsThePause() {
-    Pace pace = new Pace();
-    pace.rest(MILLIS);
-    assertThat(pace.rest(60_000 * MILLIS)).isEqualTo(Pace.MAX_PAUSE);
+    ScanThrottle throttle = new ScanThrottle();
+    throttle.pauseAfter(MILLIS);
+    assertThat(throttle.pauseAfter(60_000 * MILLIS)).isEqualTo(ScanThrottle.MAX_PAUSE);
   }
 
   @Test
   void estimatesTheRemainingTime() {
-    TimeLeft time = new TimeLeft(0);
+    ScanEstimate time = new ScanEstimate(0);
     assertThat(time.text(10, MILLIS)).isNull();
     time.done(1_000);
     assertThat(time.text(-1, 1_000 * MILLIS)).isNull();

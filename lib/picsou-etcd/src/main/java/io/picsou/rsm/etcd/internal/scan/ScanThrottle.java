@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.keys;
+package io.picsou.rsm.etcd.internal.scan;
 
 import java.time.Duration;
 
@@ -8,15 +8,15 @@ import java.time.Duration;
  * lowest latency so far, which is mostly the network's. A busy cluster is slower, and so gets
  * longer pauses. Not thread-safe.
  */
-public final class Pace {
+public final class ScanThrottle {
   /** Pauses are capped, because a high latency can have other causes, such as a slow link. */
   static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
   private long fastestNanos = Long.MAX_VALUE;
 
   /** Returns how long to pause after a response with this latency. */
-  public Duration rest(long tookNanos) {
-    fastestNanos = Math.min(fastestNanos, tookNanos);
-    return Duration.ofNanos(Math.min(tookNanos - fastestNanos, MAX_PAUSE.toNanos()));
+  public Duration pauseAfter(long latencyNanos) {
+    fastestNanos = Math.min(fastestNanos, latencyNanos);
+    return Duration.ofNanos(Math.min(latencyNanos - fastestNanos, MAX_PAUSE.toNanos()));
   }
 }

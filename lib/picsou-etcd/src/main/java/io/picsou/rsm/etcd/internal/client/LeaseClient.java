@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.client;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
@@ -10,8 +10,7 @@ import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.grpc.StatusRuntimeException;
-import io.picsou.rsm.etcd.internal.client.EtcdErrors;
-import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.EtcdConfig;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,20 +20,20 @@ import java.util.Map;
  * Sends lease requests to a cluster. A lease without keys can show that a process is alive without
  * creating revisions. Not thread-safe, except for {@link #close}.
  */
-public final class EtcdLease implements AutoCloseable {
-  private final EtcdRequests requests;
+public final class LeaseClient implements AutoCloseable {
+  private final KvClient requests;
 
   /**
    * Creates lazy connections to all members in the settings.
    *
    * @param timeout how long one call waits for a response
    */
-  public EtcdLease(EtcdConfig config, Duration timeout) {
-    this(new EtcdRequests(config, timeout));
+  public LeaseClient(EtcdConfig config, Duration timeout) {
+    this(new KvClient(config, timeout));
   }
 
   /** Uses existing connections, which {@link #close} closes. */
-  public EtcdLease(EtcdRequests requests) {
+  public LeaseClient(KvClient requests) {
     this.requests = requests;
   }
 
@@ -60,7 +59,7 @@ public final class EtcdLease implements AutoCloseable {
                         .setTTL(each.getValue())
                         .build())
             .toList();
-    requests.callAll("granting leases", grants, EtcdLease::grantUnlessPresent);
+    requests.callAll("granting leases", grants, LeaseClient::grantUnlessPresent);
   }
 
   private static ListenableFuture<LeaseGrantResponse> grantUnlessPresent(

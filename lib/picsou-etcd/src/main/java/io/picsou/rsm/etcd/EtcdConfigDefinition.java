@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.internal.config;
+package io.picsou.rsm.etcd;
 
 import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
@@ -6,7 +6,8 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
-import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.config.EtcdEndpoint;
+import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.internal.ServerSettings;
 import io.picsou.transport.settings.SettingList;
 import java.util.List;
@@ -24,18 +25,9 @@ import org.apache.kafka.common.config.ConfigException;
 /**
  * Defines the settings of {@link EtcdConfig}, with their defaults, validators and documentation.
  */
-public final class EtcdConfigDefinition {
-  /** The value of {@code etcd.leases} with which only new logs replicate leases. */
-  public static final String LEASES_AUTO = "auto";
-
-  /** The value of {@code etcd.on.compaction} with which a reader resumes with a snapshot. */
-  public static final String SNAPSHOT = "snapshot";
-
-  /** The value of {@code etcd.foreign.keys} with which a sink overwrites foreign keys. */
-  public static final String REPLACE = "replace";
-
+final class EtcdConfigDefinition {
   /** The timeout and backoff settings, which all clients of remote servers have in common. */
-  public static final ServerSettings SERVER = new ServerSettings("etcd.");
+  private static final ServerSettings SERVER = new ServerSettings("etcd.");
 
   private static final Validator ENDPOINTS =
       LambdaValidator.with(
@@ -64,7 +56,7 @@ public final class EtcdConfigDefinition {
         def.define(key, type, defaultValue, validator, importance, documentation);
   }
 
-  public static ConfigDef addConnection(ConfigDef def) {
+  static ConfigDef addConnection(ConfigDef def) {
     EtcdConfigDefinition settings = new EtcdConfigDefinition(def);
     settings.addMembers();
     settings.addTls();
@@ -108,7 +100,7 @@ public final class EtcdConfigDefinition {
         .documentedAs("Largest message that the connector accepts from etcd.");
   }
 
-  public static ConfigDef addReader(ConfigDef def) {
+  static ConfigDef addReader(ConfigDef def) {
     EtcdConfigDefinition settings = new EtcdConfigDefinition(def);
     settings.addFilter();
     settings.addReading();
@@ -155,13 +147,13 @@ public final class EtcdConfigDefinition {
         .documentedAs(
             "Number of parallel watches that read old revisions while the connector catches"
                 + " up. More watches are faster, but put more load on the member.");
-    ValidString choices = ValidString.in(SNAPSHOT, "fail");
-    add(MEDIUM, EtcdConfig.ON_COMPACTION, Type.STRING, SNAPSHOT, choices)
+    ValidString choices = ValidString.in(SettingValues.SNAPSHOT, "fail");
+    add(MEDIUM, EtcdConfig.ON_COMPACTION, Type.STRING, SettingValues.SNAPSHOT, choices)
         .documentedAs(
             "What to do when etcd no longer has revisions that the connector"
                 + " needs. snapshot: resume with a snapshot of all keys. fail: stop with an"
                 + " error. Use fail until all connectors of the log can read snapshots.");
-    add(MEDIUM, EtcdConfig.ON_RESTORE, Type.STRING, SNAPSHOT, choices)
+    add(MEDIUM, EtcdConfig.ON_RESTORE, Type.STRING, SettingValues.SNAPSHOT, choices)
         .documentedAs(
             "What to do when etcd was restored from a backup or wiped. snapshot: resume with a"
                 + " snapshot, so that the target loses what the source has lost. fail: stop with an"
@@ -179,8 +171,8 @@ public final class EtcdConfigDefinition {
   }
 
   private void addLeases() {
-    ValidString choices = ValidString.in(LEASES_AUTO, "true", "false");
-    add(MEDIUM, EtcdConfig.LEASES, Type.STRING, LEASES_AUTO, choices)
+    ValidString choices = ValidString.in(SettingValues.LEASES_AUTO, "true", "false");
+    add(MEDIUM, EtcdConfig.LEASES, Type.STRING, SettingValues.LEASES_AUTO, choices)
         .documentedAs(
             "Whether the log replicates leases, so that picsou promote can restore them. auto: a"
                 + " new log does, an existing log stays as it is. true: switch them on, with a"
@@ -193,7 +185,7 @@ public final class EtcdConfigDefinition {
                 + ".");
   }
 
-  public static ConfigDef addApplier(ConfigDef def) {
+  static ConfigDef addApplier(ConfigDef def) {
     EtcdConfigDefinition settings = new EtcdConfigDefinition(def);
     if (!def.names().contains(EtcdConfig.APPLIED_PREFIX)) {
       settings.addAppliedPrefix(
@@ -217,7 +209,7 @@ public final class EtcdConfigDefinition {
             "Whether a sink that lags writes only the last of several changes of one key. With"
                 + " false, watchers of the target see every change, but a key that changes often"
                 + " makes the lag grow without bound.");
-    ValidString choices = ValidString.in("fail", REPLACE);
+    ValidString choices = ValidString.in("fail", SettingValues.REPLACE);
     add(MEDIUM, EtcdConfig.FOREIGN_KEYS, Type.STRING, "fail", choices)
         .documentedAs(
             "What to do before the log changes foreign keys, which other clients have written"
@@ -239,7 +231,7 @@ public final class EtcdConfigDefinition {
   }
 
   /** Checks the constraints that involve more than one setting. */
-  public static void check(AbstractConfig config, List<EtcdEndpoint> endpoints) {
+  static void check(AbstractConfig config, List<EtcdEndpoint> endpoints) {
     if (endpoints.stream().map(EtcdEndpoint::tls).distinct().count() > 1) {
       throw new ConfigException(
           EtcdConfig.ENDPOINTS, endpoints, "either all endpoints are https or none is");
@@ -252,7 +244,7 @@ public final class EtcdConfigDefinition {
     }
     Map<String, ?> values = config.values();
     if ("true".equals(values.get(EtcdConfig.LEASES))
-        && !SNAPSHOT.equals(values.get(EtcdConfig.ON_COMPACTION))) {
+        && !SettingValues.SNAPSHOT.equals(values.get(EtcdConfig.ON_COMPACTION))) {
       throw new ConfigException(
           EtcdConfig.LEASES, "true", "needs " + EtcdConfig.ON_COMPACTION + "=snapshot");
     }

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.client;
 
 import io.picsou.rsm.RsmException;
 
@@ -7,7 +7,7 @@ import io.picsou.rsm.RsmException;
  * cluster was restored, wiped or replaced. A reader cannot resume from its offset, and needs a
  * snapshot.
  */
-public final class LostPlaceException extends RsmException {
+public class HistoryUnavailableException extends RsmException {
   private static final long serialVersionUID = 1L;
 
   /** The ending of a {@link #reason} that indicates a rewritten history. */
@@ -16,11 +16,11 @@ public final class LostPlaceException extends RsmException {
   private final String reason;
   private final boolean sameCluster;
 
-  public LostPlaceException(String reason, String message) {
+  public HistoryUnavailableException(String reason, String message) {
     this(reason, message, true);
   }
 
-  public LostPlaceException(String reason, String message, boolean sameCluster) {
+  public HistoryUnavailableException(String reason, String message, boolean sameCluster) {
     super(message, false, null);
     this.reason = reason;
     this.sameCluster = sameCluster;
@@ -30,7 +30,7 @@ public final class LostPlaceException extends RsmException {
    * Returns whether the cluster is still the same one, so that a snapshot of it can replace the
    * missing history.
    */
-  boolean isSameCluster() {
+  public boolean isSameCluster() {
     return sameCluster;
   }
 

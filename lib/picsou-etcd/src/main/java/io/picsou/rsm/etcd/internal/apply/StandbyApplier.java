@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.apply;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
@@ -21,7 +21,7 @@ public final class StandbyApplier implements EntryApplier {
   /**
    * A standby takes over when an entry has waited this long without any progress of the checkpoint.
    */
-  public static final Duration PATIENCE = Duration.ofSeconds(2);
+  public static final Duration TAKEOVER_DELAY = Duration.ofSeconds(2);
 
   /** The minimum time between two reads of the checkpoint. */
   private static final long REFRESH_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
@@ -70,7 +70,7 @@ public final class StandbyApplier implements EntryApplier {
    *     so that they do not all take over at once.
    */
   public static StandbyApplier of(EtcdApplier applier, int rank) {
-    return new StandbyApplier(applier, PATIENCE.plusSeconds(rank), System::nanoTime);
+    return new StandbyApplier(applier, TAKEOVER_DELAY.plusSeconds(rank), System::nanoTime);
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.apply;
 
 import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Entry;
@@ -6,14 +6,9 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
-import io.picsou.rsm.etcd.internal.apply.BackupAdoption;
-import io.picsou.rsm.etcd.internal.apply.EntryDecoder;
-import io.picsou.rsm.etcd.internal.apply.MergePolicy;
-import io.picsou.rsm.etcd.internal.apply.PendingEntries;
-import io.picsou.rsm.etcd.internal.apply.RevisionApplier;
-import io.picsou.rsm.etcd.internal.apply.SinkReadiness;
-import io.picsou.rsm.etcd.internal.apply.SnapshotChunkApplier;
-import io.picsou.rsm.etcd.internal.apply.SnapshotGuard;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.EtcdRevision;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.conflict.Echo;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
 import io.picsou.rsm.etcd.internal.conflict.TwoWayConflictResolver;
@@ -21,13 +16,14 @@ import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.internal.write.IdleCheckpointTimer;
 import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import io.picsou.rsm.etcd.snapshot.SnapshotPart;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -76,7 +72,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   private static final long UNKNOWN = -1;
 
-  private final EtcdRequests target;
+  private final KvClient target;
   private final SinkCheckpoint checkpoint;
 
   /**
@@ -94,7 +90,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private final SnapshotChunkApplier chunks;
   private final TwoWayConflictResolver conflictResolver;
   private final SinkReadiness readiness;
-  private final IdlePace idlePace = new IdlePace(Duration.ofSeconds(1), Duration.ofHours(1));
+  private final IdleCheckpointTimer idleTimer =
+      new IdleCheckpointTimer(Duration.ofSeconds(1), Duration.ofHours(1));
 
   /** The sequence number in the checkpoint, or {@link #UNKNOWN} until it has been read. */
   private long applied = UNKNOWN;
@@ -113,7 +110,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private long lastAccepted = UNKNOWN;
 
   private EtcdApplier(EtcdConfig config, String rsmId, Duration timeout) {
-    this.target = new EtcdRequests(config, timeout);
+    this.target = new KvClient(config, timeout);
     this.checkpoint = SinkCheckpoint.of(config.appliedPrefix(), rsmId);
     this.tracksAnyLog = rsmId.isEmpty();
     ReservedKeys reserved = ReservedKeys.of(config.appliedPrefix());
@@ -194,7 +191,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   }
 
   private void accept(Entry entry) throws InterruptedException {
-    boolean isChunk = SnapshotPart.isPart(entry.payload());
+    boolean isChunk = SnapshotChunk.isChunk(entry.payload());
     if (entry.sequence() != position() + 1 && !(isChunk && entry.isStart())) {
       throw RsmException.fatal(
           "entry %d came where entry %d belongs: it cannot be applied to etcd %s"
@@ -266,7 +263,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
           chunks.apply(
               entry.sequence(), entry.isStart(), EntryDecoder.chunk(entry), metadata, applied);
       updateApplied(stored, chunks.completed() ? entry.sequence() : applied);
-      idlePace.wroteChange();
+      idleTimer.wroteWithChanges();
     } catch (IllegalArgumentException e) {
       throw new RsmException("entry %d: %s".formatted(entry.sequence(), e.getMessage()), false, e);
     }
@@ -303,7 +300,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       Outcome outcome = revisions.writeNext(pending, lastAccepted);
       mergePolicy.onTransaction(keyRepeats, start, System.nanoTime());
       if (hasChanges) {
-        idlePace.wroteChange();
+        idleTimer.wroteWithChanges();
       }
       switch (outcome) {
         case WRITTEN -> updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), lastAccepted);
@@ -338,9 +335,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     if (!pending.changes().isEmpty()) {
       flush();
     } else if (lastAccepted > applied
-        && (lastAccepted - applied >= MAX_EMPTY_ENTRIES || idlePace.due(System.nanoTime()))) {
+        && (lastAccepted - applied >= MAX_EMPTY_ENTRIES || idleTimer.due(System.nanoTime()))) {
       flush();
-      idlePace.wroteAlone();
+      idleTimer.wroteWithoutChanges();
     } else if (applied == UNKNOWN
         || System.nanoTime() - lastResponseNanos >= CHECKPOINT_REFRESH_NANOS) {
       readCheckpoint();

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.snapshot;
+package io.picsou.rsm.etcd.internal.records;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -23,11 +23,11 @@ import java.util.regex.Pattern;
  *
  * @param start the revision of the snapshot's first marker; 0 in that marker itself
  * @param shift the difference between a sequence number and its revision, from this marker on
- * @param partBytes the maximum size of a chunk. A single larger key gets a chunk of its own.
+ * @param chunkBytes the maximum size of a chunk. A single larger key gets a chunk of its own.
  * @param keys a digest of the log's key filter
  * @param from the first key of the chunk; null in the marker that ends the snapshot
  */
-public record Marker(long start, long shift, int partBytes, String keys, ByteString from) {
+public record SnapshotMarker(long start, long shift, int chunkBytes, String keys, ByteString from) {
   /** How the markers of all versions begin. */
   private static final Pattern START = Pattern.compile("v[0-9]{1,9} start=");
 
@@ -46,8 +46,8 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
   public static final ByteString BEGIN_WITH_LEASES = ByteString.copyFromUtf8("v2 start=leases");
 
   /** The first marker of a snapshot. */
-  public static Marker first(long shift, int partBytes, String keys) {
-    return new Marker(0, shift, partBytes, keys, ByteString.EMPTY);
+  public static SnapshotMarker first(long shift, int chunkBytes, String keys) {
+    return new SnapshotMarker(0, shift, chunkBytes, keys, ByteString.EMPTY);
   }
 
   /**
@@ -64,14 +64,14 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
    *
    * @throws IllegalArgumentException if the value is not a version 1 marker
    */
-  public static Marker parse(ByteString value) {
+  public static SnapshotMarker parse(ByteString value) {
     int split = value.toString(ISO_8859_1).indexOf(FROM); // one character for each byte
     String text = value.substring(0, split < 0 ? value.size() : split).toStringUtf8();
     Matcher matcher = FORMAT.matcher(text);
     if (!matcher.matches() || (matcher.group("end") == null) != (split >= 0)) {
       throw new IllegalArgumentException("'" + text + "' is not a version 1 snapshot marker");
     }
-    return new Marker(
+    return new SnapshotMarker(
         Long.parseLong(matcher.group("start")),
         Long.parseLong(matcher.group("shift")),
         Integer.parseInt(matcher.group("bytes")),
@@ -99,9 +99,9 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
    *
    * @param revision the revision in which this marker was written
    */
-  public Marker next(long revision, SnapshotPart chunk) {
+  public SnapshotMarker next(long revision, SnapshotChunk chunk) {
     ByteString nextFrom = chunk.isLast() ? null : chunk.interval().end();
-    return new Marker(isFirst() ? revision : start, shift, partBytes, keys, nextFrom);
+    return new SnapshotMarker(isFirst() ? revision : start, shift, chunkBytes, keys, nextFrom);
   }
 
   /**
@@ -110,13 +110,13 @@ public record Marker(long start, long shift, int partBytes, String keys, ByteStr
    *
    * @param revision the revision in which this marker was written
    */
-  public Marker again(long revision) {
-    return new Marker(isFirst() ? revision : start, shift, partBytes, keys, from);
+  public SnapshotMarker again(long revision) {
+    return new SnapshotMarker(isFirst() ? revision : start, shift, chunkBytes, keys, from);
   }
 
   /** Returns the stored form. */
   public ByteString value() {
-    String text = "v1 start=%d shift=%d bytes=%d keys=%s".formatted(start, shift, partBytes, keys);
+    String text = "v1 start=%d shift=%d bytes=%d keys=%s".formatted(start, shift, chunkBytes, keys);
     return isEnd()
         ? ByteString.copyFromUtf8(text + " end")
         : ByteString.copyFromUtf8(text + FROM).concat(from);

@@ -1,12 +1,15 @@
-package io.picsou.rsm.etcd;
+package io.picsou.rsm.etcd.internal.watch;
 
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.LastRevision;
+import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.RevisionWatch;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
-import io.picsou.rsm.etcd.internal.watch.WatchErrors;
-import io.picsou.rsm.etcd.internal.watch.WatchStream;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
@@ -18,8 +21,9 @@ import java.util.concurrent.TimeUnit;
  * Watches one key range, for etcd users that may not read the whole key space.
  *
  * <p>The revisions of a range have gaps, so a lost revision cannot be detected. Any interruption
- * therefore throws a {@link LostPlaceException}, after which the reader must compare all keys.
- * While the range is idle, etcd's progress notifications are returned as revisions without events.
+ * therefore throws a {@link HistoryUnavailableException}, after which the reader must compare all
+ * keys. While the range is idle, etcd's progress notifications are returned as revisions without
+ * events.
  */
 public final class RangeWatch implements RevisionWatch {
   /** How often to request a progress notification. */
@@ -71,7 +75,7 @@ public final class RangeWatch implements RevisionWatch {
     this.members =
         config.endpoints().stream().map(each -> new EtcdMember(config, each, true)).toList();
     this.errors = new WatchErrors(config, members.get(0));
-    this.backoff = config.backoff();
+    this.backoff = EtcdMember.backoff(config);
     this.clusterId = clusterId;
     this.keys = keys;
     this.stallNanos = config.getDuration(EtcdConfig.STALL_TIMEOUT).toNanos();
@@ -188,7 +192,7 @@ public final class RangeWatch implements RevisionWatch {
   }
 
   private static RsmException lost(String reason) {
-    return new LostPlaceException(
+    return new HistoryUnavailableException(
         "its watch was interrupted (" + reason + ")", "a watch was interrupted: " + reason);
   }
 
