@@ -8,7 +8,7 @@ import java.util.Set;
 /**
  * The puts and deletes of one transaction. Not thread-safe.
  *
- * @deprecated This is an implementation detail. Use {@link EtcdApplier} or a mirror instead.
+ * @deprecated This is an implementation detail, and has no replacement.
  */
 @Deprecated
 public final class Changes {

@@ -14,7 +14,7 @@ import java.util.Map;
 /**
  * Writes changes to a cluster together with a checkpoint. Not thread-safe.
  *
- * @deprecated This is an implementation detail. Use {@link EtcdApplier} or a mirror instead.
+ * @deprecated This is an implementation detail, and has no replacement.
  */
 @Deprecated
 public final class TargetWriter implements AutoCloseable {

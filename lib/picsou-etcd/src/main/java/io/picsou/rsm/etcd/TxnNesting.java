@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Fits many operations into one etcd transaction.
  *
- * @deprecated This is an implementation detail. Use {@link EtcdApplier} or a mirror instead.
+ * @deprecated This is an implementation detail, and has no replacement.
  */
 @Deprecated
 public final class TxnNesting {

@@ -1,16 +1,9 @@
 /**
- * Treats etcd as a replicated state machine, in which each revision is one log entry
- * (docs/etcd.md).
+ * The types that all layers of the etcd code share. {@link EtcdConfig} holds the settings. {@link
+ * EtcdCaller} sends requests, and a {@link RevisionWatch} returns {@link RevisionEvents} after a
+ * {@link LastRevision}. {@link EtcdRevision} is the payload of a log entry (docs/etcd.md).
  *
- * <p>{@link EtcdLogReader} reads the entries from the watch of one member. Their payload is an
- * {@link EtcdRevision} or a snapshot chunk. {@link EtcdApplier} applies them to another cluster
- * exactly once, and {@link StandbyApplier} lets several appliers share that work. {@link
- * EtcdConfig} holds the settings of both sides. The other types here are building blocks, which
- * {@link io.picsou.rsm.etcd.mirror} uses too. The packages below {@code internal} are not a public
+ * <p>The deprecated types forward to the packages below {@code internal}, which are not a public
  * API.
- *
- * <p>All requests use etcd's gRPC stubs, and not jetcd's client. That client (0.8.7) can lose
- * events when a watch is interrupted while it catches up, has no flow control, and cannot request
- * fragmented responses.
  */
 package io.picsou.rsm.etcd;

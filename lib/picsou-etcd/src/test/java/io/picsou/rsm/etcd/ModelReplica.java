@@ -165,7 +165,7 @@ final class ModelReplica {
     try {
       return new SnapshotChunkBuilder(
               replicatedKeys, marker, keys -> source.pages(keys, revision, page))
-          .cut();
+          .build();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -1,6 +1,6 @@
 /**
- * The parts behind {@link io.picsou.rsm.etcd.internal.apply.EtcdApplier}, which applies log entries
- * to a target cluster.
+ * Applies log entries to a target cluster. {@link EtcdApplier} does so exactly once, and {@link
+ * StandbyApplier} lets several replicas share that work.
  *
  * <p>{@link EntryDecoder} turns an entry into changes, and {@link PendingEntries} batches the
  * changes of consecutive entries into one transaction. {@link MergePolicy} decides whether a batch

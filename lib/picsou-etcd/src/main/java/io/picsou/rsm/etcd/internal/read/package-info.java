@@ -1,6 +1,6 @@
 /**
- * The parts behind {@link io.picsou.rsm.etcd.internal.read.EtcdLogReader} that turn watched
- * revisions into log entries.
+ * Treats etcd as a replicated state machine. {@link EtcdLogReader} turns each revision of one
+ * member into a log entry, and resumes from an {@link EtcdOffset}.
  *
  * <p>{@link RevisionSequencer} filters each revision, gives it a sequence number and encodes it.
  * {@link RevisionSizeLimit} first checks that it fits into a record. The entries then wait in an

@@ -24,7 +24,7 @@ public final class SnapshotChunkBuilder {
   private long bytes;
 
   /**
-   * Creates a cutter for a log without leases.
+   * Creates a builder for a log without leases.
    *
    * @param replicated all keys that the log replicates
    * @param open opens a reader for some of these keys at the marker's revision
@@ -35,7 +35,7 @@ public final class SnapshotChunkBuilder {
   }
 
   /**
-   * Creates a cutter for a log that may replicate leases.
+   * Creates a builder for a log that may replicate leases.
    *
    * @param leaseBytes how much a lease adds to the size of its key
    */
@@ -51,7 +51,7 @@ public final class SnapshotChunkBuilder {
   }
 
   /** Returns the chunk. If a read fails, the next call resumes where it stopped. */
-  public SnapshotChunk cut() throws InterruptedException {
+  public SnapshotChunk build() throws InterruptedException {
     while (true) {
       Page page = keys.next();
       for (Page.Item each : page.items()) {

@@ -38,8 +38,8 @@ final class SnapshotChunkReader {
   private final KvClient requests;
   private final String rsmId;
   private final KeyIntervals replicatedKeys;
-  private SnapshotChunkBuilder cutter;
-  private long cutterRevision;
+  private SnapshotChunkBuilder builder;
+  private long builderRevision;
 
   /** The request that has no response yet, or null. */
   private RangeRequest pendingRequest;
@@ -62,7 +62,7 @@ final class SnapshotChunkReader {
 
   /** Abandons the chunk that is being read. */
   void reset() {
-    cutter = null;
+    builder = null;
     pendingRequest = null;
   }
 
@@ -77,16 +77,16 @@ final class SnapshotChunkReader {
     if (marker.isEnd()) {
       return null;
     }
-    if (cutter == null || cutterRevision != revision) {
+    if (builder == null || builderRevision != revision) {
       pendingRequest = null;
       int leaseBytes = withLeases ? LeaseHeaders.BYTES_PER_KEY : 0;
-      cutter =
+      builder =
           new SnapshotChunkBuilder(
               replicatedKeys, marker, leaseBytes, keys -> pages.at(revision, keys, false));
-      cutterRevision = revision;
+      builderRevision = revision;
     }
-    SnapshotChunk chunk = cutter.cut();
-    cutter = null;
+    SnapshotChunk chunk = builder.build();
+    builder = null;
     return chunk;
   }
 

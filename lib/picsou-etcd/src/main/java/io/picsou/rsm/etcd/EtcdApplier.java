@@ -1,0 +1,74 @@
+package io.picsou.rsm.etcd;
+
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.EntryApplier;
+import java.time.Duration;
+
+/**
+ * Applies the entries of an etcd log to another cluster exactly once. Not thread-safe.
+ *
+ * @deprecated Run the etcd connectors instead, in a worker or in a {@code
+ *     io.picsou.runner.Pipeline}.
+ */
+@Deprecated
+public final class EtcdApplier implements EntryApplier {
+  final io.picsou.rsm.etcd.internal.apply.EtcdApplier delegate;
+
+  private EtcdApplier(io.picsou.rsm.etcd.internal.apply.EtcdApplier delegate) {
+    this.delegate = delegate;
+  }
+
+  public static EtcdApplier open(EtcdConfig config, String rsmId) throws InterruptedException {
+    return new EtcdApplier(io.picsou.rsm.etcd.internal.apply.EtcdApplier.open(config, rsmId));
+  }
+
+  public static EtcdApplier prepare(EtcdConfig config, String rsmId, Duration timeout) {
+    return new EtcdApplier(
+        io.picsou.rsm.etcd.internal.apply.EtcdApplier.prepare(config, rsmId, timeout));
+  }
+
+  public void refresh() throws InterruptedException {
+    LostPlaceException.run(() -> delegate.refresh());
+  }
+
+  public boolean wasOvertaken() {
+    return delegate.wasOvertaken();
+  }
+
+  public long revisionGap() {
+    return delegate.revisionGap();
+  }
+
+  public long sourceDatabaseBytes() {
+    return delegate.sourceDatabaseBytes();
+  }
+
+  public long targetDatabaseBytes() {
+    return delegate.targetDatabaseBytes();
+  }
+
+  @Override
+  public long applied() {
+    return delegate.applied();
+  }
+
+  @Override
+  public void apply(Frame frame) throws InterruptedException {
+    LostPlaceException.run(() -> delegate.apply(frame));
+  }
+
+  @Override
+  public void flush() throws InterruptedException {
+    LostPlaceException.run(() -> delegate.flush());
+  }
+
+  @Override
+  public void keepUp() throws InterruptedException {
+    LostPlaceException.run(() -> delegate.keepUp());
+  }
+
+  @Override
+  public void close() {
+    delegate.close();
+  }
+}
