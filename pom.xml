@@ -23,7 +23,12 @@
     <module>lib/picsou-strategies</module>
     <module>lib/picsou-transport</module>
     <module>tools/picsou-sim</module>
+    <module>lib/picsou-log</module>
+    <module>lib/picsou-chains</module>
     <module>lib/picsou-rsm</module>
+    <module>lib/picsou-etcd-client</module>
+    <module>lib/picsou-etcd-replication</module>
+    <module>lib/picsou-etcd-failover</module>
     <module>lib/picsou-etcd</module>
     <module>lib/picsou-connect-config</module>
     <module>picsou-connect-source</module>
@@ -173,7 +178,32 @@
       </dependency>
       <dependency>
         <groupId>io.picsou</groupId>
+        <artifactId>picsou-log</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.picsou</groupId>
+        <artifactId>picsou-chains</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.picsou</groupId>
         <artifactId>picsou-rsm</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.picsou</groupId>
+        <artifactId>picsou-etcd-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.picsou</groupId>
+        <artifactId>picsou-etcd-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.picsou</groupId>
+        <artifactId>picsou-etcd-failover</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

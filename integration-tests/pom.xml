@@ -27,6 +27,12 @@
       <artifactId>picsou-testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Nothing else uses this released artifact. -->
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-rsm</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The command's test helpers. -->
     <dependency>
       <groupId>io.picsou</groupId>
@@ -38,14 +44,28 @@
     <!-- The etcd processes of a test. -->
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-etcd</artifactId>
+      <artifactId>picsou-etcd-client</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-rsm</artifactId>
+      <artifactId>picsou-etcd-replication</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-log</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-chains</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

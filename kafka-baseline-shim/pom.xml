@@ -14,11 +14,11 @@
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-etcd</artifactId>
+      <artifactId>picsou-etcd-replication</artifactId>
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-rsm</artifactId>
+      <artifactId>picsou-log</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

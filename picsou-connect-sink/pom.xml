@@ -29,11 +29,11 @@
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-etcd</artifactId>
+      <artifactId>picsou-etcd-replication</artifactId>
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-rsm</artifactId>
+      <artifactId>picsou-log</artifactId>
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>

@@ -10,59 +10,33 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>picsou-etcd</artifactId>
-  <description>Copies of etcd clusters: their logs, snapshots, appliers and mirrors.</description>
+  <description>The etcd mirror. It also depends on all other etcd modules.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-core</artifactId>
+      <artifactId>picsou-etcd-failover</artifactId>
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-rsm</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.picsou</groupId>
-      <artifactId>picsou-rsm</artifactId>
+      <artifactId>picsou-etcd-client</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-common</artifactId>
+      <artifactId>picsou-etcd-replication</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-grpc</artifactId>
-      <exclusions>
-        <!-- Only its generated gRPC stubs are used (docs/etcd.md), not the Vert.x ones. -->
-        <exclusion>
-          <groupId>io.vertx</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <!-- The worker provides it, so it must not get into the plugin archives. -->
-        <exclusion>
-          <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-api</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-log</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -74,12 +48,7 @@
       <artifactId>slf4j-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- A real client, for tests of a failover. It needs the Vert.x that is excluded above. -->
+    <!-- A real client, for tests of a failover. It needs the Vert.x that picsou-etcd-client excludes. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc</artifactId>
@@ -111,28 +80,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Keys by the hundred thousand, which take long enough for thorough compilation. -->
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <argLine>${test.jvm} -XX:TieredStopAtLevel=4</argLine>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <argLine>${test.jvm} -Djdk.net.hosts.file=${project.basedir}/src/test/hosts</argLine>
-        </configuration>
-      </plugin>
-      <plugin>
-        <!-- The etcd cluster fixture, for the tests of other modules. -->
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

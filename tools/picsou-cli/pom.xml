@@ -36,7 +36,7 @@
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-rsm</artifactId>
+      <artifactId>picsou-log</artifactId>
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
@@ -84,14 +84,28 @@
     <!-- etcd clusters. -->
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-etcd</artifactId>
+      <artifactId>picsou-etcd-client</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-rsm</artifactId>
+      <artifactId>picsou-etcd-replication</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-log</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-chains</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

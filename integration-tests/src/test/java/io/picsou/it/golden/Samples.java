@@ -36,7 +36,7 @@ final class Samples {
           "resilientdb.source", "log",
           "resilientdb.replicas", "4",
           "resilientdb.log.path",
-              "../lib/picsou-rsm/src/test/resources/recorded/resilientdb/1.12/steady/replica-1");
+              "../lib/picsou-chains/src/test/resources/recorded/resilientdb/1.12/steady/replica-1");
 
   static final long TTL_SECONDS = 3_600;
 
