@@ -2,6 +2,7 @@ package io.picsou.it;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -10,6 +11,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import org.junit.jupiter.api.Test;
 
 /** Checks the dependencies between modules, as docs/architecture.md lists them. */
@@ -20,17 +23,14 @@ class DependenciesTest {
           .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("io.picsou");
 
+  private static final DescribedPredicate<JavaClass> DEPRECATED =
+      DescribedPredicate.describe("deprecated", DependenciesTest::isDeprecated);
+
   @Test
   void modulesDependOnEachOtherInOneDirection() {
     // The classes of picsou-common kept their released package names, so only their location
     // distinguishes them from the transport.
-    DescribedPredicate<JavaClass> common =
-        DescribedPredicate.describe(
-            "in picsou-common",
-            type ->
-                type.getSource()
-                    .filter(source -> source.getUri().toString().contains("/picsou-common/"))
-                    .isPresent());
+    DescribedPredicate<JavaClass> common = inModule("picsou-common");
     layeredArchitecture()
         .consideringOnlyDependenciesInLayers()
         .layer("core")
@@ -84,19 +84,64 @@ class DependenciesTest {
   }
 
   @Test
-  void packagesHaveNoCycles() {
-    // The public API fixes two packages that hold both entry points and the value types that their
-    // implementation uses. Only their calls into that implementation are exempt.
-    slices()
-        .matching("io.picsou.(**)")
-        .should()
-        .beFreeOfCycles()
-        .ignoreDependency(
-            JavaClass.Predicates.resideInAPackage("io.picsou.rsm.etcd"),
-            JavaClass.Predicates.resideInAPackage("io.picsou.rsm.etcd.internal.."))
-        .ignoreDependency(
-            JavaClass.Predicates.resideInAPackage("io.picsou.transport"),
-            JavaClass.Predicates.resideInAPackage("io.picsou.transport.internal.."))
+  void theEtcdLayersDependOnEachOtherInOneDirection() {
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .layer("client")
+        .definedBy(inModule("picsou-etcd-client"))
+        .layer("replication")
+        .definedBy(inModule("picsou-etcd-replication"))
+        .layer("failover")
+        .definedBy(inModule("picsou-etcd-failover"))
+        .layer("mirror")
+        .definedBy(inModule("picsou-etcd"))
+        .whereLayer("client")
+        .mayNotAccessAnyLayer()
+        .whereLayer("replication")
+        .mayOnlyAccessLayers("client")
+        .whereLayer("failover")
+        .mayOnlyAccessLayers("client", "replication")
         .check(CLASSES);
+  }
+
+  @Test
+  void nothingUsesADeprecatedType() {
+    noClasses().that(not(DEPRECATED)).should().dependOnClassesThat(DEPRECATED).check(CLASSES);
+  }
+
+  @Test
+  void packagesHaveNoCycles() {
+    slices().assignedFrom(new Packages()).should().beFreeOfCycles().check(CLASSES);
+  }
+
+  private static DescribedPredicate<JavaClass> inModule(String module) {
+    return DescribedPredicate.describe(
+        "in " + module,
+        type ->
+            type.getSource()
+                .filter(source -> source.getUri().toString().contains("/" + module + "/"))
+                .isPresent());
+  }
+
+  private static boolean isDeprecated(JavaClass type) {
+    return type.getName().startsWith("io.picsou.")
+        && (type.isAnnotatedWith(Deprecated.class)
+            || type.getEnclosingClass().filter(DependenciesTest::isDeprecated).isPresent());
+  }
+
+  /**
+   * One slice for each package. The deprecated types cannot leave their released packages, so
+   * together they are one more slice, above the implementations to which they forward.
+   */
+  private static final class Packages implements SliceAssignment {
+    @Override
+    public SliceIdentifier getIdentifierOf(JavaClass type) {
+      return SliceIdentifier.of(isDeprecated(type) ? "deprecated types" : type.getPackageName());
+    }
+
+    @Override
+    public String getDescription() {
+      return "packages";
+    }
   }
 }

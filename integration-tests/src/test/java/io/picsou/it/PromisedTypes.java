@@ -1,60 +1,41 @@
 package io.picsou.it;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The types that releases keep compatible: those in the packages that docs/upgrading.md lists. */
+/** The types that users should program against, which docs/java-api.md lists. */
 final class PromisedTypes {
-  private static final Path PAGE = Path.of("..", "docs", "upgrading.md");
-  private static final Pattern PACKAGE = Pattern.compile("`(io\\.picsou[\\w.]*)`");
-  private static final List<String> PACKAGES = readPackages();
+  private static final Path PAGE = Path.of("..", "docs", "java-api.md");
+  private static final Pattern ROW =
+      Pattern.compile("\\| `(?<package>io\\.picsou[\\w.]*)` \\| (?<types>.*) \\|");
 
   private PromisedTypes() {}
 
-  /** Returns the public and protected types of the promised packages. */
-  static List<JavaClass> all() {
-    return new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("-tests.jar"))
-            .importPackages(PACKAGES)
-            .stream()
-            .filter(type -> isVisible(type.getModifiers()) && isInPromisedPackage(type))
-            .toList();
-  }
-
-  static boolean isVisible(Set<JavaModifier> modifiers) {
-    return modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED);
-  }
-
-  static boolean isInPromisedPackage(JavaClass type) {
-    String name = type.getPackageName() + ".";
-    return !name.contains(".internal.")
-        && PACKAGES.stream().anyMatch(promised -> name.startsWith(promised + "."));
-  }
-
-  private static List<String> readPackages() {
-    String page;
-    try {
-      page = Files.readString(PAGE);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  /** Returns the listed types, and their public and protected nested types. */
+  static Set<Class<?>> all() throws IOException, ClassNotFoundException {
+    Set<Class<?>> types = new LinkedHashSet<>();
+    Matcher row = ROW.matcher(Files.readString(PAGE));
+    while (row.find()) {
+      for (String name : row.group("types").replace("`", "").split(", ")) {
+        String fullName = row.group("package") + "." + name;
+        add(Class.forName(fullName, false, PromisedTypes.class.getClassLoader()), types);
+      }
     }
-    String section = page.substring(page.indexOf("## The Java API"));
-    List<String> packages = new ArrayList<>();
-    PACKAGE.matcher(section).results().forEach(match -> packages.add(match.group(1)));
-    assertThat(packages).as("packages in " + PAGE).hasSizeGreaterThan(5);
-    return packages;
+    return types;
+  }
+
+  private static void add(Class<?> type, Set<Class<?>> types) {
+    types.add(type);
+    for (Class<?> nested : type.getDeclaredClasses()) {
+      if ((nested.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0) {
+        add(nested, types);
+      }
+    }
   }
 }

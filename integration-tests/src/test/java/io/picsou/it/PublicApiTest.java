@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the build still has every type and member that public-api.txt records. Additions do
- * not fail the test; {@code make api} records them.
+ * not fail the test; {@code make api} records those of the {@link PromisedTypes}.
  */
 class PublicApiTest {
   private static final Path RECORDED = Path.of("public-api.txt");
 
   @Test
-  void nothingThatWasReleasedIsMissing() throws IOException {
+  void nothingThatWasReleasedIsMissing() throws Exception {
     if (Boolean.getBoolean("picsou.api.write")) {
       recordAdditions();
     }
@@ -34,9 +34,9 @@ class PublicApiTest {
   }
 
   /** Only ever adds lines, so that recording cannot hide a removal. */
-  private static void recordAdditions() throws IOException {
+  private static void recordAdditions() throws IOException, ClassNotFoundException {
     Set<String> lines = new TreeSet<>(Files.readAllLines(RECORDED));
-    PromisedTypes.all().forEach(type -> lines.addAll(ApiSignatures.declared(type.reflect())));
+    PromisedTypes.all().forEach(type -> lines.addAll(ApiSignatures.declared(type)));
     Files.write(RECORDED, lines);
   }
 
