@@ -1,7 +1,6 @@
 package io.picsou.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
@@ -47,7 +46,7 @@ class BackPressureIT {
     Link link = Loopback.link("pressure", 1, 1);
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options(acks), 0);
         SenderEndpoint sender = SenderEndpoint.open(link, 0, options(acks), 0)) {
-      await().atMost(Duration.ofSeconds(30)).until(() -> sender.network().connections() > 0);
+      Loopback.awaitConnected(sender, 1);
       long last = offerUntilRefused(sender);
       assertThat(last * PAYLOAD).isBetween((long) PAYLOAD, WINDOW + QUEUE + RECEIVER_BYTES);
       assertThat(sender.network().dropped())

@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.strategy.Strategy;
@@ -68,7 +68,7 @@ class BandwidthLimitIT {
   }
 
   private static EndpointOptions limited(long bytesPerSecond) {
-    return EndpointOptions.defaults()
-        .withConnection(ConnectionOptions.defaults().withBandwidthLimit(bytesPerSecond));
+    return Loopback.options()
+        .withConnection(Loopback.CONNECTION.withBandwidthLimit(bytesPerSecond));
   }
 }

@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.picsou.core.cluster.Link;
@@ -134,6 +134,6 @@ class CompressionIT {
   }
 
   private static EndpointOptions options(boolean compression) {
-    return Loopback.options().withConnection(Loopback.QUICK.withCompression(compression));
+    return Loopback.options().withConnection(Loopback.CONNECTION.withCompression(compression));
   }
 }

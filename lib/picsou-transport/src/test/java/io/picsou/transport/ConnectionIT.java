@@ -1,8 +1,8 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -24,10 +24,11 @@ class ConnectionIT {
   private final Link link = Loopback.link("l", 2, 1);
   private final EndpointOptions options = Loopback.options();
 
+  /** For a receiver that gives a connected sender 3 s to answer a challenge. */
+  private final EndpointOptions challenging = Loopback.options(Duration.ofSeconds(3));
+
   private static void awaitStatus(SenderEndpoint sender, String text) {
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .untilAsserted(() -> assertThat(sender.status()).contains(text));
+    await().untilAsserted(() -> assertThat(sender.status()).contains(text));
   }
 
   @Test
@@ -38,9 +39,9 @@ class ConnectionIT {
         SenderEndpoint sender = SenderEndpoint.open(link, 1, options, 0)) {
       awaitStatus(
           otherLink, "refused: picsou.link.id differs: l at receiver 0, m at sender 0; give both");
-      awaitStatus(sender, "connected");
+      awaitStatus(sender, ": connected");
       assertThat(otherLink.failure()).isNull();
-      assertThat(receiver.network().refusals()).isPositive();
+      await().until(() -> receiver.network().refusals() > 0);
       assertThat(receiver.status()).contains("sender 0: not connected yet");
     }
   }
@@ -74,12 +75,13 @@ class ConnectionIT {
 
   @Test
   void aSecondReplicaWithTheSameIdIsRefusedUntilTheFirstIsGone() {
-    try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0)) {
+    try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, challenging, 0)) {
       SenderEndpoint first = SenderEndpoint.open(link, 0, options, 0);
-      awaitStatus(first, "connected");
+      awaitStatus(first, ": connected");
       try (SenderEndpoint second = SenderEndpoint.open(link, 0, options, 0)) {
         awaitStatus(second, "refused: sender 0 is connected already; give every link its own");
-        await().atMost(Duration.ofSeconds(20)).until(() -> receiver.network().refusals() >= 12);
+        // Attempts are at least 100 ms apart, so these outlast the timeout of a challenge.
+        await().until(() -> receiver.network().refusals() >= 32);
         assertThat(first.status()).as("the first answers every challenge").contains(": connected");
         assertThat(first.network().connections()).isEqualTo(1);
         first.close();
@@ -90,13 +92,13 @@ class ConnectionIT {
 
   @Test
   void replacesAStaleConnectionThatIgnoresPings() {
-    try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, 0);
+    try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, challenging, 0);
         ScriptedSender scripted = new ScriptedSender(link, options)) {
       scripted.awaitAdmitted();
       try (SenderEndpoint sender = SenderEndpoint.open(link, 0, options, 0)) {
         awaitStatus(sender, ": connected");
-        assertThat(receiver.network().refusals()).isPositive();
-        assertThatThrownBy(() -> scripted.ended.get(10, TimeUnit.SECONDS))
+        await().until(() -> receiver.network().refusals() > 0);
+        assertThatThrownBy(() -> scripted.ended.get(Loopback.WAIT.toSeconds(), TimeUnit.SECONDS))
             .cause()
             .isInstanceOfSatisfying(
                 StatusRuntimeException.class,
@@ -112,7 +114,7 @@ class ConnectionIT {
       scripted.awaitAdmitted();
       scripted.send(Loopback.run(1, 2, 100), true);
       scripted.send(Loopback.run(1, 2, 100), false);
-      assertThat(receiver.poll(Duration.ofSeconds(10)).last()).isEqualTo(2);
+      assertThat(receiver.poll(Loopback.WAIT).last()).isEqualTo(2);
       await().untilAsserted(() -> assertThat(receiver.network().corrupt()).isEqualTo(1));
       assertThat(receiver.network().evidence()).isEqualTo(1);
       assertThat(scripted.ended).isNotDone();

@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Entry;
@@ -33,7 +33,11 @@ class GapIT {
   private static final int ENTRIES_AFTER_START = 500;
 
   private final Link link = Loopback.link("gap", 3, 3);
-  private final EndpointOptions options = Loopback.options().withLink(smallRetention());
+
+  /** During the grace period, receivers would queue all entries for the one that starts late. */
+  private final EndpointOptions options =
+      Loopback.options(Duration.ofSeconds(1)).withLink(smallRetention());
+
   private final List<SenderEndpoint> senders = new ArrayList<>();
   private final List<ReceiverEndpoint> receivers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();

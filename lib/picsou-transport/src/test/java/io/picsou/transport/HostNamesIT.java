@@ -1,8 +1,8 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.picsou.core.cluster.Cluster;
@@ -28,19 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HostNamesIT {
   private static final Duration POLL = Duration.ofSeconds(60);
 
-  /** Allows time for the first TLS handshakes of a process on a busy machine. */
-  private static final ConnectionOptions LONG_TIMEOUT =
-      new ConnectionOptions(
-          Duration.ofSeconds(20),
-          Loopback.QUICK.keepAlive(),
-          Loopback.QUICK.keepAliveTimeout(),
-          Loopback.QUICK.reconnectMin(),
-          Loopback.QUICK.reconnectMax(),
-          Loopback.QUICK.flowWindowBytes(),
-          Loopback.QUICK.maxMessageBytes());
-
-  private static final EndpointOptions PLAIN =
-      EndpointOptions.defaults().withConnection(LONG_TIMEOUT);
+  private static final EndpointOptions PLAIN = Loopback.options();
 
   @TempDir private Path directory;
 

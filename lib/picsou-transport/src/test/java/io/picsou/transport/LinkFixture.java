@@ -29,6 +29,7 @@ final class LinkFixture implements AutoCloseable {
   private Link link;
   private final EndpointOptions options;
   private final long entries;
+  private volatile long committed;
   private final int payloadBytes;
   private final int runEntries;
   private final Map<Integer, SenderEndpoint> senders = new HashMap<>();
@@ -44,6 +45,7 @@ final class LinkFixture implements AutoCloseable {
     this.link = link;
     this.options = options;
     this.entries = entries;
+    this.committed = entries;
     this.payloadBytes = payloadBytes;
     this.runEntries = runEntries;
   }
@@ -52,6 +54,11 @@ final class LinkFixture implements AutoCloseable {
   LinkFixture withForgers(Integer... replicas) {
     forgers.addAll(List.of(replicas));
     return this;
+  }
+
+  /** Holds back the frames after an entry, so that they cannot overtake the steps of a test. */
+  void commitUpTo(long sequence) {
+    committed = sequence;
   }
 
   LinkFixture startAll() {
@@ -122,7 +129,11 @@ final class LinkFixture implements AutoCloseable {
     long next = sender.offered() + 1;
     while (next <= entries) {
       Frame run = read(next, forged);
-      if (sender.offer(run, STEP)) {
+      if (next > committed) {
+        if (closed.await(STEP.toMillis(), TimeUnit.MILLISECONDS)) {
+          return;
+        }
+      } else if (sender.offer(run, STEP)) {
         next = run.last() + 1;
       }
       supplyHistory(sender, forged);

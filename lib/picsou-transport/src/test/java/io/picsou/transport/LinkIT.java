@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,9 @@ class LinkIT {
         fixture.startSender(i);
       }
       fixture.awaitAllDelivered();
-      assertThat(fixture.sender(0).status()).contains("Connection refused");
+      await()
+          .untilAsserted(
+              () -> assertThat(fixture.sender(0).status()).contains("Connection refused"));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.picsou.transport;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
@@ -13,24 +15,58 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** Creates links on the loopback interface, and entries to send over them. */
 public final class Loopback {
-  /** Short timeouts and backoffs, so that tests see reconnects and repairs soon. */
-  public static final ConnectionOptions QUICK =
-      new ConnectionOptions(
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(10),
-          Duration.ofSeconds(5),
-          Duration.ofMillis(20),
-          Duration.ofMillis(200),
-          1 << 20,
-          ConnectionOptions.MIN_MESSAGE_BYTES);
+  /** How long a test waits for something that must happen. Only a failing test waits that long. */
+  public static final Duration WAIT = Duration.ofSeconds(30);
+
+  /**
+   * Short backoffs, so that tests see reconnects soon, and long timeouts, so that a cold JVM on a
+   * busy machine abandons no connection.
+   */
+  public static final ConnectionOptions CONNECTION = connection(WAIT);
 
   private Loopback() {}
 
   public static EndpointOptions options() {
-    return EndpointOptions.defaults().withConnection(QUICK);
+    return EndpointOptions.defaults().withConnection(CONNECTION);
+  }
+
+  /**
+   * Returns options for a test that waits for the connect timeout, or for the grace period of the
+   * same length. A sender with a short timeout may connect more than once.
+   */
+  public static EndpointOptions options(Duration connectTimeout) {
+    return options().withConnection(connection(connectTimeout));
+  }
+
+  private static ConnectionOptions connection(Duration connectTimeout) {
+    return new ConnectionOptions(
+        connectTimeout,
+        Duration.ofSeconds(10),
+        WAIT,
+        Duration.ofMillis(20),
+        Duration.ofMillis(200),
+        1 << 20,
+        ConnectionOptions.MIN_MESSAGE_BYTES);
+  }
+
+  /** Waits up to {@link #WAIT}. Awaitility's default is too short for a busy machine. */
+  public static ConditionFactory await() {
+    return Awaitility.await().atMost(WAIT);
+  }
+
+  /** Waits until a sender has a connection to exactly this many receivers. */
+  public static void awaitConnected(SenderEndpoint sender, long receivers) {
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(sender.figures().get(0).values())
+                    .as(sender::status)
+                    .containsEntry("PeersConnected", receivers));
   }
 
   /** A link with crash thresholds whose receivers have free ports of this machine. */

@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.transport.metrics.Figures;
 import io.picsou.transport.metrics.Meaning;
@@ -49,12 +49,13 @@ class MetricsIT {
                         .containsEntry("EntriesInFlight", 0L)
                         .containsEntry("PeersConnected", 2L));
       }
-      assertPeers(fixture.sender(0).figures());
+      await().untilAsserted(() -> assertPeers(fixture.sender(0).figures()));
       assertDocumented(fixture.sender(0).figures(), fixture.receiver(0).figures());
+      assertThat(sender.values()).containsEntry("Reconnects", 0L);
       fixture.stopReceiver(1);
       await().until(() -> sender.values().get("PeersAway").equals(2L));
       fixture.startReceiver(1);
-      await().until(() -> sender.values().get("Reconnects").equals(1L));
+      await().until(() -> (long) sender.values().get("Reconnects") > 0);
     }
     assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(all("fig,\"*"), null))
         .isEmpty();

@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
@@ -11,6 +11,7 @@ import io.picsou.local.LocalPorts;
 import io.picsou.transport.settings.HostPorts;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,10 @@ class MovingReceiversIT {
 
   @Test
   void findsAReceiverOnAnotherPort() throws IOException {
-    try (LinkFixture fixture = new LinkFixture(link("places"), options, 20_000, 100, 100)) {
+    // The server that takes over the old port never answers, so attempts there must time out.
+    EndpointOptions shortTimeout =
+        options.withConnection(Loopback.options(Duration.ofSeconds(1)).connection());
+    try (LinkFixture fixture = new LinkFixture(link("places"), shortTimeout, 20_000, 100, 100)) {
       fixture.startAll().awaitDelivered(1, 1_000);
 
       fixture.stopReceiver(1);

@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
@@ -42,7 +42,7 @@ class OneAddressIT {
   void anIngressRoutesByTheServerName(@TempDir Path directory) throws Exception {
     TestCertificates certificates = new TestCertificates(directory, "ca");
     for (int i = 0; i < RECEIVERS; i++) {
-      startReceiver(i, EndpointOptions.defaults().withTls(certificates.of("r", i)));
+      startReceiver(i, Loopback.options().withTls(certificates.of("r", i)));
     }
     try (Relay ingress = new Relay(this::portByServerName)) {
       List<HostPorts> names =
@@ -50,8 +50,7 @@ class OneAddressIT {
               .mapToObj(i -> HostPorts.parse("r" + i + ".b.test:" + ingress.port()))
               .toList();
       assertDelivers(
-          link(i -> ""),
-          EndpointOptions.defaults().withPlaces(names).withTls(certificates.of("s", 0)));
+          link(i -> ""), Loopback.options().withPlaces(names).withTls(certificates.of("s", 0)));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Entry;
@@ -53,7 +53,7 @@ class ProofIT {
       await().untilAsserted(() -> assertThat(receiver.network().evidence()).isEqualTo(2));
 
       try (SenderEndpoint correct = SenderEndpoint.open(link, 1, options, 0)) {
-        correct.offer(Frame.of(good), Duration.ofSeconds(1));
+        assertThat(correct.offer(Frame.of(good), Loopback.WAIT)).isTrue();
         List<Entry> delivered = new ArrayList<>(first.entries());
         while (delivered.size() < 200) {
           delivered.addAll(poll(receiver).entries());

@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
@@ -25,7 +25,10 @@ class RollingRestartIT {
     Link before = Loopback.link("roll", 4, 5);
     Link after = new Link("roll", successor(before.sending(), 3), successor(before.receiving(), 5));
     Link old = new Link("roll", before.sending(), firstOf(before.receiving(), 4));
-    try (LinkFixture fixture = new LinkFixture(old, Loopback.options(), ENTRIES, 100, 50)) {
+    // During the grace period, restarted replicas wait for the receiver that is added last.
+    EndpointOptions options = Loopback.options(Duration.ofSeconds(1));
+    try (LinkFixture fixture = new LinkFixture(old, options, ENTRIES, 100, 50)) {
+      fixture.commitUpTo(ENTRIES - 50_000);
       fixture.startAll().awaitDelivered(0, 1_000);
       fixture.configure(after);
       for (int i = 0; i < 4; i++) {
@@ -37,12 +40,11 @@ class RollingRestartIT {
         }
       }
       assertThat(fixture.delivered(0)).as("still under way").isLessThan(ENTRIES);
+      fixture.commitUpTo(ENTRIES);
       fixture.startReceiver(4);
 
       fixture.awaitAllDelivered();
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .untilAsserted(() -> assertThat(fixture.sender(0).quacked()).isEqualTo(ENTRIES));
+      await().untilAsserted(() -> assertThat(fixture.sender(0).quacked()).isEqualTo(ENTRIES));
     }
   }
 

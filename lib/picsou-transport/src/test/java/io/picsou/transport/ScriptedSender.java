@@ -13,7 +13,6 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,7 +34,7 @@ final class ScriptedSender implements StreamObserver<Wire.Batch>, AutoCloseable 
   }
 
   void awaitAdmitted() {
-    assertThat(admitted).succeedsWithin(Duration.ofSeconds(10));
+    assertThat(admitted).succeedsWithin(Loopback.WAIT);
   }
 
   /** Sends entries, with a bit flipped in the last byte if they are to be corrupt. */

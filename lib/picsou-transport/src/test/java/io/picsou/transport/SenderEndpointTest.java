@@ -1,8 +1,8 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;

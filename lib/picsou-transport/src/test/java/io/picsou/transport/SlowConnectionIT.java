@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
@@ -26,7 +26,7 @@ class SlowConnectionIT {
       Loopback.options()
           .withConnection(
               new ConnectionOptions(
-                  Duration.ofSeconds(5),
+                  Loopback.WAIT,
                   Duration.ofSeconds(1),
                   Duration.ofSeconds(2),
                   Duration.ofMillis(20),

@@ -1,11 +1,10 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.protocol.SenderCounters;
 import io.picsou.core.strategy.Strategy;
-import java.time.Duration;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -58,9 +57,7 @@ class StrategyIT {
   }
 
   private static void awaitCopies(LinkFixture fixture, long expected) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() -> assertThat(firstTransmissions(fixture)).isEqualTo(expected));
+    await().untilAsserted(() -> assertThat(firstTransmissions(fixture)).isEqualTo(expected));
   }
 
   @Test
@@ -68,7 +65,6 @@ class StrategyIT {
     try (LinkFixture fixture = start(Strategy.OST)) {
       awaitCopies(fixture, ENTRIES);
       await()
-          .atMost(Duration.ofSeconds(30))
           .untilAsserted(
               () ->
                   assertThat(replicas().mapToLong(i -> received(fixture, i)).sum())
@@ -79,7 +75,7 @@ class StrategyIT {
                   assertThat(received(fixture, i))
                       .isEqualTo(fixture.sender(i).counters().entriesSent()));
       assertThat(forwarded(fixture)).isZero();
-      assertThat(fixture.sender(0).quacked()).isEqualTo(ENTRIES);
+      await().untilAsserted(() -> assertThat(fixture.sender(0).quacked()).isEqualTo(ENTRIES));
     }
   }
 
@@ -97,7 +93,10 @@ class StrategyIT {
     try (LinkFixture fixture = start(Strategy.LL)) {
       fixture.awaitAllDelivered();
       awaitCopies(fixture, ENTRIES);
-      assertThat(forwarded(fixture)).isGreaterThanOrEqualTo(ENTRIES * (REPLICAS - 1));
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(forwarded(fixture)).isGreaterThanOrEqualTo(ENTRIES * (REPLICAS - 1)));
       await().untilAsserted(() -> assertThat(fixture.sender(3).quacked()).isEqualTo(ENTRIES));
     }
   }
@@ -106,8 +105,10 @@ class StrategyIT {
   void otuSendsUPlusOneCopies() {
     try (LinkFixture fixture = start(Strategy.OTU)) {
       fixture.awaitAllDelivered();
-      assertThat(firstTransmissions(fixture)).isBetween(2 * ENTRIES, 4 * ENTRIES);
-      assertThat(forwarded(fixture)).isPositive();
+      await()
+          .untilAsserted(
+              () -> assertThat(firstTransmissions(fixture)).isBetween(2 * ENTRIES, 4 * ENTRIES));
+      await().untilAsserted(() -> assertThat(forwarded(fixture)).isPositive());
     }
   }
 

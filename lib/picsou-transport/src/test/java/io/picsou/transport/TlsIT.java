@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.core.cluster.Link;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ class TlsIT {
   @Test
   void validCertificatesConnect() throws Exception {
     try (SenderEndpoint other = SenderEndpoint.open(link, 1, with(certificates.of("s", 1)), 0)) {
-      await().atMost(POLL).until(() -> other.network().connections() == 2);
+      Loopback.awaitConnected(other, 2);
       for (SenderEndpoint offering : new SenderEndpoint[] {sender, other}) {
         assertThat(offering.offer(Loopback.run(1, 20, 1000), POLL)).isTrue();
       }
@@ -107,7 +107,7 @@ class TlsIT {
         with(certificates.of("s", 0)),
         "refused: picsou.tls.cert of picsou://s/1 is for \\[picsou://s/0\\]; give every replica");
     // The other receiver may not have answered yet.
-    assertThat(receiver0.network().refusals() + receiver1.network().refusals()).isPositive();
+    await().until(() -> receiver0.network().refusals() + receiver1.network().refusals() > 0);
   }
 
   @Test
@@ -139,13 +139,13 @@ class TlsIT {
 
   private void assertConnects(TlsFiles files) throws Exception {
     try (SenderEndpoint other = SenderEndpoint.open(link, 1, with(files), 0)) {
-      await().atMost(POLL).until(() -> other.network().connections() == 2);
+      Loopback.awaitConnected(other, 2);
     }
   }
 
   @Test
   void bothEndsTrustAnAuthorityThatIsAddedWhileTheyRun() throws Exception {
-    await().atMost(POLL).until(() -> sender.network().connections() == 2);
+    Loopback.awaitConnected(sender, 2);
     TestCertificates added = new TestCertificates(directory, "added");
     TlsFiles foreign = added.of("s", 1);
     Path trusted = certificates.of("s", 1).authorities();
@@ -156,8 +156,9 @@ class TlsIT {
     TlsFiles renewed = added.of("r", 1);
     TlsFiles own = new TlsFiles(renewed.certificate(), renewed.key(), trusted);
     receiver1.close();
+    Loopback.awaitConnected(sender, 1);
     receiver1 = ReceiverEndpoint.open(link, 1, with(own), 0);
-    await().atMost(POLL).until(() -> sender.network().connections() == 3);
+    Loopback.awaitConnected(sender, 2);
   }
 
   @Test

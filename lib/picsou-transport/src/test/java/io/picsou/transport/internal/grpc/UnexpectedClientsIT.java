@@ -1,7 +1,7 @@
 package io.picsou.transport.internal.grpc;
 
+import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -75,7 +75,7 @@ class UnexpectedClientsIT {
 
   private void call(String payload) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
-      socket.setSoTimeout(10_000);
+      socket.setSoTimeout((int) Loopback.WAIT.toMillis());
       OutputStream out = socket.getOutputStream();
       out.write(payload.getBytes(StandardCharsets.ISO_8859_1));
       out.flush();
@@ -97,7 +97,7 @@ class UnexpectedClientsIT {
         }
       }
       try (SenderEndpoint sender = SenderEndpoint.open(link, 0, sending, 0)) {
-        await().atMost(Duration.ofSeconds(20)).until(() -> sender.network().connections() == 1);
+        Loopback.awaitConnected(sender, 1);
       }
       assertThat(receiver.failure()).isNull();
     }
@@ -131,7 +131,7 @@ class UnexpectedClientsIT {
   }
 
   private String logAfter(Wire.Hello hello) {
-    ManagedChannel channel = Grpc.channel("127.0.0.1:" + port(), Loopback.QUICK, null);
+    ManagedChannel channel = Grpc.channel("127.0.0.1:" + port(), Loopback.CONNECTION, null);
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, Loopback.options(), 0)) {
       Wire.Batch first = Wire.Batch.newBuilder().setHello(hello).build();
       ClientCall<Wire.Batch, Wire.Batch> call =
@@ -149,17 +149,18 @@ class UnexpectedClientsIT {
   @Test
   void idleConnectionsAreClosedAndKeepNoPeerOut() throws Exception {
     List<Socket> idle = new ArrayList<>();
-    try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, Loopback.options(), 0)) {
+    EndpointOptions shortTimeout = Loopback.options(Duration.ofSeconds(1));
+    try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, shortTimeout, 0)) {
       for (int i = 0; i < HandshakeLimits.MAX_CONNECTIONS + 50; i++) {
         idle.add(new Socket(InetAddress.getLoopbackAddress(), port()));
       }
       try (SenderEndpoint sender = SenderEndpoint.open(link, 0, Loopback.options(), 0)) {
-        await().atMost(Duration.ofSeconds(20)).until(() -> sender.network().connections() == 1);
+        Loopback.awaitConnected(sender, 1);
         for (Socket each : idle) {
-          each.setSoTimeout(20_000);
+          each.setSoTimeout((int) Loopback.WAIT.toMillis());
           each.getInputStream().readAllBytes(); // returns when the receiver closes the connection
         }
-        assertThat(sender.network().connections()).isOne();
+        await().untilAsserted(() -> assertThat(sender.network().connections()).isOne());
       }
       assertThat(receiver.failure()).isNull();
     } finally {
