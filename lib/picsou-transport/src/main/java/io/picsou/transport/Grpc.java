@@ -4,12 +4,15 @@ import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.netty.handler.ssl.SslContext;
-import io.picsou.transport.internal.address.Destination;
 import io.picsou.transport.internal.grpc.GrpcFactory;
-import io.picsou.transport.settings.HostPort;
 import java.io.UncheckedIOException;
 
-/** Creates gRPC channels and servers with the same tuning as those of a link. Thread-safe. */
+/**
+ * Creates gRPC channels and servers with the same tuning as those of a link. Thread-safe.
+ *
+ * @deprecated The tuning is an implementation detail of links. Use the builders of gRPC.
+ */
+@Deprecated
 public final class Grpc {
   /** How many bytes a stream may buffer before it reports that it is not ready for more. */
   public static final int READY_BYTES = GrpcFactory.READY_BYTES;
@@ -24,7 +27,7 @@ public final class Grpc {
    * @throws IllegalArgumentException if the address is malformed
    */
   public static ManagedChannel channel(String address, ConnectionOptions options, SslContext tls) {
-    return GrpcFactory.channel(Destination.of(HostPort.parse(address)), options, tls, null);
+    return GrpcFactory.channel(address, options, tls);
   }
 
   /**

@@ -1,253 +1,42 @@
 package io.picsou.transport;
 
 import io.picsou.core.cluster.Link;
-import io.picsou.core.entry.Frame;
-import io.picsou.core.protocol.Peer;
-import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
-import io.picsou.transport.internal.endpoint.EndpointLoop;
-import io.picsou.transport.internal.endpoint.Progress;
-import io.picsou.transport.internal.handshake.EndpointIdentity;
-import io.picsou.transport.internal.loop.FrameQueue;
-import io.picsou.transport.metrics.Backlog;
 import io.picsou.transport.metrics.Figures;
-import io.picsou.transport.metrics.JmxBean;
-import io.picsou.transport.metrics.Lag;
-import io.picsou.transport.metrics.Shown;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One replica's receiving end of a link. It accepts connections from senders and from other
- * receivers, and delivers the sending cluster's log in order.
+ * One replica's receiving end of a link.
  *
- * <p>Only one thread at a time may call {@link #poll}. All other methods are thread-safe.
+ * @deprecated Use {@link io.picsou.transport.endpoint.ReceiverEndpoint}, and its {@code metrics}
+ *     instead of {@code figures}.
  */
-public final class ReceiverEndpoint implements AutoCloseable {
-  /**
-   * The capacity of the queue that {@link #poll} reads. Further entries wait in the receive window.
-   */
-  static final long DELIVERY_BYTES = 8L << 20;
-
-  private final ReceiverProtocol core;
-  private final EndpointLoop loop;
-  private Shown jmxRegistration;
-  private final Backlog backlog;
-  private final int port;
-  private final FrameQueue deliveries = new FrameQueue(DELIVERY_BYTES);
-  private final AtomicLong durable = new AtomicLong();
-  private volatile long delivered;
-
-  /**
-   * Whether the core may hold entries that did not fit into the queue. Only the driver writes it.
-   */
-  private volatile boolean backedUp;
-
-  private volatile ReceiverCounters counters;
-
-  private ReceiverEndpoint(EndpointIdentity identity, ReceiverProtocol core) {
-    this.core = core;
-    this.loop = new EndpointLoop(identity, core);
-    this.delivered = core.delivered();
-    this.durable.set(delivered);
-    this.backlog = new Backlog(delivered);
-    this.counters = core.counters();
-    this.port = loop.listen();
+@Deprecated
+public final class ReceiverEndpoint extends io.picsou.transport.endpoint.ReceiverEndpoint {
+  private ReceiverEndpoint(Link link, int replica, EndpointOptions options, long delivered) {
+    super(link, replica, options, delivered);
   }
 
-  /**
-   * Opens the receiving end and binds its address.
-   *
-   * @param delivered the sequence number up to which all entries are already durable
-   * @throws IllegalArgumentException if the receiving cluster has no such replica
-   * @throws java.io.UncheckedIOException if the address cannot be bound
-   */
+  private ReceiverEndpoint(Link link, int replica, EndpointOptions options, ReceiverProtocol core) {
+    super(link, replica, options, core);
+  }
+
+  /** Opens the receiving end. */
   public static ReceiverEndpoint open(
       Link link, int replica, EndpointOptions options, long delivered) {
-    EndpointIdentity identity = EndpointIdentity.of(link, Peer.receiver(replica), options);
-    return open(identity, options.strategy().receiver(link, replica, options.link(), delivered));
+    return new ReceiverEndpoint(link, replica, options, delivered);
   }
 
-  /**
-   * Opens the receiving end with the caller's protocol core instead of the strategy's, for example
-   * to inject faults.
-   */
+  /** Opens the receiving end with the caller's protocol core. */
   public static ReceiverEndpoint open(
       Link link, int replica, EndpointOptions options, ReceiverProtocol core) {
-    return open(EndpointIdentity.of(link, Peer.receiver(replica), options), core);
+    return new ReceiverEndpoint(link, replica, options, core);
   }
 
-  private static ReceiverEndpoint open(EndpointIdentity identity, ReceiverProtocol core) {
-    ReceiverEndpoint endpoint = new ReceiverEndpoint(identity, core);
-    endpoint.jmxRegistration = JmxBean.show(endpoint.figures());
-    endpoint.loop.start(endpoint.new Delivery());
-    return endpoint;
-  }
-
-  /**
-   * Returns the next frame, or null on timeout. Entries are returned in order, and each exactly
-   * once.
-   *
-   * @throws IllegalStateException if the endpoint has failed or is closed
-   */
-  public Frame poll(Duration timeout) throws InterruptedException {
-    loop.requireOpen();
-    Frame next = deliveries.poll(timeout.toNanos());
-    if (next == null) {
-      loop.requireOpen();
-      return null;
-    }
-    delivered = next.last();
-    if (backedUp) {
-      loop.driver().wake();
-    }
-    return next;
-  }
-
-  /**
-   * Reports that all entries up to a sequence number would now survive a crash of this replica.
-   *
-   * @throws IllegalArgumentException if the sequence number is above {@link #delivered}
-   */
-  public void durable(long sequence) {
-    if (sequence > delivered) {
-      throw new IllegalArgumentException(
-          "entry " + sequence + " cannot be durable, only " + delivered + " was delivered");
-    }
-    if (durable.getAndAccumulate(sequence, Math::max) < sequence) {
-      loop.driver().wake();
-    }
-  }
-
-  /** Returns the highest sequence number that {@link #poll} has returned. */
-  public long delivered() {
-    return delivered;
-  }
-
-  /** Returns the port on which the endpoint listens. */
-  public int port() {
-    return port;
-  }
-
-  /** Whether any sender has been connected since the endpoint was opened. */
-  public boolean hasMetSender() {
-    return loop.hasMetSender();
-  }
-
-  /** Returns the exception that stopped the endpoint, or null while it is healthy. */
-  public Throwable failure() {
-    return loop.driver().failure();
-  }
-
-  /** Returns the counters of the protocol. */
-  public ReceiverCounters counters() {
-    return counters;
-  }
-
-  /** Returns the counters of the connections. */
-  public NetworkCounters network() {
-    return loop.counters();
-  }
-
-  /**
-   * Returns the metrics that are published over JMX: first the endpoint's own, then those of each
-   * peer.
-   */
+  /** Returns the same metrics as {@link #metrics}. */
   public List<Figures> figures() {
-    return loop.figures(
-        List.of(this::progress, this::lag, this::counters, this::overflow, this::network));
-  }
-
-  /**
-   * Publishes the core's {@code dropped} counter under another name, because the network has a
-   * metric called Dropped.
-   */
-  private record Overflow(long entriesDropped) {}
-
-  private Overflow overflow() {
-    return new Overflow(counters.dropped());
-  }
-
-  private Progress progress() {
-    long safe = durable.get();
-    return new Progress(safe, Math.max(0, delivered - safe));
-  }
-
-  private Lag lag() {
-    return backlog.behind(durable.get(), System.nanoTime());
-  }
-
-  /** Returns a readable status with one line per peer. */
-  public String status() {
-    return loop.status();
-  }
-
-  /**
-   * Stops receiving and disconnects, within two seconds. Entries that were not polled are delivered
-   * again after a restart.
-   */
-  @Override
-  public void close() {
-    loop.close();
-    jmxRegistration.close();
-  }
-
-  /** Moves frames from the core to the delivery queue, and reports durable entries to the core. */
-  private final class Delivery implements EndpointLoop.Application {
-    private final List<Frame> ready = new ArrayList<>();
-    private long durableInCore = durable.get();
-    private final long initialSequence = delivered;
-    private long deliveredBytes;
-
-    @Override
-    public boolean exchange(long nowNanos) {
-      long reached = durable.get();
-      if (reached > durableInCore) {
-        durableInCore = reached;
-        core.durable(reached, nowNanos);
-      }
-      backedUp = true; // set before the room is read, so that a concurrent poll wakes the driver
-      deliver(deliveries.roomBytes());
-      return false;
-    }
-
-    /** Moves as many deliverable frames to the queue as fit, in one operation. */
-    private void deliver(long roomBytes) {
-      long left = roomBytes;
-      while (left > 0) {
-        Frame next = core.deliver();
-        if (next == null) {
-          backedUp = false;
-          break;
-        }
-        ready.add(next);
-        left -= next.sizeBytes();
-        deliveredBytes += next.sizeBytes();
-      }
-      deliveries.addAll(ready);
-      ready.clear();
-    }
-
-    @Override
-    public void publish() {
-      counters = core.counters();
-      backlog.reached(core.known(), knownBytes(), durable.get(), System.nanoTime());
-    }
-
-    /**
-     * Estimates the size of all known entries, assuming that those not delivered yet have the
-     * average size.
-     */
-    private long knownBytes() {
-      double entries = Math.max(1, core.delivered() - initialSequence);
-      return (long) ((core.known() - initialSequence) / entries * deliveredBytes);
-    }
-
-    @Override
-    public void stop() {
-      deliveries.close();
-    }
+    return metrics().stream()
+        .map(each -> new Figures(each.type(), each.tags(), each.suppliers()))
+        .toList();
   }
 }

@@ -1,14 +1,7 @@
 /**
- * Picsou endpoints over gRPC. {@link io.picsou.transport.SenderEndpoint} runs one replica of a
- * link's sending cluster, and {@link io.picsou.transport.ReceiverEndpoint} runs one of the
- * receiving cluster. {@link io.picsou.transport.LinkConfig} turns connector settings into the
- * {@link io.picsou.transport.EndpointOptions} that both need.
- *
- * <p>Each endpoint has one driver thread. Only that thread touches the protocol core, the send
- * queues and the state of connections, so none of them needs a lock. gRPC's threads only decode and
- * verify batches and post them to the driver. The application exchanges frames with the driver
- * through queues that are bounded in bytes. The implementation is in {@code
- * io.picsou.transport.internal}.
+ * The options, counters and wire messages that the endpoints in {@code
+ * io.picsou.transport.endpoint} share with their implementation. Only the deprecated classes of
+ * this package depend on either.
  *
  * <p>{@code DirectChannel} also belongs to this package, but ships in picsou-common, because the
  * etcd client uses it too.

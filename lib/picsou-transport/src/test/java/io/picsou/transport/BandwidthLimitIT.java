@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.settings.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +33,7 @@ class BandwidthLimitIT {
 
       long received = fixture.receiver(0).network().bytesReceived();
       assertThat((double) received).isLessThan(limit * ((System.nanoTime() - start) / 1e9 + 0.02));
-      assertThat((double) fixture.sender(0).figures().get(0).values().get("ThrottledSeconds"))
+      assertThat((double) fixture.sender(0).metrics().get(0).values().get("ThrottledSeconds"))
           .isPositive();
     }
   }

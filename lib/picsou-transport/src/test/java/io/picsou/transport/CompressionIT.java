@@ -7,7 +7,9 @@ import com.google.protobuf.ByteString;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.transport.metrics.Figures;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
+import io.picsou.transport.metrics.MetricGroup;
 import io.picsou.transport.settings.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +46,7 @@ class CompressionIT {
 
       boolean compressed = atSender && atReceiver;
       assertThat(relay.bytesToServers() < ENTRIES * PAYLOAD.length / 5).isEqualTo(compressed);
-      for (List<Figures> end : List.of(sender.figures(), receiver.figures())) {
+      for (List<MetricGroup> end : List.of(sender.metrics(), receiver.metrics())) {
         await()
             .until(
                 () ->
@@ -115,7 +117,7 @@ class CompressionIT {
       try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options(true), 0);
           SenderEndpoint sender = SenderEndpoint.open(link, 0, options(true), 0)) {
         transfer(sender, receiver);
-        System.out.println("ratio " + receiver.figures().get(0).values().get("CompressionRatio"));
+        System.out.println("ratio " + receiver.metrics().get(0).values().get("CompressionRatio"));
       }
     }
   }

@@ -11,6 +11,8 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.protocol.LinkOptions;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;

@@ -10,6 +10,8 @@ import io.picsou.core.entry.Header;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.ReceiverProtocol;
 import io.picsou.core.protocol.SenderProtocol;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -10,6 +10,8 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.entry.Frame;
 import io.picsou.local.LocalPorts;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

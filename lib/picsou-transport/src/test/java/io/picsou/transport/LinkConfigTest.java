@@ -8,6 +8,7 @@ import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.proof.SigningCluster;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Side;
+import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.settings.HostPorts;
 import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;

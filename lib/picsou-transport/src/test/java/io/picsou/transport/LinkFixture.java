@@ -7,6 +7,8 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -9,6 +9,7 @@ import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.local.LocalPorts;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +65,7 @@ public final class Loopback {
     await()
         .untilAsserted(
             () ->
-                assertThat(sender.figures().get(0).values())
+                assertThat(sender.metrics().get(0).values())
                     .as(sender::status)
                     .containsEntry("PeersConnected", receivers));
   }

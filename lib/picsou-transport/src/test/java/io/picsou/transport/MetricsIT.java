@@ -3,8 +3,8 @@ package io.picsou.transport;
 import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.transport.metrics.Figures;
-import io.picsou.transport.metrics.Meaning;
+import io.picsou.transport.internal.metrics.MetricDescription;
+import io.picsou.transport.metrics.MetricGroup;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ class MetricsIT {
     try (LinkFixture fixture =
         new LinkFixture(Loopback.link("fig,\"*", 1, 3), Loopback.options(), ENTRIES, 100, 100)) {
       fixture.startSender(0);
-      Figures sender = fixture.sender(0).figures().get(0);
+      MetricGroup sender = fixture.sender(0).metrics().get(0);
       await().until(() -> sender.values().get("LagEntries").equals(ENTRIES));
       assertThat(sender.values())
           .containsEntry("LastEntry", 0L)
@@ -36,8 +36,8 @@ class MetricsIT {
       fixture.startReceiver(1);
       fixture.awaitAllDelivered();
 
-      Figures receiver = fixture.receiver(0).figures().get(0);
-      for (Figures end : List.of(sender, receiver)) {
+      MetricGroup receiver = fixture.receiver(0).metrics().get(0);
+      for (MetricGroup end : List.of(sender, receiver)) {
         await()
             .untilAsserted(
                 () ->
@@ -49,8 +49,8 @@ class MetricsIT {
                         .containsEntry("EntriesInFlight", 0L)
                         .containsEntry("PeersConnected", 2L));
       }
-      await().untilAsserted(() -> assertPeers(fixture.sender(0).figures()));
-      assertDocumented(fixture.sender(0).figures(), fixture.receiver(0).figures());
+      await().untilAsserted(() -> assertPeers(fixture.sender(0).metrics()));
+      assertDocumented(fixture.sender(0).metrics(), fixture.receiver(0).metrics());
       assertThat(sender.values()).containsEntry("Reconnects", 0L);
       fixture.stopReceiver(1);
       await().until(() -> sender.values().get("PeersAway").equals(2L));
@@ -65,11 +65,11 @@ class MetricsIT {
     return new ObjectName("io.picsou:link=" + ObjectName.quote(link) + ",*");
   }
 
-  private static void assertPeers(List<Figures> figures) throws Exception {
+  private static void assertPeers(List<MetricGroup> groups) throws Exception {
     assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(all("fig,\"*"), null))
         .as("the sender with 3 peers, two receivers with 3 each")
         .hasSize(4 + 4 + 4);
-    assertThat(figures.stream().skip(1))
+    assertThat(groups.stream().skip(1))
         .extracting(
             peer -> peer.type() + " " + peer.tags().get("peer") + " " + state(peer.values()))
         .satisfiesExactly(
@@ -82,16 +82,16 @@ class MetricsIT {
     return peer.get("Connected") + " " + peer.get("State");
   }
 
-  private static void assertDocumented(List<Figures> sender, List<Figures> receiver) {
+  private static void assertDocumented(List<MetricGroup> sender, List<MetricGroup> receiver) {
     Stream.concat(sender.stream(), receiver.stream())
         .forEach(
-            figures ->
-                assertThat(figures.values().keySet())
-                    .as("documented metrics of a %s", figures.type())
+            group ->
+                assertThat(group.values().keySet())
+                    .as("documented metrics of a %s", group.type())
                     .containsExactlyInAnyOrderElementsOf(
-                        Meaning.ALL.stream()
-                            .filter(meaning -> meaning.types().contains(figures.type()))
-                            .map(Meaning::figure)
+                        MetricDescription.ALL.stream()
+                            .filter(description -> description.types().contains(group.type()))
+                            .map(MetricDescription::name)
                             .toList()));
   }
 }

@@ -7,6 +7,8 @@ import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.local.LocalPorts;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.settings.HostPorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -88,7 +90,7 @@ class OneAddressIT {
             .atMost(WAIT)
             .untilAsserted(
                 () ->
-                    assertThat(receiver.figures().get(0).values()).containsEntry("PeersAway", 0L));
+                    assertThat(receiver.metrics().get(0).values()).containsEntry("PeersAway", 0L));
       }
       assertThat(sender.offer(Loopback.run(1, 1, 100), WAIT)).isTrue();
       for (ReceiverEndpoint receiver : receivers) {

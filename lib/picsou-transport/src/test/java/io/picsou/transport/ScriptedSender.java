@@ -12,6 +12,7 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
+import io.picsou.transport.internal.grpc.GrpcFactory;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ final class ScriptedSender implements StreamObserver<Wire.Batch>, AutoCloseable 
 
   ScriptedSender(Link link, EndpointOptions options) {
     String address = link.receiving().replicas().get(0).address();
-    channel = Grpc.channel(address, options.connection(), null);
+    channel = GrpcFactory.channel(address, options.connection(), null);
     requests = PicsouLinkGrpc.newStub(channel).exchange(this);
     requests.onNext(EndpointIdentity.of(link, Peer.sender(0), options).helloBatch());
   }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverProtocol;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.settings.HostPort;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

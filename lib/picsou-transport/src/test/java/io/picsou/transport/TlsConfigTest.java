@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.protocol.Side;
+import io.picsou.transport.endpoint.LinkConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

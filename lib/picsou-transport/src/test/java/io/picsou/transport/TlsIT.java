@@ -4,6 +4,8 @@ import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.cluster.Link;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;

@@ -1,47 +1,29 @@
 package io.picsou.transport.metrics;
 
-import java.lang.reflect.RecordComponent;
-import java.util.LinkedHashMap;
+import io.picsou.transport.internal.metrics.MetricDescription;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A group of metrics, such as those of one endpoint of a link. The values are read on demand.
+ * A group of metrics.
  *
- * @param type the kind of component that the metrics describe
- * @param tags ordered tags that distinguish the component from others of its type
- * @param suppliers supply records, each of whose components is a metric
+ * @deprecated Use {@link MetricGroup}.
  */
+@Deprecated
 public record Figures(
     String type, Map<String, String> tags, List<Supplier<? extends Record>> suppliers) {
-  /** Returns the current values by metric name, such as LagEntries. */
+  /** Returns the current values by metric name. */
   public Map<String, Object> values() {
-    Map<String, Object> values = new LinkedHashMap<>();
-    for (Supplier<? extends Record> supplier : suppliers) {
-      Record figures = supplier.get();
-      for (RecordComponent component : figures.getClass().getRecordComponents()) {
-        values.put(name(component.getName()), value(component, figures));
-      }
-    }
-    return values;
+    return group().values();
   }
 
   /** Returns the description of a metric. */
   public String meaning(String name) {
-    return Meaning.of(type, name);
+    return MetricDescription.of(type, name);
   }
 
-  private static String name(String component) {
-    return Character.toUpperCase(component.charAt(0)) + component.substring(1);
-  }
-
-  private static Object value(RecordComponent component, Record figures) {
-    try {
-      component.getAccessor().setAccessible(true); // the record itself need not be public
-      return component.getAccessor().invoke(figures);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(component + " cannot be read", e);
-    }
+  MetricGroup group() {
+    return new MetricGroup(type, tags, suppliers);
   }
 }

@@ -1,29 +1,20 @@
 package io.picsou.transport.metrics;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Publishes the metrics of a connector's task, both over JMX and through the worker's plugin
- * metrics.
+ * Publishes the metrics of a connector's task, both over JMX and through the worker.
+ *
+ * @deprecated Picsou's tasks register their own metrics. In another task, use Kafka's {@code
+ *     PluginMetrics}.
  */
+@Deprecated
 public final class TaskMetrics {
-  /** The setting with the connector's name, which workers pass on to tasks. */
-  private static final String NAME = "name";
-
   private TaskMetrics() {}
 
-  /**
-   * Publishes metrics until the result is closed.
-   *
-   * @param kind the type of the metrics, such as source or sink
-   * @param props the task's settings
-   * @param partition the topic partition that the metrics describe, because a task may have several
-   * @param type the Connect interface that the task's context implements
-   * @param context the context that the worker gave to the task
-   */
+  /** Publishes metrics until the result is closed. */
   public static <T> Shown show(
       String kind,
       Map<String, String> props,
@@ -31,15 +22,8 @@ public final class TaskMetrics {
       Class<T> type,
       T context,
       List<Supplier<? extends Record>> suppliers) {
-    Map<String, String> tags = new LinkedHashMap<>();
-    tags.put("connector", props.getOrDefault(NAME, ""));
-    tags.put("partition", Integer.toString(partition));
-    List<Figures> figures = List.of(new Figures(kind, tags, suppliers));
-    Shown byJmx = JmxBean.show(figures);
-    Shown byWorker = WorkerMetrics.show(type, context, figures);
-    return () -> {
-      byJmx.close();
-      byWorker.close();
-    };
+    return io.picsou.transport.internal.metrics.TaskMetrics.register(
+            kind, props, partition, type, context, suppliers)
+        ::close;
   }
 }

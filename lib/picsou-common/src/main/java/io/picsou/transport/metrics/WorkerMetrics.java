@@ -1,87 +1,32 @@
 package io.picsou.transport.metrics;
 
-import java.lang.reflect.Method;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.picsou.transport.internal.metrics.MetricRegistration;
 import java.util.List;
-import java.util.Map;
-import org.apache.kafka.common.MetricName;
-import org.apache.kafka.common.metrics.Gauge;
-import org.apache.kafka.common.metrics.MetricValueProvider;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Publishes metrics through a Connect worker's plugin metrics, which exist since Kafka 4.1. The API
- * is called by reflection, because the plugins also run in older workers.
+ * Publishes metrics through a Connect worker's plugin metrics.
+ *
+ * @deprecated Picsou's tasks register their own metrics. In another task, use Kafka's {@code
+ *     PluginMetrics}.
  */
+@Deprecated
 public final class WorkerMetrics implements Shown {
-  private static final Logger LOG = LoggerFactory.getLogger(WorkerMetrics.class);
+  private final MetricRegistration registration;
 
-  /** The tags that a worker adds itself, and rejects from a plugin. */
-  private static final List<String> WORKER_TAGS = List.of("connector", "task");
-
-  private final Object metrics;
-  private final Class<?> api;
-  private final List<MetricName> names = new ArrayList<>();
-
-  private WorkerMetrics(Object metrics, Class<?> api) {
-    this.metrics = metrics;
-    this.api = api;
+  private WorkerMetrics(MetricRegistration registration) {
+    this.registration = registration;
   }
 
-  /**
-   * Publishes metrics until the result is closed. It does nothing in an older worker.
-   *
-   * @param type the Connect interface that the task's context implements
-   * @param context the context that the worker gave to the task
-   */
+  /** Publishes metrics until the result is closed. It does nothing in an older worker. */
   public static <T> Shown show(Class<T> type, T context, List<Figures> all) {
-    try {
-      Method pluginMetrics = type.getMethod("pluginMetrics");
-      Object metrics = pluginMetrics.invoke(context);
-      if (metrics == null) {
-        return NOTHING;
-      }
-      WorkerMetrics shown = new WorkerMetrics(metrics, pluginMetrics.getReturnType());
-      for (Figures figures : all) {
-        shown.add(figures);
-      }
-      return shown;
-    } catch (NoSuchMethodException e) {
-      return NOTHING;
-    } catch (ReflectiveOperationException | RuntimeException e) {
-      // The runner implements the older API, but the command puts the newer one on its class path.
-      if (!(e.getCause() instanceof AbstractMethodError)) {
-        LOG.warn("The worker rejected the task's metrics; they are available only over JMX", e);
-      }
-      return NOTHING;
-    }
-  }
-
-  private void add(Figures figures) throws ReflectiveOperationException {
-    LinkedHashMap<String, String> tags = new LinkedHashMap<>(figures.tags());
-    tags.keySet().removeAll(WORKER_TAGS);
-    Method name = api.getMethod("metricName", String.class, String.class, LinkedHashMap.class);
-    Method add = api.getMethod("addMetric", MetricName.class, MetricValueProvider.class);
-    for (Map.Entry<String, Object> value : figures.values().entrySet()) {
-      String key = value.getKey();
-      MetricName metric = (MetricName) name.invoke(metrics, key, figures.meaning(key), tags);
-      Gauge<Object> gauge = (config, now) -> figures.values().get(key);
-      add.invoke(metrics, metric, gauge);
-      names.add(metric);
-    }
+    MetricRegistration registration =
+        io.picsou.transport.internal.metrics.WorkerMetrics.register(
+            type, context, all.stream().map(Figures::group).toList());
+    return registration.equals(MetricRegistration.NONE) ? NOTHING : new WorkerMetrics(registration);
   }
 
   @Override
   public void close() {
-    try {
-      Method remove = api.getMethod("removeMetric", MetricName.class);
-      for (MetricName each : names) {
-        remove.invoke(metrics, each);
-      }
-    } catch (ReflectiveOperationException e) {
-      LOG.debug("The worker has already removed the metrics", e);
-    }
+    registration.close();
   }
 }

@@ -107,7 +107,7 @@ public record PemFile(String setting, Path path) {
   }
 
   /** Returns the current content, for detecting changes. It is empty if the file cannot be read. */
-  ByteBuffer content() {
+  public ByteBuffer content() {
     try {
       return ByteBuffer.wrap(read());
     } catch (ConfigException e) {

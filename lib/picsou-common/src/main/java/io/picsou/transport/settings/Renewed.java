@@ -1,62 +1,19 @@
 package io.picsou.transport.settings;
 
-import java.nio.ByteBuffer;
+import io.picsou.transport.internal.tls.ReloadingValue;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
-import org.apache.kafka.common.config.ConfigException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A value that is read from PEM files, and reloaded when they change. If the changed files are
- * unusable, such as a new certificate whose key has not been replaced yet, the old value stays in
- * use until they change again. Thread-safe.
+ * A value that is read from PEM files, and reloaded when they change.
+ *
+ * @deprecated Links and etcd clients reload their own certificates. For other connections, use the
+ *     {@code AdvancedTlsX509KeyManager} of gRPC.
  */
-public final class Renewed<T> implements Supplier<T> {
-  private static final Logger LOG = LoggerFactory.getLogger(Renewed.class);
-
-  private final List<PemFile> files;
-  private final Supplier<T> reader;
-  private List<ByteBuffer> lastContents;
-  private T value;
-
-  /**
-   * Reads the files for the first time.
-   *
-   * @param files the files that the reader uses; null elements stand for settings that are not set
-   * @throws ConfigException that names the setting whose file cannot be used
-   */
+@Deprecated
+public final class Renewed<T> extends ReloadingValue<T> {
+  /** Reads the files for the first time. */
   public Renewed(List<PemFile> files, Supplier<T> reader) {
-    this.files = files.stream().filter(Objects::nonNull).toList();
-    this.reader = reader;
-    this.lastContents = contents();
-    this.value = reader.get();
-  }
-
-  private List<ByteBuffer> contents() {
-    return files.stream().map(PemFile::content).toList();
-  }
-
-  /**
-   * Returns the value, reloading it if the files have changed. Otherwise it returns the same
-   * instance as before.
-   */
-  @Override
-  public synchronized T get() {
-    List<ByteBuffer> contents = contents();
-    if (!contents.equals(lastContents)) {
-      lastContents = contents;
-      try {
-        value = reader.get();
-        LOG.info("new connections use the new content of {}", files);
-      } catch (ConfigException e) {
-        LOG.warn(
-            "new files for TLS cannot be used; connections keep the old ones until the files"
-                + " change again: {}",
-            e.getMessage());
-      }
-    }
-    return value;
+    super(files, reader);
   }
 }

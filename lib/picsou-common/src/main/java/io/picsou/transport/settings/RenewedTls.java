@@ -1,72 +1,19 @@
 package io.picsou.transport.settings;
 
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
-import java.util.List;
+import io.picsou.transport.internal.tls.ReloadingSslContext;
 import java.util.function.Function;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLSessionContext;
 
 /**
- * An {@link SslContext} that gives each new connection the current content of the certificate
- * files. Existing connections are not affected. Thread-safe.
+ * Gives each new connection the current content of the certificate files.
  *
- * @param <T> the value that is read from the files
+ * @deprecated Links and etcd clients reload their own certificates. For other connections, use the
+ *     {@code AdvancedTlsX509KeyManager} of gRPC.
  */
-public final class RenewedTls<T> extends SslContext {
-  private final Renewed<T> files;
-  private final Function<T, SslContext> factory;
-  private T contextSource;
-  private SslContext context;
-
-  /**
-   * @param factory creates a new context whenever the files have changed, so that no earlier TLS
-   *     session is resumed
-   */
+@Deprecated
+public final class RenewedTls<T> extends ReloadingSslContext<T> {
+  /** Creates the first context. */
   public RenewedTls(Renewed<T> files, Function<T, SslContext> factory) {
-    this.files = files;
-    this.factory = factory;
-    context();
-  }
-
-  private synchronized SslContext context() {
-    T current = files.get();
-    if (current != contextSource) {
-      context = factory.apply(current);
-      contextSource = current;
-    }
-    return context;
-  }
-
-  @Override
-  public SSLEngine newEngine(ByteBufAllocator allocator) {
-    return context().newEngine(allocator);
-  }
-
-  @Override
-  public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
-    return context().newEngine(allocator, host, port);
-  }
-
-  @Override
-  public boolean isClient() {
-    return context().isClient();
-  }
-
-  @Override
-  public List<String> cipherSuites() {
-    return context().cipherSuites();
-  }
-
-  @Override
-  @SuppressWarnings("deprecation") // the method is deprecated but abstract in Netty
-  public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
-    return context().applicationProtocolNegotiator();
-  }
-
-  @Override
-  public SSLSessionContext sessionContext() {
-    return context().sessionContext();
+    super(files, factory);
   }
 }

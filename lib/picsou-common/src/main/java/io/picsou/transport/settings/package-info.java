@@ -1,7 +1,6 @@
 /**
  * Parsers for the values of settings, which links and log readers share. {@code HostPort}, {@code
  * HostPorts} and {@code SettingList} parse addresses and lists. {@code PemFile} and {@code
- * OwnCertificate} read certificates and keys. {@code Renewed} reloads them when the files change,
- * and {@code RenewedTls} applies the result to new connections.
+ * OwnCertificate} read certificates and keys.
  */
 package io.picsou.transport.settings;

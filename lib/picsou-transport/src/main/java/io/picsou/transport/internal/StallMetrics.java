@@ -1,7 +1,7 @@
 package io.picsou.transport.internal;
 
-import io.picsou.transport.metrics.Shown;
-import io.picsou.transport.metrics.TaskMetrics;
+import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.TaskMetrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 public final class StallMetrics implements AutoCloseable {
   private record Stall(double seconds, String reason) {}
 
-  private final Supplier<Shown> publisher;
+  private final Supplier<MetricRegistration> publisher;
   private volatile Stall stall;
-  private Shown registration;
+  private MetricRegistration registration;
   private boolean closed;
 
   /**
@@ -23,7 +23,8 @@ public final class StallMetrics implements AutoCloseable {
    */
   public <T> StallMetrics(Map<String, String> settings, int partition, Class<T> type, T context) {
     this.publisher =
-        () -> TaskMetrics.show("stall", settings, partition, type, context, List.of(() -> stall));
+        () ->
+            TaskMetrics.register("stall", settings, partition, type, context, List.of(() -> stall));
   }
 
   /**

@@ -129,6 +129,11 @@ public final class GrpcFactory {
     return attributes.get(io.grpc.Grpc.TRANSPORT_ATTR_SSL_SESSION);
   }
 
+  /** Creates a channel to host:port without a bandwidth limit. */
+  public static ManagedChannel channel(String address, ConnectionOptions options, SslContext tls) {
+    return channel(Destination.of(HostPort.parse(address)), options, tls, null);
+  }
+
   /**
    * Creates a channel, which connects when it is first used. The caller must shut it down.
    *

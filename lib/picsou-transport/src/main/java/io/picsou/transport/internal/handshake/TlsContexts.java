@@ -8,10 +8,10 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.picsou.transport.TlsFiles;
 import io.picsou.transport.internal.config.LinkKeys;
+import io.picsou.transport.internal.tls.ReloadingSslContext;
+import io.picsou.transport.internal.tls.ReloadingValue;
 import io.picsou.transport.settings.OwnCertificate;
 import io.picsou.transport.settings.PemFile;
-import io.picsou.transport.settings.Renewed;
-import io.picsou.transport.settings.RenewedTls;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -47,8 +47,8 @@ public final class TlsContexts {
 
   private SslContext reloading(Function<OwnCertificate, SslContextBuilder> builder) {
     List<PemFile> watched = List.of(certificateFile(), keyFile(), authoritiesFile());
-    return new RenewedTls<>(
-        new Renewed<>(watched, () -> build(builder.apply(own()))), Function.identity());
+    return new ReloadingSslContext<>(
+        new ReloadingValue<>(watched, () -> build(builder.apply(own()))), Function.identity());
   }
 
   private PemFile certificateFile() {

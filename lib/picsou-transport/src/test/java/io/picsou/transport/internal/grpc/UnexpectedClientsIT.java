@@ -10,12 +10,11 @@ import io.grpc.Metadata;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
 import io.picsou.transport.EndpointOptions;
-import io.picsou.transport.Grpc;
 import io.picsou.transport.Loopback;
-import io.picsou.transport.ReceiverEndpoint;
-import io.picsou.transport.SenderEndpoint;
 import io.picsou.transport.TestCertificates;
 import io.picsou.transport.Wire;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.internal.codec.BatchMarshaller;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
 import java.io.ByteArrayOutputStream;
@@ -131,7 +130,7 @@ class UnexpectedClientsIT {
   }
 
   private String logAfter(Wire.Hello hello) {
-    ManagedChannel channel = Grpc.channel("127.0.0.1:" + port(), Loopback.CONNECTION, null);
+    ManagedChannel channel = GrpcFactory.channel("127.0.0.1:" + port(), Loopback.CONNECTION, null);
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, Loopback.options(), 0)) {
       Wire.Batch first = Wire.Batch.newBuilder().setHello(hello).build();
       ClientCall<Wire.Batch, Wire.Batch> call =

@@ -1,4 +1,4 @@
-package io.picsou.transport.internal.endpoint;
+package io.picsou.transport.endpoint;
 
 import io.grpc.Server;
 import io.grpc.Status;
@@ -20,7 +20,7 @@ import io.picsou.transport.internal.loop.Driver;
 import io.picsou.transport.internal.loop.LingerTime;
 import io.picsou.transport.internal.peer.ConnectionAcceptor;
 import io.picsou.transport.internal.peer.PeerNetwork;
-import io.picsou.transport.metrics.Figures;
+import io.picsou.transport.metrics.MetricGroup;
 import io.picsou.transport.settings.HostPort;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * the application, and writes the core's output to the peers. Incoming messages reach the core
  * through {@link #handle}.
  */
-public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
+final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   /** Connects the core to the application's queues. Only the driver thread calls it. */
-  public interface Application {
+  interface Application {
     /**
      * Moves entries between the application and the core while there is room.
      *
@@ -75,7 +75,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   private boolean ticked;
   private volatile NetworkCounters counters = new NetworkCounters(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-  public EndpointLoop(EndpointIdentity identity, Protocol core) {
+  EndpointLoop(EndpointIdentity identity, Protocol core) {
     this.core = core;
     this.limiter = limiter(identity);
     this.vouches = identity.vouches();
@@ -109,7 +109,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
    * @throws UncheckedIOException if no address can be bound; it describes the failure of the
    *     preferred address
    */
-  public int listen() {
+  int listen() {
     ConnectionAcceptor acceptor = network.createAcceptor();
     List<HostPort> addresses = PeerAddressResolver.listenAddresses(network.identity());
     UncheckedIOException failure = null;
@@ -145,7 +145,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   }
 
   /** Starts dialing the peers, and starts the driver thread. */
-  public void start(Application served) {
+  void start(Application served) {
     application = served;
     ConnectionOptions options = network.identity().options().connection();
     TlsFiles tls = network.identity().options().tls();
@@ -179,7 +179,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   }
 
   /** Moves the core's outgoing messages to the peers' outboxes. */
-  public void transmit() {
+  void transmit() {
     for (Envelope next = core.poll(); next != null; next = core.poll()) {
       network.send(next);
     }
@@ -233,49 +233,49 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     }
   }
 
-  public boolean congested(long nowNanos) {
+  boolean congested(long nowNanos) {
     return network.congested(nowNanos);
   }
 
   /** Returns whether enough receivers are connected to start sending. */
-  public boolean reachable() {
+  boolean reachable() {
     return network.reachable();
   }
 
-  public String connectivityProblem() {
+  String connectivityProblem() {
     return network.connectivityProblem();
   }
 
-  public boolean hasMetSender() {
+  boolean hasMetSender() {
     return network.hasMetSender();
   }
 
-  public Driver driver() {
+  Driver driver() {
     return driver;
   }
 
-  public NetworkCounters counters() {
+  NetworkCounters counters() {
     return counters;
   }
 
   /** Returns the given metrics of the endpoint together with those of its connections. */
-  public List<Figures> figures(List<Supplier<? extends Record>> own) {
+  List<MetricGroup> metrics(List<Supplier<? extends Record>> own) {
     List<Supplier<? extends Record>> all = new ArrayList<>(own);
     all.add(network::compressionMetrics);
     return new EndpointMetrics(network.identity(), network.remotes()).with(all);
   }
 
   /** Returns the total time during which the bandwidth limit has delayed bytes. */
-  public double throttledSeconds() {
+  double throttledSeconds() {
     return limiter == null ? 0 : limiter.throttledNanos() / 1e9;
   }
 
-  public String status() {
+  String status() {
     return network.status();
   }
 
   /** Stops the driver, and then waits briefly for the sockets to be released. */
-  public void close() {
+  void close() {
     driver.close();
     try {
       network.awaitClosed();
@@ -293,7 +293,7 @@ public final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
    * @throws IllegalStateException if it is closed or has failed, in which case the failure is the
    *     cause
    */
-  public void requireOpen() {
+  void requireOpen() {
     Throwable cause = driver.failure();
     if (cause != null) {
       throw new IllegalStateException(network.identity().self() + " has failed", cause);

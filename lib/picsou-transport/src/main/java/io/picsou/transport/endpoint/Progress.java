@@ -1,4 +1,4 @@
-package io.picsou.transport.internal.endpoint;
+package io.picsou.transport.endpoint;
 
 /**
  * The progress metrics of an endpoint. The component names are metric names.
@@ -7,4 +7,4 @@ package io.picsou.transport.internal.endpoint;
  *     durable (for a receiver)
  * @param entriesInFlight the number of later entries that were passed on but are not confirmed yet
  */
-public record Progress(long lastEntry, long entriesInFlight) {}
+record Progress(long lastEntry, long entriesInFlight) {}

@@ -1,7 +1,8 @@
-package io.picsou.transport.metrics;
+package io.picsou.transport.internal.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.transport.metrics.MetricGroup;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class WorkerMetricsTest {
   private record Count(long connections) {}
 
-  private static final Figures METRICS =
-      new Figures("sink", Map.of("connector", "c", "link", "a"), List.of(() -> new Count(7)));
+  private static final MetricGroup METRICS =
+      new MetricGroup("sink", Map.of("connector", "c", "link", "a"), List.of(() -> new Count(7)));
 
   /** The task context of a worker before 4.1. */
   public interface OldContext {}
@@ -51,14 +52,15 @@ class WorkerMetricsTest {
   void doesNothingInAnOlderWorker() {
     OldContext context = new OldContext() {};
 
-    assertThat(WorkerMetrics.show(OldContext.class, context, List.of(METRICS)))
-        .isSameAs(Shown.NOTHING);
+    assertThat(WorkerMetrics.register(OldContext.class, context, List.of(METRICS)))
+        .isSameAs(MetricRegistration.NONE);
   }
 
   @Test
   void publishesMetricsInANewerWorker() {
     Metrics metrics = new Metrics();
-    Shown shown = WorkerMetrics.show(NewContext.class, () -> metrics, List.of(METRICS));
+    MetricRegistration registration =
+        WorkerMetrics.register(NewContext.class, () -> metrics, List.of(METRICS));
 
     assertThat(metrics.all)
         .hasSize(1)
@@ -69,7 +71,7 @@ class WorkerMetricsTest {
               assertThat(((Gauge<?>) value).value(null, 0)).isEqualTo(7L);
             });
 
-    shown.close();
+    registration.close();
     assertThat(metrics.all).isEmpty();
   }
 
@@ -83,7 +85,7 @@ class WorkerMetricsTest {
           }
         };
 
-    assertThat(WorkerMetrics.show(NewContext.class, () -> metrics, List.of(METRICS)))
-        .isSameAs(Shown.NOTHING);
+    assertThat(WorkerMetrics.register(NewContext.class, () -> metrics, List.of(METRICS)))
+        .isSameAs(MetricRegistration.NONE);
   }
 }

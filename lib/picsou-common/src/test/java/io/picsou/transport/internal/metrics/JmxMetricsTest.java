@@ -1,7 +1,8 @@
-package io.picsou.transport.metrics;
+package io.picsou.transport.internal.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.transport.metrics.MetricGroup;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
@@ -10,27 +11,27 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 
-class JmxBeanTest {
+class JmxMetricsTest {
   private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
 
   private record Count(long connections) {}
 
-  private static Figures figures(String name, long connections) {
-    return new Figures("sender", Map.of("link", name), List.of(() -> new Count(connections)));
+  private static MetricGroup group(String name, long connections) {
+    return new MetricGroup("sender", Map.of("link", name), List.of(() -> new Count(connections)));
   }
 
-  private static Shown show(String name, long connections) {
-    return JmxBean.show(List.of(figures(name, connections)));
+  private static MetricRegistration register(String name, long connections) {
+    return JmxMetrics.register(List.of(group(name, connections)));
   }
 
   @Test
   void quotesTagValuesFromUsers() throws Exception {
     for (String name :
         List.of("a", "a,b", "*", "what?", "\"a\"", "a=b:c", "a\\b", "a\nb", "", "ö")) {
-      try (Shown shown = show(name, 7)) {
+      try (MetricRegistration registration = register(name, 7)) {
         ObjectName bean = new ObjectName("io.picsou:type=sender,link=" + ObjectName.quote(name));
 
-        assertThat(shown).isNotNull();
+        assertThat(registration).isNotNull();
         assertThat(bean.isPattern()).isFalse();
         assertThat(server.getAttribute(bean, "Connections")).isEqualTo(7L);
       }
@@ -41,9 +42,9 @@ class JmxBeanTest {
   /** This happens when a task starts before its predecessor has stopped. */
   @Test
   void theNewerOfTwoBeansIsRegisteredUntilItCloses() throws Exception {
-    ObjectName bean = JmxBean.name(figures("twins", 0));
-    Shown older = show("twins", 1);
-    Shown newer = show("twins", 2);
+    ObjectName bean = JmxMetrics.name(group("twins", 0));
+    MetricRegistration older = register("twins", 1);
+    MetricRegistration newer = register("twins", 2);
     assertThat(server.getAttribute(bean, "Connections")).isEqualTo(2L);
 
     older.close();
@@ -57,9 +58,9 @@ class JmxBeanTest {
   /** This happens when a second task replays a log beside the task that follows it. */
   @Test
   void theOlderBeanReturnsWhenTheNewerCloses() throws Exception {
-    ObjectName bean = JmxBean.name(figures("again", 0));
-    try (Shown older = show("again", 1)) {
-      show("again", 2).close();
+    ObjectName bean = JmxMetrics.name(group("again", 0));
+    try (MetricRegistration older = register("again", 1)) {
+      register("again", 2).close();
       assertThat(older).isNotNull();
       assertThat(server.getAttribute(bean, "Connections")).isEqualTo(1L);
     }
@@ -72,28 +73,28 @@ class JmxBeanTest {
    */
   @Test
   void beansOfOneNameMayOpenAndCloseConcurrently() throws Exception {
-    List<Shown> all =
+    List<MetricRegistration> all =
         IntStream.range(0, 2_000)
             .parallel()
             .mapToObj(
                 i -> {
-                  Shown shown = show("crowd", i);
+                  MetricRegistration registration = register("crowd", i);
                   if (i % 2 == 0) {
-                    shown.close();
+                    registration.close();
                   }
-                  return shown;
+                  return registration;
                 })
             .toList();
-    all.forEach(Shown::close);
+    all.forEach(MetricRegistration::close);
 
-    assertThat(server.isRegistered(JmxBean.name(figures("crowd", 0)))).isFalse();
+    assertThat(server.isRegistered(JmxMetrics.name(group("crowd", 0)))).isFalse();
   }
 
   @Test
   void describesItsMetrics() throws Exception {
-    try (Shown shown = show("meaning", 1)) {
-      assertThat(shown).isNotNull();
-      assertThat(server.getMBeanInfo(JmxBean.name(figures("meaning", 1))).getAttributes())
+    try (MetricRegistration registration = register("description", 1)) {
+      assertThat(registration).isNotNull();
+      assertThat(server.getMBeanInfo(JmxMetrics.name(group("description", 1))).getAttributes())
           .singleElement()
           .satisfies(
               attribute -> {

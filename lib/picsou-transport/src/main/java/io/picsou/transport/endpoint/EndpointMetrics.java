@@ -1,11 +1,11 @@
-package io.picsou.transport.internal.endpoint;
+package io.picsou.transport.endpoint;
 
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
 import io.picsou.transport.internal.peer.PeerMetrics;
 import io.picsou.transport.internal.peer.RemotePeer;
-import io.picsou.transport.metrics.Figures;
+import io.picsou.transport.metrics.MetricGroup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -31,19 +31,19 @@ record EndpointMetrics(EndpointIdentity identity, Collection<RemotePeer> remotes
    *
    * @param own the metrics that are specific to a sender or a receiver
    */
-  List<Figures> with(List<Supplier<? extends Record>> own) {
+  List<MetricGroup> with(List<Supplier<? extends Record>> own) {
     String type = name(identity.self().side());
     List<Supplier<? extends Record>> all = new ArrayList<>(own);
     all.add(this::peers);
-    List<Figures> figures = new ArrayList<>();
-    figures.add(new Figures(type, tags(), all));
+    List<MetricGroup> groups = new ArrayList<>();
+    groups.add(new MetricGroup(type, tags(), all));
     for (RemotePeer remote : remotes) {
       Peer peer = remote.peer();
       Map<String, String> tags = tags();
       tags.put("peer", name(peer.side()) + "-" + peer.replica());
-      figures.add(new Figures(type + "-peer", tags, List.of(remote::metrics)));
+      groups.add(new MetricGroup(type + "-peer", tags, List.of(remote::metrics)));
     }
-    return figures;
+    return groups;
   }
 
   private Map<String, String> tags() {

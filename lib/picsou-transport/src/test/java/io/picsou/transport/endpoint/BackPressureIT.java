@@ -1,10 +1,13 @@
-package io.picsou.transport;
+package io.picsou.transport.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.LinkOptions;
+import io.picsou.transport.BatchOptions;
+import io.picsou.transport.EndpointOptions;
+import io.picsou.transport.Loopback;
 import java.time.Duration;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;

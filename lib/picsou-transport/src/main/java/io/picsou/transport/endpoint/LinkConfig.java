@@ -1,0 +1,301 @@
+package io.picsou.transport.endpoint;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Replica;
+import io.picsou.core.cluster.Thresholds;
+import io.picsou.core.protocol.LinkOptions;
+import io.picsou.core.protocol.Side;
+import io.picsou.core.strategy.Strategy;
+import io.picsou.transport.BatchOptions;
+import io.picsou.transport.ConnectionOptions;
+import io.picsou.transport.EndpointOptions;
+import io.picsou.transport.TlsFiles;
+import io.picsou.transport.internal.config.LinkDefinition;
+import io.picsou.transport.internal.config.LinkKeys;
+import io.picsou.transport.internal.config.ReplicaList;
+import io.picsou.transport.internal.config.SigningKeys;
+import io.picsou.transport.internal.grpc.BandwidthLimiter;
+import io.picsou.transport.internal.handshake.PeerCertificate;
+import io.picsou.transport.internal.handshake.TlsContexts;
+import io.picsou.transport.settings.HostPorts;
+import io.picsou.transport.settings.SettingList;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+
+/**
+ * The settings of a link, which are part of the configuration of the connectors at both ends. An
+ * invalid setting causes a {@link ConfigException} that names it. Immutable.
+ */
+public class LinkConfig {
+  private final AbstractConfig config;
+  private final Link link;
+  private final EndpointOptions options;
+  private final int replica;
+  private final boolean wholeSide;
+
+  /**
+   * Reads and validates the settings.
+   *
+   * @param config a configuration whose definition was extended with {@link #define}
+   * @param side the side of the link that this end is on
+   */
+  public LinkConfig(AbstractConfig config, Side side) {
+    this.config = config;
+    this.link = readLink(side);
+    this.wholeSide = config.getInt(LinkKeys.REPLICA_ID) == null;
+    this.replica = wholeSide ? 0 : readReplica(side);
+    this.options = readOptions(side);
+  }
+
+  /** Adds the settings of a link to a definition. */
+  public static ConfigDef define(ConfigDef definition) {
+    return LinkDefinition.addTo(definition);
+  }
+
+  /** The link, with both of its clusters. */
+  public Link link() {
+    return link;
+  }
+
+  /** Returns the ID of this replica in its own cluster, or 0 if {@link #isWholeSide} is true. */
+  public int replica() {
+    return replica;
+  }
+
+  /**
+   * Returns whether {@code picsou.replica.id} is unset, so that the settings apply to all replicas
+   * of the side.
+   */
+  public boolean isWholeSide() {
+    return wholeSide;
+  }
+
+  /** The settings of the endpoint. */
+  public EndpointOptions options() {
+    return options;
+  }
+
+  private Link readLink(Side own) {
+    boolean searches =
+        !config.getList(LinkKeys.PLACES).isEmpty()
+            || (own == Side.RECEIVING && !config.getList(LinkKeys.LOCAL_PLACES).isEmpty());
+    Cluster sending = readCluster(Side.SENDING, false);
+    Cluster receiving = readCluster(Side.RECEIVING, !searches);
+    if (sending.id().equals(receiving.id())) {
+      throw new ConfigException(
+          LinkKeys.cluster(Side.RECEIVING),
+          receiving.id(),
+          "must differ from " + LinkKeys.cluster(Side.SENDING));
+    }
+    return new Link(config.getString(LinkKeys.LINK_ID), sending, receiving);
+  }
+
+  private Cluster readCluster(Side side, boolean addressRequired) {
+    String key = LinkKeys.replicas(side);
+    List<String> texts = items(key);
+    List<Replica> replicas = ReplicaList.parse(key, texts, addressRequired);
+    String id = config.getString(LinkKeys.cluster(side));
+    long epoch = config.getLong(LinkKeys.epoch(side));
+    try {
+      return new Cluster(id, epoch, replicas, readThresholds(side, replicas));
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw new ConfigException(
+          key,
+          texts,
+          e.getMessage() + " (see " + LinkKeys.u(side) + " and " + LinkKeys.r(side) + ")");
+    }
+  }
+
+  /** By default, r is 0 and u is the largest value that the total stake allows. */
+  private Thresholds readThresholds(Side side, List<Replica> replicas) {
+    long total = replicas.stream().mapToLong(Replica::stake).reduce(0, Math::addExact);
+    Long u = config.getLong(LinkKeys.u(side));
+    Long r = config.getLong(LinkKeys.r(side));
+    long byzantine = r == null ? 0 : r;
+    long faulty = u == null ? Math.max(0, (total - 1 - byzantine) / 2) : u;
+    if (byzantine > faulty) {
+      throw new ConfigException(
+          LinkKeys.r(side),
+          byzantine,
+          "must not be above "
+              + LinkKeys.u(side)
+              + ", which is "
+              + faulty
+              + ": Byzantine replicas count as failures too");
+    }
+    return new Thresholds(faulty, byzantine);
+  }
+
+  private int readReplica(Side side) {
+    Cluster own = side == Side.SENDING ? link.sending() : link.receiving();
+    int id = config.getInt(LinkKeys.REPLICA_ID);
+    if (id >= own.size()) {
+      throw new ConfigException(
+          LinkKeys.REPLICA_ID,
+          id,
+          LinkKeys.replicas(side) + " lists the replicas 0 to " + (own.size() - 1));
+    }
+    return id;
+  }
+
+  private EndpointOptions readOptions(Side side) {
+    return new EndpointOptions(
+        readLinkOptions(),
+        Strategy.valueOf(config.getString(LinkKeys.STRATEGY).toUpperCase(Locale.ROOT)),
+        readBatching(),
+        readConnection(),
+        readListen(side),
+        readTls(side),
+        SigningKeys.parse(
+            link.sending(), items(LinkKeys.SENDING_KEYS), items(LinkKeys.EARLIER_KEYS)),
+        readPlaces(LinkKeys.PLACES),
+        readPlaces(LinkKeys.LOCAL_PLACES));
+  }
+
+  private List<HostPorts> readPlaces(String key) {
+    return items(key).stream().map(each -> ports(key, each)).toList();
+  }
+
+  private String readListen(Side side) {
+    String listen = config.getString(LinkKeys.LISTEN);
+    if (!listen.isEmpty()) {
+      ports(LinkKeys.LISTEN, listen);
+    } else if (side == Side.RECEIVING && runsReceiverWithoutAddress()) {
+      throw new ConfigException(
+          LinkKeys.LISTEN,
+          listen,
+          "set where receivers without an address listen, such as 0.0.0.0:7100-7109");
+    }
+    return listen;
+  }
+
+  private boolean runsReceiverWithoutAddress() {
+    return link.receiving().replicas().stream()
+        .filter(each -> wholeSide || each.id() == replica)
+        .anyMatch(each -> each.address().isEmpty());
+  }
+
+  private static HostPorts ports(String key, String text) {
+    try {
+      return HostPorts.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(key, text, e.getMessage());
+    }
+  }
+
+  private List<String> items(String key) {
+    return SettingList.items(key, config.getList(key));
+  }
+
+  /** Returns null if TLS is not configured. Either all three files must be set, or none. */
+  private TlsFiles readTls(Side side) {
+    List<String> keys = List.of(LinkKeys.TLS_CERT, LinkKeys.TLS_KEY, LinkKeys.TLS_CA);
+    List<String> missing = keys.stream().filter(k -> config.getString(k).isEmpty()).toList();
+    if (missing.size() == keys.size()) {
+      return null;
+    }
+    if (!missing.isEmpty()) {
+      throw new ConfigException(missing.get(0), "", "set all of " + keys + " or none");
+    }
+    TlsFiles files =
+        new TlsFiles(path(LinkKeys.TLS_CERT), path(LinkKeys.TLS_KEY), path(LinkKeys.TLS_CA));
+    Cluster own = side == Side.SENDING ? link.sending() : link.receiving();
+    own.replicas().stream()
+        .filter(each -> wholeSide || each.id() == replica)
+        .forEach(each -> new TlsContexts(files).check(PeerCertificate.name(own.id(), each.id())));
+    return files;
+  }
+
+  private Path path(String key) {
+    return Path.of(config.getString(key));
+  }
+
+  private LinkOptions readLinkOptions() {
+    requireOrder(LinkKeys.REORDER_MIN, LinkKeys.REORDER_MAX);
+    checkWindowSizes();
+    return new LinkOptions(
+        config.getInt(LinkKeys.STRIPE),
+        config.getInt(LinkKeys.STRIPE_BYTES),
+        config.getInt(LinkKeys.PHI),
+        LinkOptions.Acks.valueOf(config.getString(LinkKeys.ACKS).toUpperCase(Locale.ROOT)),
+        config.getLong(LinkKeys.SEND_WINDOW),
+        config.getLong(LinkKeys.RECEIVE_WINDOW),
+        config.getLong(LinkKeys.RETENTION),
+        millis(LinkKeys.ACK_INTERVAL),
+        millis(LinkKeys.REORDER_MIN),
+        millis(LinkKeys.REORDER_MAX));
+  }
+
+  /** Repeats the check of {@link LinkOptions}, so that the error names the settings. */
+  private void checkWindowSizes() {
+    long send = config.getLong(LinkKeys.SEND_WINDOW);
+    long receive = config.getLong(LinkKeys.RECEIVE_WINDOW);
+    if (send > LinkOptions.roomFor(receive)) {
+      throw new ConfigException(
+          LinkKeys.RECEIVE_WINDOW,
+          receive,
+          "must be at least twice " + LinkKeys.SEND_WINDOW + ", which is " + send);
+    }
+  }
+
+  private BatchOptions readBatching() {
+    long batch = config.getInt(LinkKeys.BATCH_BYTES);
+    long queue = config.getLong(LinkKeys.QUEUE_BYTES);
+    if (queue < batch) {
+      throw new ConfigException(
+          LinkKeys.QUEUE_BYTES,
+          queue,
+          "must not be below " + LinkKeys.BATCH_BYTES + ", which is " + batch);
+    }
+    return new BatchOptions((int) batch, millis(LinkKeys.LINGER), queue);
+  }
+
+  private ConnectionOptions readConnection() {
+    requireOrder(LinkKeys.RECONNECT_MIN, LinkKeys.RECONNECT_MAX);
+    return new ConnectionOptions(
+        millis(LinkKeys.CONNECT_TIMEOUT),
+        millis(LinkKeys.KEEP_ALIVE),
+        millis(LinkKeys.KEEP_ALIVE_TIMEOUT),
+        millis(LinkKeys.RECONNECT_MIN),
+        millis(LinkKeys.RECONNECT_MAX),
+        config.getInt(LinkKeys.FLOW_WINDOW),
+        config.getInt(LinkKeys.MAX_MESSAGE),
+        config.getString(LinkKeys.COMPRESSION).equalsIgnoreCase(LinkDefinition.ZSTD),
+        readBandwidthLimit());
+  }
+
+  private long readBandwidthLimit() {
+    long limit = config.getLong(LinkKeys.BANDWIDTH_LIMIT);
+    if (limit > 0) {
+      Replica smallest =
+          Collections.min(link.sending().replicas(), Comparator.comparingLong(Replica::stake));
+      try {
+        BandwidthLimiter.share(limit, link.sending(), smallest.id());
+      } catch (IllegalArgumentException e) {
+        throw new ConfigException(LinkKeys.BANDWIDTH_LIMIT, limit, e.getMessage());
+      }
+    }
+    return limit;
+  }
+
+  private void requireOrder(String lower, String upper) {
+    if (config.getLong(upper) < config.getLong(lower)) {
+      throw new ConfigException(
+          upper,
+          config.getLong(upper),
+          "must not be below " + lower + ", which is " + config.getLong(lower));
+    }
+  }
+
+  private Duration millis(String key) {
+    return Duration.ofMillis(config.getLong(key));
+  }
+}

@@ -1,0 +1,260 @@
+package io.picsou.transport.endpoint;
+
+import io.picsou.core.cluster.Link;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.ReceiverCounters;
+import io.picsou.core.protocol.ReceiverProtocol;
+import io.picsou.transport.EndpointOptions;
+import io.picsou.transport.NetworkCounters;
+import io.picsou.transport.internal.handshake.EndpointIdentity;
+import io.picsou.transport.internal.loop.FrameQueue;
+import io.picsou.transport.internal.metrics.JmxMetrics;
+import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.metrics.Backlog;
+import io.picsou.transport.metrics.Lag;
+import io.picsou.transport.metrics.MetricGroup;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * One replica's receiving end of a link. It accepts connections from senders and from other
+ * receivers, and delivers the sending cluster's log in order.
+ *
+ * <p>Only one thread at a time may call {@link #poll}. All other methods are thread-safe.
+ */
+public class ReceiverEndpoint implements AutoCloseable {
+  /**
+   * The capacity of the queue that {@link #poll} reads. Further entries wait in the receive window.
+   */
+  static final long DELIVERY_BYTES = 8L << 20;
+
+  private final ReceiverProtocol core;
+  private final EndpointLoop loop;
+  private final MetricRegistration jmxRegistration;
+  private final Backlog backlog;
+  private final int port;
+  private final FrameQueue deliveries = new FrameQueue(DELIVERY_BYTES);
+  private final AtomicLong durable = new AtomicLong();
+  private volatile long delivered;
+
+  /**
+   * Whether the core may hold entries that did not fit into the queue. Only the driver writes it.
+   */
+  private volatile boolean backedUp;
+
+  private volatile ReceiverCounters counters;
+
+  /** Exists for the deprecated subclass. Use {@link #open(Link, int, EndpointOptions, long)}. */
+  protected ReceiverEndpoint(Link link, int replica, EndpointOptions options, long delivered) {
+    this(
+        EndpointIdentity.of(link, Peer.receiver(replica), options),
+        options.strategy().receiver(link, replica, options.link(), delivered));
+  }
+
+  /** Exists for the deprecated subclass. */
+  protected ReceiverEndpoint(
+      Link link, int replica, EndpointOptions options, ReceiverProtocol core) {
+    this(EndpointIdentity.of(link, Peer.receiver(replica), options), core);
+  }
+
+  private ReceiverEndpoint(EndpointIdentity identity, ReceiverProtocol core) {
+    this.core = core;
+    this.loop = new EndpointLoop(identity, core);
+    this.delivered = core.delivered();
+    this.durable.set(delivered);
+    this.backlog = new Backlog(delivered);
+    this.counters = core.counters();
+    this.port = loop.listen();
+    this.jmxRegistration = JmxMetrics.register(metrics());
+    loop.start(new Delivery());
+  }
+
+  /**
+   * Opens the receiving end and binds its address.
+   *
+   * @param delivered the sequence number up to which all entries are already durable
+   * @throws IllegalArgumentException if the receiving cluster has no such replica
+   * @throws java.io.UncheckedIOException if the address cannot be bound
+   */
+  public static ReceiverEndpoint open(
+      Link link, int replica, EndpointOptions options, long delivered) {
+    return new ReceiverEndpoint(link, replica, options, delivered);
+  }
+
+  /**
+   * Opens the receiving end with the caller's protocol core instead of the strategy's, for example
+   * to inject faults.
+   */
+  public static ReceiverEndpoint open(
+      Link link, int replica, EndpointOptions options, ReceiverProtocol core) {
+    return new ReceiverEndpoint(link, replica, options, core);
+  }
+
+  /**
+   * Returns the next frame, or null on timeout. Entries are returned in order, and each exactly
+   * once.
+   *
+   * @throws IllegalStateException if the endpoint has failed or is closed
+   */
+  public Frame poll(Duration timeout) throws InterruptedException {
+    loop.requireOpen();
+    Frame next = deliveries.poll(timeout.toNanos());
+    if (next == null) {
+      loop.requireOpen();
+      return null;
+    }
+    delivered = next.last();
+    if (backedUp) {
+      loop.driver().wake();
+    }
+    return next;
+  }
+
+  /**
+   * Reports that all entries up to a sequence number would now survive a crash of this replica.
+   *
+   * @throws IllegalArgumentException if the sequence number is above {@link #delivered}
+   */
+  public void durable(long sequence) {
+    if (sequence > delivered) {
+      throw new IllegalArgumentException(
+          "entry " + sequence + " cannot be durable, only " + delivered + " was delivered");
+    }
+    if (durable.getAndAccumulate(sequence, Math::max) < sequence) {
+      loop.driver().wake();
+    }
+  }
+
+  /** Returns the highest sequence number that {@link #poll} has returned. */
+  public long delivered() {
+    return delivered;
+  }
+
+  /** Returns the port on which the endpoint listens. */
+  public int port() {
+    return port;
+  }
+
+  /** Whether any sender has been connected since the endpoint was opened. */
+  public boolean hasMetSender() {
+    return loop.hasMetSender();
+  }
+
+  /** Returns the exception that stopped the endpoint, or null while it is healthy. */
+  public Throwable failure() {
+    return loop.driver().failure();
+  }
+
+  /** Returns the counters of the protocol. */
+  public ReceiverCounters counters() {
+    return counters;
+  }
+
+  /** Returns the counters of the connections. */
+  public NetworkCounters network() {
+    return loop.counters();
+  }
+
+  /**
+   * Returns the metrics that are published over JMX: first the endpoint's own, then those of each
+   * peer.
+   */
+  public final List<MetricGroup> metrics() {
+    return loop.metrics(
+        List.of(this::progress, this::lag, this::counters, this::overflow, this::network));
+  }
+
+  /**
+   * Publishes the core's {@code dropped} counter under another name, because the network has a
+   * metric called Dropped.
+   */
+  private record Overflow(long entriesDropped) {}
+
+  private Overflow overflow() {
+    return new Overflow(counters.dropped());
+  }
+
+  private Progress progress() {
+    long safe = durable.get();
+    return new Progress(safe, Math.max(0, delivered - safe));
+  }
+
+  private Lag lag() {
+    return backlog.behind(durable.get(), System.nanoTime());
+  }
+
+  /** Returns a readable status with one line per peer. */
+  public String status() {
+    return loop.status();
+  }
+
+  /**
+   * Stops receiving and disconnects, within two seconds. Entries that were not polled are delivered
+   * again after a restart.
+   */
+  @Override
+  public void close() {
+    loop.close();
+    jmxRegistration.close();
+  }
+
+  /** Moves frames from the core to the delivery queue, and reports durable entries to the core. */
+  private final class Delivery implements EndpointLoop.Application {
+    private final List<Frame> ready = new ArrayList<>();
+    private long durableInCore = durable.get();
+    private final long initialSequence = delivered;
+    private long deliveredBytes;
+
+    @Override
+    public boolean exchange(long nowNanos) {
+      long reached = durable.get();
+      if (reached > durableInCore) {
+        durableInCore = reached;
+        core.durable(reached, nowNanos);
+      }
+      backedUp = true; // set before the room is read, so that a concurrent poll wakes the driver
+      deliver(deliveries.roomBytes());
+      return false;
+    }
+
+    /** Moves as many deliverable frames to the queue as fit, in one operation. */
+    private void deliver(long roomBytes) {
+      long left = roomBytes;
+      while (left > 0) {
+        Frame next = core.deliver();
+        if (next == null) {
+          backedUp = false;
+          break;
+        }
+        ready.add(next);
+        left -= next.sizeBytes();
+        deliveredBytes += next.sizeBytes();
+      }
+      deliveries.addAll(ready);
+      ready.clear();
+    }
+
+    @Override
+    public void publish() {
+      counters = core.counters();
+      backlog.reached(core.known(), knownBytes(), durable.get(), System.nanoTime());
+    }
+
+    /**
+     * Estimates the size of all known entries, assuming that those not delivered yet have the
+     * average size.
+     */
+    private long knownBytes() {
+      double entries = Math.max(1, core.delivered() - initialSequence);
+      return (long) ((core.known() - initialSequence) / entries * deliveredBytes);
+    }
+
+    @Override
+    public void stop() {
+      deliveries.close();
+    }
+  }
+}

@@ -1,0 +1,325 @@
+package io.picsou.transport.endpoint;
+
+import io.picsou.core.cluster.Link;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.SenderCounters;
+import io.picsou.core.protocol.SenderProtocol;
+import io.picsou.core.strategy.Strategy;
+import io.picsou.transport.EndpointOptions;
+import io.picsou.transport.NetworkCounters;
+import io.picsou.transport.internal.handshake.EndpointIdentity;
+import io.picsou.transport.internal.loop.Driver;
+import io.picsou.transport.internal.loop.FrameQueue;
+import io.picsou.transport.internal.metrics.JmxMetrics;
+import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.metrics.Backlog;
+import io.picsou.transport.metrics.Lag;
+import io.picsou.transport.metrics.MetricGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One replica's sending end of a link. The application offers the whole committed log, and the
+ * endpoint sends this replica's share of it to the receivers.
+ *
+ * <p>Only one thread at a time may call {@link #offer} and {@link #history}. All other methods are
+ * thread-safe.
+ */
+public class SenderEndpoint implements AutoCloseable {
+  /** The maximum number of frames that are passed to the core in one cycle. */
+  private static final int MAX_FRAMES_PER_CYCLE = 64;
+
+  /** How long a caller waits for the driver to process history. */
+  private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(30);
+
+  /** How often that caller checks whether the endpoint is still open. */
+  private static final Duration HISTORY_CHECK = Duration.ofMillis(100);
+
+  private final SenderProtocol core;
+  private final EndpointLoop loop;
+  private final Strategy strategy;
+  private final MetricRegistration jmxRegistration;
+  private final FrameQueue offers;
+  private final Backlog backlog;
+  private long offeredBytes;
+  private volatile long offered;
+
+  /** The sequence number of the last entry that the core has accepted. */
+  private volatile long taken;
+
+  private volatile long quacked;
+  private volatile long historyWanted;
+  private volatile SenderCounters counters;
+  private volatile Runnable progress = () -> {};
+
+  /** Exists for the deprecated subclass. Use {@link #open(Link, int, EndpointOptions, long)}. */
+  protected SenderEndpoint(Link link, int replica, EndpointOptions options, long after) {
+    this(
+        EndpointIdentity.of(link, Peer.sender(replica), options),
+        options.strategy().sender(link, replica, options.link(), after));
+  }
+
+  /** Exists for the deprecated subclass. */
+  protected SenderEndpoint(Link link, int replica, EndpointOptions options, SenderProtocol core) {
+    this(EndpointIdentity.of(link, Peer.sender(replica), options), core);
+  }
+
+  private SenderEndpoint(EndpointIdentity identity, SenderProtocol core) {
+    this.core = core;
+    this.strategy = identity.options().strategy();
+    this.loop = new EndpointLoop(identity, core);
+    this.offers = new FrameQueue(identity.options().batching().queueBytes());
+    this.offered = core.offered();
+    this.taken = offered;
+    this.backlog = new Backlog(offered);
+    this.quacked = core.quacked();
+    this.counters = core.counters();
+    this.jmxRegistration = JmxMetrics.register(metrics());
+    loop.start(new Feed());
+  }
+
+  /**
+   * Opens the sending end. The receivers need not be running yet.
+   *
+   * @param after the sequence number up to which all entries are already QUACKed; sending resumes
+   *     after it
+   * @throws IllegalArgumentException if the sending cluster has no such replica, or if the
+   *     bandwidth limit is too low
+   */
+  public static SenderEndpoint open(Link link, int replica, EndpointOptions options, long after) {
+    return new SenderEndpoint(link, replica, options, after);
+  }
+
+  /**
+   * Opens the sending end with the caller's protocol core instead of the strategy's, for example to
+   * inject faults.
+   */
+  public static SenderEndpoint open(
+      Link link, int replica, EndpointOptions options, SenderProtocol core) {
+    return new SenderEndpoint(link, replica, options, core);
+  }
+
+  /**
+   * Appends committed entries to the stream.
+   *
+   * @param run must start at {@code offered() + 1}. After a gap in the log it may start later, with
+   *     an entry that {@link io.picsou.core.entry.Entry#isStart starts a snapshot}. Every such
+   *     entry should be the first of its frame, or receivers do not learn that they can resume
+   *     there. Only the Picsou strategy supports gaps
+   * @param timeout how long to wait for room in the window
+   * @return false on timeout, in which case nothing was accepted and the same frame must be offered
+   *     again
+   * @throws IllegalArgumentException if the frame starts at another sequence number
+   * @throws IllegalStateException if the endpoint has failed or is closed
+   */
+  public boolean offer(Frame run, Duration timeout) throws InterruptedException {
+    loop.requireOpen();
+    if (run.first() != offered + 1 && !startsAfterGap(run)) {
+      throw new IllegalArgumentException(
+          run + " offered where entry " + (offered + 1) + " belongs");
+    }
+    if (!offers.offer(run, timeout.toNanos())) {
+      loop.requireOpen();
+      return false;
+    }
+    offered = run.last();
+    offeredBytes += run.sizeBytes();
+    backlog.reached(offered, offeredBytes, quacked, System.nanoTime());
+    loop.driver().wake();
+    return true;
+  }
+
+  private boolean startsAfterGap(Frame run) {
+    boolean gap = run.first() > offered + 1 && run.isStart();
+    if (gap && strategy != Strategy.PICSOU) {
+      throw new IllegalArgumentException(
+          "the log has a gap before entry %d, which the strategy %s cannot get over; use PICSOU"
+              .formatted(run.first(), strategy));
+    }
+    return gap;
+  }
+
+  /** Returns the highest sequence number offered so far. */
+  public long offered() {
+    return offered;
+  }
+
+  /**
+   * Returns the highest sequence number that the protocol has accepted. Later entries wait for room
+   * in the send window.
+   */
+  public long taken() {
+    return taken;
+  }
+
+  /**
+   * Returns the sequence number up to which all entries are QUACKed. A correct receiver holds them,
+   * so they need not be offered again after a restart.
+   */
+  public long quacked() {
+    return quacked;
+  }
+
+  /**
+   * Returns the first old entry that a receiver needs and that this endpoint no longer holds, or 0
+   * if there is none. The application must then read its log again from there, and pass the entries
+   * to {@link #history}.
+   */
+  public long historyWanted() {
+    return historyWanted;
+  }
+
+  /**
+   * Supplies old entries that {@link #historyWanted} requested, and waits until the protocol has
+   * processed them. Entries that were not requested are ignored.
+   *
+   * @throws IllegalStateException if the endpoint has failed or is closed
+   */
+  public void history(Frame run) throws InterruptedException {
+    runOnDriver(
+        "timed out waiting for the driver to process " + run, now -> core.history(run, now));
+  }
+
+  /**
+   * Reports that the log no longer has an entry that {@link #historyWanted} requested, and waits
+   * until the protocol has processed the report.
+   *
+   * @param starts the later entries in the log that {@link io.picsou.core.entry.Entry#isStart start
+   *     a snapshot}, in order. The first one is enough, unless senders may be Byzantine
+   * @throws IllegalStateException if the endpoint has failed or is closed
+   */
+  public void historyGone(long sequence, long... starts) throws InterruptedException {
+    runOnDriver(
+        "timed out reporting to the driver that entry " + sequence + " is gone",
+        now -> core.historyGone(sequence, starts, now));
+  }
+
+  private void runOnDriver(String timeoutMessage, Driver.Event event) throws InterruptedException {
+    loop.requireOpen();
+    CountDownLatch taken = new CountDownLatch(1);
+    loop.driver()
+        .post(
+            now -> {
+              event.run(now);
+              loop.transmit();
+              historyWanted = core.historyWanted();
+              taken.countDown();
+            });
+    long end = System.nanoTime() + HISTORY_TIMEOUT.toNanos();
+    while (!taken.await(HISTORY_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
+      loop.requireOpen();
+      if (System.nanoTime() - end > 0) {
+        throw new IllegalStateException(timeoutMessage);
+      }
+    }
+  }
+
+  /**
+   * Sets a listener for changes of {@link #quacked} and {@link #historyWanted}. It runs on the
+   * driver thread, so it must return quickly and must not call the endpoint.
+   */
+  public void onProgress(Runnable listener) {
+    progress = listener;
+  }
+
+  /** Returns the exception that stopped the endpoint, or null while it is healthy. */
+  public Throwable failure() {
+    return loop.driver().failure();
+  }
+
+  /** Returns the counters of the protocol. */
+  public SenderCounters counters() {
+    return counters;
+  }
+
+  /** Returns the counters of the connections. */
+  public NetworkCounters network() {
+    return loop.counters();
+  }
+
+  /**
+   * Returns the metrics that are published over JMX: first the endpoint's own, then those of each
+   * receiver.
+   */
+  public final List<MetricGroup> metrics() {
+    return loop.metrics(
+        List.of(this::progress, this::lag, this::counters, this::network, this::throttling));
+  }
+
+  /** The component name is a metric name. */
+  private record Throttling(double throttledSeconds) {}
+
+  private Throttling throttling() {
+    return new Throttling(loop.throttledSeconds());
+  }
+
+  private Progress progress() {
+    long safe = quacked;
+    return new Progress(safe, Math.max(0, taken - safe));
+  }
+
+  private Lag lag() {
+    return backlog.behind(quacked, System.nanoTime());
+  }
+
+  /**
+   * Returns the diagnosis and its remedy if too few receivers are connected to acknowledge entries,
+   * or else null.
+   */
+  public String connectivityProblem() {
+    return loop.connectivityProblem();
+  }
+
+  /** Returns a readable status with one line per receiver. */
+  public String status() {
+    return loop.status();
+  }
+
+  /**
+   * Stops sending and disconnects, within two seconds. Entries that are not QUACKed must be offered
+   * again after a restart.
+   */
+  @Override
+  public void close() {
+    loop.close();
+    jmxRegistration.close();
+  }
+
+  /** Moves offered frames into the core. */
+  private final class Feed implements EndpointLoop.Application {
+    @Override
+    public boolean exchange(long nowNanos) {
+      if (!loop.reachable()) {
+        return false;
+      }
+      for (int i = 0; i < MAX_FRAMES_PER_CYCLE && !loop.congested(nowNanos); i++) {
+        Frame run = offers.peek();
+        if (run == null || !core.offer(run, nowNanos)) {
+          return false;
+        }
+        offers.remove();
+        loop.transmit();
+      }
+      return offers.peek() != null;
+    }
+
+    @Override
+    public void publish() {
+      counters = core.counters();
+      taken = core.offered();
+      if (quacked != core.quacked() || historyWanted != core.historyWanted()) {
+        quacked = core.quacked();
+        historyWanted = core.historyWanted();
+        progress.run();
+      }
+    }
+
+    @Override
+    public void stop() {
+      offers.close();
+    }
+  }
+}
