@@ -53,9 +53,9 @@ final class NodeFactory {
     SenderProtocol protocol =
         scenario.setup().strategy().sender(link, peer.replica(), options(), after);
     for (Fault fault : scenario.faults()) {
-      if (fault instanceof Fault.LyingSender byzantine && byzantine.peer().equals(peer)) {
-        SenderBehavior lie = byzantine.lieOf();
-        protocol = lie.wrap(protocol, random);
+      if (fault instanceof Fault.ByzantineSender byzantine && byzantine.peer().equals(peer)) {
+        SenderBehavior behavior = byzantine.behavior();
+        protocol = behavior.wrap(protocol, random);
       }
     }
     return protocol;
@@ -66,9 +66,9 @@ final class NodeFactory {
         scenario.setup().strategy().receiver(link, peer.replica(), options(), durable);
     greet(protocol);
     for (Fault fault : scenario.faults()) {
-      if (fault instanceof Fault.LyingReceiver byzantine && byzantine.peer().equals(peer)) {
-        ReceiverBehavior lie = byzantine.lieOf();
-        protocol = lie.wrap(protocol, options().phi(), random);
+      if (fault instanceof Fault.ByzantineReceiver byzantine && byzantine.peer().equals(peer)) {
+        ReceiverBehavior behavior = byzantine.behavior();
+        protocol = behavior.wrap(protocol, options().phi(), random);
       }
     }
     return protocol;
@@ -83,8 +83,8 @@ final class NodeFactory {
       receiver.greeted(Peer.sender(id), false);
     }
     for (Fault fault : scenario.faults()) {
-      if (fault instanceof Fault.LyingSender byzantine
-          && byzantine.lieOf() == SenderBehavior.OLD_RELEASE) {
+      if (fault instanceof Fault.ByzantineSender byzantine
+          && byzantine.behavior() == SenderBehavior.OLD_RELEASE) {
         receiver.greeted(byzantine.peer(), false);
       }
     }

@@ -56,11 +56,11 @@ final class ShrinkSteps {
     }
     List<Replica> replicas = cluster.replicas().subList(0, last);
     long total = replicas.stream().mapToLong(Replica::stake).sum();
-    boolean liars = cluster.thresholds().r() > 0;
-    Thresholds thresholds = liars ? Thresholds.byzantine(total) : Thresholds.crash(total);
+    boolean byzantine = cluster.thresholds().r() > 0;
+    Thresholds thresholds = byzantine ? Thresholds.byzantine(total) : Thresholds.crash(total);
     Cluster smaller = new Cluster(cluster.id(), cluster.epoch(), replicas, thresholds);
     Link link = scenario.setup().link();
-    Link rest =
+    Link smallerLink =
         side == Side.SENDING
             ? new Link(link.id(), smaller, link.receiving())
             : new Link(link.id(), link.sending(), smaller);
@@ -72,7 +72,7 @@ final class ShrinkSteps {
                     fault.victims().stream()
                         .noneMatch(peer -> peer.side() == side && peer.replica() == last))
             .toList();
-    return scenario.with(faults).with(setup.with(rest));
+    return scenario.with(faults).with(setup.with(smallerLink));
   }
 
   private static Scenario unlimited(Scenario scenario) {

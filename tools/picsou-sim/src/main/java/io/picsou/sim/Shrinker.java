@@ -54,9 +54,9 @@ public final class Shrinker {
     boolean fewer = false;
     for (int part = smallest.scenario().faults().size(); part > 0; part /= 2) {
       for (int from = 0; from < smallest.scenario().faults().size(); ) {
-        List<Fault> rest = new ArrayList<>(smallest.scenario().faults());
-        rest.subList(from, Math.min(rest.size(), from + part)).clear();
-        if (tryCandidate(smallest.scenario().with(rest))) {
+        List<Fault> kept = new ArrayList<>(smallest.scenario().faults());
+        kept.subList(from, Math.min(kept.size(), from + part)).clear();
+        if (tryCandidate(smallest.scenario().with(kept))) {
           fewer = true;
         } else {
           from += part;

@@ -116,14 +116,14 @@ final class TraceRecorder implements Observer {
       add(forward.ack());
     } else if (message instanceof Message.Acknowledge acknowledge) {
       add(acknowledge.ack());
-      hash.add(acknowledge.needless());
-      for (long senders : acknowledge.heard()) {
+      hash.add(acknowledge.spuriousResends());
+      for (long senders : acknowledge.activeSenders()) {
         hash.add(senders);
       }
     } else if (message instanceof Message.Probe probe) {
       hash.add(probe.quacked());
       hash.add(probe.offered());
-      for (long start : probe.starts()) {
+      for (long start : probe.snapshotStarts()) {
         hash.add(start);
       }
     } else if (message instanceof Message.Fetch fetch) {

@@ -95,7 +95,7 @@ class SimulationTest {
             .filter(generated -> generated.cluster(Side.RECEIVING).thresholds().r() == 0)
             .findFirst()
             .orElseThrow();
-    Fault forger = new Fault.LyingSender(Peer.sender(0), SenderBehavior.WRONG_PAYLOAD);
+    Fault forger = new Fault.ByzantineSender(Peer.sender(0), SenderBehavior.WRONG_PAYLOAD);
 
     Outcome outcome = Simulation.run(scenario.with(List.of(forger)));
 

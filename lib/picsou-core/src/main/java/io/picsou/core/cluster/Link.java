@@ -22,8 +22,18 @@ public record Link(String id, Cluster sending, Cluster receiving) {
    * Returns whether either cluster may have Byzantine replicas. If so, a claim by a single replica
    * proves nothing.
    */
-  public boolean toleratesLies() {
+  public boolean toleratesByzantine() {
     return sending.thresholds().r() > 0 || receiving.thresholds().r() > 0;
+  }
+
+  /**
+   * Returns the same as {@link #toleratesByzantine}.
+   *
+   * @deprecated Use {@link #toleratesByzantine}.
+   */
+  @Deprecated
+  public boolean toleratesLies() {
+    return toleratesByzantine();
   }
 
   /**

@@ -128,7 +128,7 @@ final class PeerRepair {
 
   /** Returns whether all peers have recently reported that they lack an entry. */
   boolean allPeersLack(long sequence, long nowNanos) {
-    return others().allMatch(peer -> peers[peer].lacks(sequence, nowNanos));
+    return otherPeers().allMatch(peer -> peers[peer].lacks(sequence, nowNanos));
   }
 
   /** Returns whether the QUACK has not yet reached the entry before this one. */
@@ -141,7 +141,7 @@ final class PeerRepair {
     return peers[peer].lastReceived();
   }
 
-  private IntStream others() {
+  private IntStream otherPeers() {
     return IntStream.range(0, peers.length).filter(peer -> peer != self);
   }
 
@@ -235,7 +235,7 @@ final class PeerRepair {
     for (int i = 0; i < peers.length; i++) {
       int peer = (rotation + i) % peers.length;
       if (peer != self && ack(peer).shows(from)) {
-        output.fetch(peer, from, shownUntil(ack(peer), from, to));
+        output.fetch(peer, from, acknowledgedUntil(ack(peer), from, to));
         return;
       }
     }
@@ -245,7 +245,7 @@ final class PeerRepair {
     }
   }
 
-  private static long shownUntil(Ack ack, long from, long to) {
+  private static long acknowledgedUntil(Ack ack, long from, long to) {
     long end = Math.max(from, Math.min(to, ack.held()));
     while (end < to && ack.shows(end + 1)) {
       end++;
@@ -271,7 +271,7 @@ final class PeerRepair {
    * have the QUACKed entries after a reconfiguration, and only evidence depends on the result.
    */
   long confirmed() {
-    return others().mapToLong(this::held).reduce(Math.max(quacked, store.held()), Math::max);
+    return otherPeers().mapToLong(this::held).reduce(Math.max(quacked, store.held()), Math::max);
   }
 
   private long held(int peer) {

@@ -126,8 +126,8 @@ public final class PicsouReceiver extends AbstractReceiver {
       vouching.onVouch(peer, vouch);
       return true;
     }
-    if (message instanceof Message.Doubt doubt && peer.side() == Side.RECEIVING) {
-      vouching.onDoubt(peer, doubt);
+    if (message instanceof Message.Doubt request && peer.side() == Side.RECEIVING) {
+      vouching.onVouchRequest(peer, request);
       return true;
     }
     return peer.side() == Side.SENDING
@@ -158,8 +158,8 @@ public final class PicsouReceiver extends AbstractReceiver {
   private void onProbe(Peer sender, Message.Probe probe, long nowNanos) {
     onWatermark(sender, probe.quacked(), nowNanos);
     long firstMissing = store.held() + 1;
-    starts[sender.replica()] = probe.starts();
-    if (probe.gone() == firstMissing) {
+    starts[sender.replica()] = probe.snapshotStarts();
+    if (probe.unavailable() == firstMissing) {
       // Vouchers with a stake of r + 1 include a correct sender, whose backfill may still be due.
       boolean suppliable =
           link.sending().stakeOf(id -> vouching.isUnconfirmedVoucher(id, firstMissing))
@@ -352,9 +352,9 @@ public final class PicsouReceiver extends AbstractReceiver {
     long acks =
         Math.min(
             senderAcks.deadlineNanos(nowNanos, missing), peerAcks.deadlineNanos(nowNanos, missing));
-    long others =
+    long otherDeadline =
         Math.min(repair.deadlineNanos(nowNanos), skips.deadlineNanos(store.held() + 1, nowNanos));
-    return Math.min(vouching.tick(nowNanos), Math.min(acks, others));
+    return Math.min(vouching.tick(nowNanos), Math.min(acks, otherDeadline));
   }
 
   private final class VouchingOutput implements ReceiverVouching.Output {

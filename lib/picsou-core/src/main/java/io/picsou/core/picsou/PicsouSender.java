@@ -103,7 +103,7 @@ public final class PicsouSender extends AbstractSender {
     Arrays.setAll(receivers, this::newProgress);
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
     // With Byzantine replicas, entries in a φ-list may be forged and dropped again.
-    boolean fromLists = !link.toleratesLies();
+    boolean fromLists = !link.toleratesByzantine();
     quacks = new QuackTracker(link.receiving(), fromMemory, fromLists, quacked, receivers, log);
     windows = new ReorderWindows(link, self, options, receivers);
     inFlightLimit = new InFlightLimit(stripes.maxBytes());
@@ -285,9 +285,10 @@ public final class PicsouSender extends AbstractSender {
       return false;
     } else if (message instanceof Message.Acknowledge acknowledge) {
       onAck(peer, acknowledge);
-    } else if (message instanceof Message.Doubt doubt) {
+    } else if (message instanceof Message.Doubt request) {
       vouching.onRequest(nowNanos);
-      backfill.onDoubt(receivers[peer.replica()], doubt.first(), doubt.last(), line, nowNanos);
+      backfill.onVouchRequest(
+          receivers[peer.replica()], request.first(), request.last(), line, nowNanos);
     } else {
       return false;
     }
@@ -327,7 +328,7 @@ public final class PicsouSender extends AbstractSender {
     if (reportGap) {
       // While offers are refused, this sender cannot learn of later snapshot starts from them.
       if (offerRefused) {
-        backfill.searchStarts(receivers[receiver], link.toleratesLies());
+        backfill.searchStarts(receivers[receiver], link.toleratesByzantine());
       }
       probe(receiver);
     }
@@ -360,12 +361,12 @@ public final class PicsouSender extends AbstractSender {
 
   /** Updates the windows, and which paths are slow or dead. */
   private void updateEstimates(int receiver, Message.Acknowledge message) {
-    windows.onSpuriousResends(receiver, message.needless(), nowNanos);
+    windows.onSpuriousResends(receiver, message.spuriousResends(), nowNanos);
     windows.onAck(receiver, losses, quacks.arrived(), nowNanos);
     inFlightLimit.onArrived(quacks.arrived(), nowNanos);
     transit.onAck(nowNanos);
     slowPaths.onAck(nowNanos);
-    deadPaths.onActivityReport(receiver, message.heard(), nowNanos);
+    deadPaths.onActivityReport(receiver, message.activeSenders(), nowNanos);
     log.setOthersSentUpTo(quacks.highestConfirmed());
   }
 
@@ -387,7 +388,7 @@ public final class PicsouSender extends AbstractSender {
     boolean unavailable = gaps.isUnavailable(firstMissing);
     // With Byzantine replicas the snapshot starts are always listed, because one sender's copy of
     // an entry may lack vouchers.
-    if (!unavailable && !link.toleratesLies()) {
+    if (!unavailable && !link.toleratesByzantine()) {
       return super.probeFor(receiver);
     }
     return new Message.Probe(
@@ -421,8 +422,8 @@ public final class PicsouSender extends AbstractSender {
 
   @Override
   public long nextDeadlineNanos() {
-    long others = Math.min(throttle.pauseEndNanos(nowNanos), vouching.deadlineNanos());
-    return Math.min(probes.nextNanos(), others);
+    long otherDeadline = Math.min(throttle.pauseEndNanos(nowNanos), vouching.deadlineNanos());
+    return Math.min(probes.nextNanos(), otherDeadline);
   }
 
   @Override

@@ -116,7 +116,7 @@ final class ReceiverVouching {
   /** Vouching is off once senders with a stake of r + 1, so at least one honest sender, opt out. */
   private boolean needsVouching() {
     Cluster senders = link.sending();
-    return link.toleratesLies()
+    return link.toleratesByzantine()
         && senders.stakeOf(id -> notVouching.contains(Peer.sender(id))) < senders.honestStake();
   }
 
@@ -197,10 +197,13 @@ final class ReceiverVouching {
   }
 
   /** Answers a peer's request. A receiver vouches only for entries that it has delivered. */
-  void onDoubt(Peer peer, Message.Doubt doubt) {
-    VouchBuilder answer = VouchBuilder.answering(doubt, vouch -> output.send(peer, vouch));
+  void onVouchRequest(Peer peer, Message.Doubt request) {
+    VouchBuilder answer = VouchBuilder.answering(request, vouch -> output.send(peer, vouch));
     store
-        .parts(doubt.first(), Math.min(doubt.last(), store.delivered()), PicsouReceiver.FETCH_BYTES)
+        .parts(
+            request.first(),
+            Math.min(request.last(), store.delivered()),
+            PicsouReceiver.FETCH_BYTES)
         .forEach(part -> answer.add(part, 0));
     answer.flush();
   }
@@ -296,16 +299,16 @@ final class ReceiverVouching {
     requestedFrom = first;
     answeredUpTo = NONE;
     long entries = attempts < 2 ? requestEntries : VouchBuilder.MAX_RUN_ENTRIES;
-    Message doubt = new Message.Doubt(first, first + entries - 1);
+    Message request = new Message.Doubt(first, first + entries - 1);
     boolean retry = attempts > 0;
     if (retry) {
       rotation++;
     }
-    sendRequest(Side.SENDING, doubt, retry);
-    sendRequest(Side.RECEIVING, doubt, retry);
+    sendRequest(Side.SENDING, request, retry);
+    sendRequest(Side.RECEIVING, request, retry);
   }
 
-  private void sendRequest(Side side, Message doubt, boolean toAll) {
+  private void sendRequest(Side side, Message request, boolean toAll) {
     Cluster cluster = side == Side.SENDING ? link.sending() : link.receiving();
     long remainingStake = toAll ? cluster.totalStake() : cluster.honestStake();
     for (int i = 0; i < cluster.size() && remainingStake > 0; i++) {
@@ -313,7 +316,7 @@ final class ReceiverVouching {
       boolean forger = side == Side.SENDING && forgers.get(peer.replica());
       if (!forger && !notVouching.contains(peer)) {
         remainingStake -= cluster.stake(peer.replica());
-        output.send(peer, doubt);
+        output.send(peer, request);
       }
     }
   }

@@ -51,7 +51,7 @@ final class SenderVouching {
 
   /** Adds the next entries of the log to the current batch of digests. */
   void onOffered(Frame run, long nowNanos) {
-    if (link.toleratesLies() && optedOut.cardinality() < link.receiving().size()) {
+    if (link.toleratesByzantine() && optedOut.cardinality() < link.receiving().size()) {
       if (!builder.hasPending()) {
         flushAtNanos = nowNanos + lingerNanos;
       }
@@ -79,9 +79,9 @@ final class SenderVouching {
   /** Sends one receiver the digests of consecutive entries that it has asked about. */
   void answer(int receiver, List<Frame> entries) {
     long last = entries.get(entries.size() - 1).last();
-    Message.Doubt doubt = new Message.Doubt(entries.get(0).first(), last);
+    Message.Doubt request = new Message.Doubt(entries.get(0).first(), last);
     Peer peer = Peer.receiver(receiver);
-    VouchBuilder answer = VouchBuilder.answering(doubt, vouch -> output.accept(peer, vouch));
+    VouchBuilder answer = VouchBuilder.answering(request, vouch -> output.accept(peer, vouch));
     entries.forEach(part -> answer.add(part, 0));
     answer.flush();
   }

@@ -59,7 +59,7 @@ final class SkipRule {
     this.senders = link.sending();
     this.waitNanos = Math.max(MIN_WAIT_NANOS, backfillNanos);
     this.inFlightNanos = inFlightNanos;
-    this.extensionNanos = link.toleratesLies() ? inFlightNanos : 0;
+    this.extensionNanos = link.toleratesByzantine() ? inFlightNanos : 0;
     this.starts = new long[senders.size()][];
   }
 

@@ -15,43 +15,87 @@ public sealed interface Message {
   record Data(Frame frame, boolean resend, long quacked) implements Message {}
 
   /**
-   * Sender to receiver, or the leader of LL to its peers: requests an immediate acknowledgment, and
-   * reports the sender's position.
+   * Sender to receiver, or the leading receiver of the strategy LL to its peers: requests an
+   * immediate acknowledgment, and reports the sender's position.
    *
-   * @param quacked the sender's QUACK
+   * @param quacked the sender's QUACK: a quorum of receivers has acknowledged all entries up to
+   *     this one
    * @param offered the highest sequence number in the sender's log so far
-   * @param gone an entry that this receiver lacks and the sender can no longer supply, or 0
-   * @param starts the snapshot starts after the receiver's first missing entry that the sender can
-   *     supply, in order; must not be modified
+   * @param unavailable an entry that this receiver lacks and the sender can no longer supply, or 0
+   * @param snapshotStarts the entries at which a snapshot starts, in order, from which the receiver
+   *     could resume. They come after its first missing entry, and the sender can supply them. The
+   *     array must not be modified
    */
   // The array is shared, because copies would be expensive.
   @SuppressWarnings("ArrayRecordComponent")
-  record Probe(long quacked, long offered, long gone, long[] starts) implements Message {
+  record Probe(long quacked, long offered, long unavailable, long[] snapshotStarts)
+      implements Message {
     private static final long[] NONE = {};
 
     /** Creates a probe that reports no unavailable entry. */
     public Probe(long quacked, long offered) {
       this(quacked, offered, 0, NONE);
     }
+
+    /**
+     * Returns the same as {@link #unavailable}.
+     *
+     * @deprecated Use {@link #unavailable}.
+     */
+    @Deprecated
+    public long gone() {
+      return unavailable();
+    }
+
+    /**
+     * Returns the same as {@link #snapshotStarts}.
+     *
+     * @deprecated Use {@link #snapshotStarts}.
+     */
+    @Deprecated
+    public long[] starts() {
+      return snapshotStarts();
+    }
   }
 
   /**
    * Receiver to sender or peer: reports which entries the receiver has.
    *
-   * @param needless how many entries arrived twice since the receiver started, because they were
-   *     resent when they were only late (docs/protocol.md, section 6)
-   * @param heard one bit per sender, in the format of {@link java.util.BitSet#toLongArray}, which
-   *     is set if that sender has recently sent entries to this receiver. The array may be too
-   *     short for all senders, or too long if the receiver is Byzantine. It must not be modified.
+   * @param spuriousResends how many entries arrived twice since the receiver started, because they
+   *     were resent when they were only late (docs/protocol.md, section 6)
+   * @param activeSenders one bit per sender, in the format of {@link java.util.BitSet#toLongArray},
+   *     which is set if that sender has recently sent entries to this receiver. The array may be
+   *     too short for all senders, or too long if the receiver is Byzantine. It must not be
+   *     modified.
    */
   // The array is shared, because copies would be expensive.
   @SuppressWarnings("ArrayRecordComponent")
-  record Acknowledge(Ack ack, long needless, long[] heard) implements Message {
-    private static final long[] NOBODY = {};
+  record Acknowledge(Ack ack, long spuriousResends, long[] activeSenders) implements Message {
+    private static final long[] NO_SENDERS = {};
 
     /** Creates an acknowledgment that reports nothing about senders. */
     public Acknowledge(Ack ack) {
-      this(ack, 0, NOBODY);
+      this(ack, 0, NO_SENDERS);
+    }
+
+    /**
+     * Returns the same as {@link #spuriousResends}.
+     *
+     * @deprecated Use {@link #spuriousResends}.
+     */
+    @Deprecated
+    public long needless() {
+      return spuriousResends();
+    }
+
+    /**
+     * Returns the same as {@link #activeSenders}.
+     *
+     * @deprecated Use {@link #activeSenders}.
+     */
+    @Deprecated
+    public long[] heard() {
+      return activeSenders();
     }
   }
 
@@ -70,7 +114,7 @@ public sealed interface Message {
   record Fetch(long first, long last, Ack ack) implements Message {}
 
   /**
-   * Receiver to sender, in OTU: which sender the receiver wants to lead.
+   * Receiver to sender, in the strategy OTU: names the sender that the receiver wants to lead.
    *
    * @param view the number of leader changes; the leader is sender {@code view mod n}
    */
@@ -105,7 +149,8 @@ public sealed interface Message {
 
   /**
    * Receiver to sender or peer: requests a {@link Vouch} for as much of an inclusive range as the
-   * other replica can answer.
+   * other replica can answer. A receiver sends it when entries have arrived, but too few replicas
+   * have vouched for them in time. It accuses nobody, because vouches can be lost or late.
    */
   record Doubt(long first, long last) implements Message {}
 }

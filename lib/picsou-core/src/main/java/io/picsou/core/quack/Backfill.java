@@ -172,7 +172,8 @@ public final class Backfill {
    * congested line the missing digests are probably queued, and answers to every retry would fill
    * the line. If they are really missing, the send window soon fills up, which ends the congestion.
    */
-  public void onDoubt(ReceiverProgress receiver, long first, long last, Line line, long nowNanos) {
+  public void onVouchRequest(
+      ReceiverProgress receiver, long first, long last, Line line, long nowNanos) {
     long quietNanos = QUIET_ROUNDS * START_DELAY_NANOS;
     boolean overdue =
         nowNanos - receiver.progressAtNanos > quietNanos

@@ -104,7 +104,7 @@ public final class DeadPathDetector {
   boolean isDead(int sender, int receiver, long nowNanos) {
     return receivers[receiver].isSilent(nowNanos)
         || slowSenders.test(sender)
-        || (!receivers[receiver].paths[sender].heard && isDead(sender));
+        || (!receivers[receiver].paths[sender].active && isDead(sender));
   }
 
   /**
@@ -126,11 +126,11 @@ public final class DeadPathDetector {
       Path path = receivers[schedule.receiver(run.stripe(), 0)].paths[sender];
       long last = run.frame().last();
       if (last <= quacks.arrived()
-          && !path.heard
+          && !path.active
           && last > path.deadUpTo
           && (slowSenders.test(sender)
               || resent.test(last)
-              || !wasHeardSince(sender, run.offeredAtNanos()))) {
+              || !wasActiveSince(sender, run.offeredAtNanos()))) {
         if (path.unheardStripes == 0) {
           path.sinceNanos = nowNanos;
         }
@@ -140,10 +140,10 @@ public final class DeadPathDetector {
     countedUpTo = Math.max(countedUpTo, quacks.arrived());
   }
 
-  private boolean wasHeardSince(int sender, long sinceNanos) {
+  private boolean wasActiveSince(int sender, long sinceNanos) {
     for (ReceiverProgress receiver : receivers) {
       Path path = receiver.paths[sender];
-      if (path.everHeard && path.heardAtNanos - sinceNanos >= 0) {
+      if (path.everActive && path.activeAtNanos - sinceNanos >= 0) {
         return true;
       }
     }
@@ -155,19 +155,19 @@ public final class DeadPathDetector {
    * that a path works. A Byzantine receiver can make its own dead paths look alive, and senders
    * then wait for normal loss detection on them.
    *
-   * @param heard one bit per sender
+   * @param activeSenders one bit per sender
    */
-  public void onActivityReport(int receiver, long[] heard, long nowNanos) {
+  public void onActivityReport(int receiver, long[] activeSenders, long nowNanos) {
     timeout.decay(nowNanos);
-    boolean anyHeard = false;
+    boolean anyActive = false;
     for (int sender = 0; sender < receivers[receiver].paths.length; sender++) {
       Path path = receivers[receiver].paths[sender];
       int word = sender / Long.SIZE;
-      path.heard = word < heard.length && (heard[word] >> sender & 1) != 0;
-      if (path.heard) {
-        anyHeard = true;
-        path.everHeard = true;
-        path.heardAtNanos = nowNanos;
+      path.active = word < activeSenders.length && (activeSenders[word] >> sender & 1) != 0;
+      if (path.active) {
+        anyActive = true;
+        path.everActive = true;
+        path.activeAtNanos = nowNanos;
         path.unheardStripes = 0;
         boolean wasDead = path.dead && isDead(sender);
         if (path.dead) {
@@ -183,7 +183,7 @@ public final class DeadPathDetector {
         path.dead = true;
       }
     }
-    receivers[receiver].setReceiving(anyHeard, nowNanos);
+    receivers[receiver].setReceiving(anyActive, nowNanos);
     countUnheardStripes(nowNanos);
   }
 }

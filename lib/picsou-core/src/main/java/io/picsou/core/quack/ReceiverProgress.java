@@ -37,12 +37,12 @@ public final class ReceiverProgress {
 
   /** The state of the path from one sender to this receiver. */
   static final class Path {
-    boolean heard;
+    boolean active;
 
     /** Whether the receiver has ever reported the sender, and when it last did. */
-    boolean everHeard;
+    boolean everActive;
 
-    long heardAtNanos;
+    long activeAtNanos;
 
     /** Entries up to this one were offered while the path was dead, so others have sent them. */
     long deadUpTo;

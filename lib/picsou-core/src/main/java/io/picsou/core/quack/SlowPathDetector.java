@@ -58,9 +58,9 @@ public final class SlowPathDetector {
   }
 
   /** Returns whether any receiver currently reports data from a sender. */
-  boolean isHeard(int sender, long nowNanos) {
+  boolean isActive(int sender, long nowNanos) {
     return Arrays.stream(quacks.receivers)
-        .anyMatch(receiver -> receiver.paths[sender].heard && receiver.isReceiving(nowNanos));
+        .anyMatch(receiver -> receiver.paths[sender].active && receiver.isReceiving(nowNanos));
   }
 
   /** Returns whether entries of this sender that follow the given one have met no queue. */
@@ -127,8 +127,8 @@ public final class SlowPathDetector {
         sender.reconsider(nowNanos);
         if (sender.isConfirmedSlow(nowNanos)) {
           sender.bypass(nowNanos);
-          wasDown[id] = !isHeard(id, nowNanos);
-        } else if (wasDown[id] && isHeard(id, nowNanos)) {
+          wasDown[id] = !isActive(id, nowNanos);
+        } else if (wasDown[id] && isActive(id, nowNanos)) {
           wasDown[id] = false;
           sender.endFirstBypass();
         }

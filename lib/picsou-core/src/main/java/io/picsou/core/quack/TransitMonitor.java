@@ -107,9 +107,9 @@ public final class TransitMonitor implements LossDetector.Transit {
   /** On a fast line, only data on the run's own path shows that it may be queued. */
   private boolean mayBeQueued(Run run, int sender, int receiver, long nowNanos) {
     if (quacks.inFlightBytes() > FAST_LINE_BYTES) {
-      return quacks.receivers[receiver].paths[sender].heard;
+      return quacks.receivers[receiver].paths[sender].active;
     }
-    return slowPaths.isHeard(sender, nowNanos) || !slowPaths.isLineFreeAfter(run.frame().last());
+    return slowPaths.isActive(sender, nowNanos) || !slowPaths.isLineFreeAfter(run.frame().last());
   }
 
   private long waitedNanos(long sentAtNanos, long nowNanos) {

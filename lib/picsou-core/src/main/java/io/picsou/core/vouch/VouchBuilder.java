@@ -60,9 +60,9 @@ public final class VouchBuilder {
    * Creates a builder that answers a request. A short range gets one digest per entry, because the
    * receiver may be looking for a forged entry, or other replicas may have only part of the range.
    */
-  public static VouchBuilder answering(Message.Doubt doubt, Consumer<Message.Vouch> out) {
+  public static VouchBuilder answering(Message.Doubt request, Consumer<Message.Vouch> out) {
     return new VouchBuilder(
-        doubt.last() - doubt.first() < MAX_RUN_ENTRIES ? ENTRIES : RUNS, null, out);
+        request.last() - request.first() < MAX_RUN_ENTRIES ? ENTRIES : RUNS, null, out);
   }
 
   /** Counts a request for digests. Frequent requests make this sender vouch for all later runs. */

@@ -61,8 +61,8 @@ class GapTest {
         .singleElement()
         .satisfies(
             probe -> {
-              assertThat(probe.gone()).isEqualTo(2);
-              assertThat(probe.starts()).containsExactly(START);
+              assertThat(probe.unavailable()).isEqualTo(2);
+              assertThat(probe.snapshotStarts()).containsExactly(START);
             });
     has(2, 1, 2);
     assertThat(messages(sender, Message.Probe.class)).as("at once again").isEmpty();
@@ -89,7 +89,7 @@ class GapTest {
     one.handle(has(2, 10), 4 * SECOND);
     assertThat(messages(one, Message.Probe.class))
         .last()
-        .satisfies(probe -> assertThat(probe.starts()).containsExactly(START, START + 9));
+        .satisfies(probe -> assertThat(probe.snapshotStarts()).containsExactly(START, START + 9));
     assertThat(one.historyWanted()).isZero();
   }
 

@@ -154,11 +154,11 @@ class ReorderWindowsTest {
   /** Receiver 3 of four says at once that it has everything, or that it has it very late. */
   @ParameterizedTest
   @ValueSource(longs = {1, 3_000 * MILLIS})
-  void areNotSetByOneByzantineAndOneCorrectReceiver(long lie) {
+  void areNotSetByOneByzantineAndOneCorrectReceiver(long falseDelay) {
     link = FOUR;
     view = new SenderState(link, OPTIONS);
     windows = new ReorderWindows(link, 0, OPTIONS, view.receivers);
-    long[] delays = {50 * MILLIS, 100 * MILLIS, 60 * MILLIS, lie};
+    long[] delays = {50 * MILLIS, 100 * MILLIS, 60 * MILLIS, falseDelay};
     for (int receiver : new int[] {3, 1}) {
       time(receiver, delays[receiver]);
       assertThat(windows.timeoutNanos()).as("one may be Byzantine").isEqualTo(400 * MILLIS);

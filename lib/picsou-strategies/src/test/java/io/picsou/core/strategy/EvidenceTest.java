@@ -214,8 +214,8 @@ class EvidenceTest {
 
   @Test
   void aPeerThatClaimsEverythingIsNotAskedForIt() {
-    Message lie = new Message.Acknowledge(upTo(Long.MAX_VALUE));
-    receiver.handle(envelope(Peer.receiver(1), lie), 1);
+    Message falseAck = new Message.Acknowledge(upTo(Long.MAX_VALUE));
+    receiver.handle(envelope(Peer.receiver(1), falseAck), 1);
     for (int i = 0; i <= 10; i++) {
       receiver.tick(1 + i * 500L * ScriptedLink.MILLIS);
     }

@@ -76,7 +76,7 @@ class SimCommandTest {
    * The checkers see a broken protocol, because these scenarios do not declare the forging sender.
    */
   private static Outcome withForger(Scenario scenario) {
-    Fault forger = new Fault.LyingSender(Peer.sender(0), SenderBehavior.WRONG_PAYLOAD);
+    Fault forger = new Fault.ByzantineSender(Peer.sender(0), SenderBehavior.WRONG_PAYLOAD);
     Outcome forged = Simulation.run(scenario.with(List.of(forger)));
     return new Outcome(scenario, forged.violation(), forged.trace(), forged.totals());
   }

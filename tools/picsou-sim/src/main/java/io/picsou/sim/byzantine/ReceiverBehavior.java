@@ -62,8 +62,8 @@ public enum ReceiverBehavior {
     @Override
     ByzantineBehavior behavior(Random random, int phi) {
       return (original, out) -> {
-        long[] heard = random.longs(random.nextInt(3)).toArray();
-        out.accept(Rewrites.reports(original, random.nextLong(), heard));
+        long[] activeSenders = random.longs(random.nextInt(3)).toArray();
+        out.accept(Rewrites.reports(original, random.nextLong(), activeSenders));
       };
     }
   },

@@ -25,7 +25,8 @@ final class Rewrites {
     if (message instanceof Message.Acknowledge sent) {
       return message(
           original,
-          new Message.Acknowledge(change.apply(sent.ack()), sent.needless(), sent.heard()));
+          new Message.Acknowledge(
+              change.apply(sent.ack()), sent.spuriousResends(), sent.activeSenders()));
     }
     if (message instanceof Message.Forward sent) {
       return message(original, new Message.Forward(sent.frame(), change.apply(sent.ack())));
@@ -38,9 +39,9 @@ final class Rewrites {
   }
 
   /** The same message with other reports, if it carries any. */
-  static Envelope reports(Envelope original, long needless, long[] heard) {
+  static Envelope reports(Envelope original, long spuriousResends, long[] activeSenders) {
     return original.message() instanceof Message.Acknowledge sent
-        ? message(original, new Message.Acknowledge(sent.ack(), needless, heard))
+        ? message(original, new Message.Acknowledge(sent.ack(), spuriousResends, activeSenders))
         : original;
   }
 

@@ -67,7 +67,7 @@ final class SkipChecker extends Checker {
 
   /** With Byzantine replicas, a peer vouches only for entries that it has delivered. */
   private boolean vouches(ReceiverNode peer, long sequence) {
-    return proofs() || !peer.link().toleratesLies() || peer.applied() >= sequence;
+    return proofs() || !peer.link().toleratesByzantine() || peer.applied() >= sequence;
   }
 
   private boolean proofs() {
@@ -104,8 +104,8 @@ final class SkipChecker extends Checker {
    * Other receivers know of a peer's entries after its own gap only as far as its φ-list reaches.
    */
   private boolean isKnownToHold(ReceiverNode peer, long sequence) {
-    long shown = arrivals.prefix(peer.peer().replica()) + history.options().phi();
-    return sequence <= shown && holds(peer, sequence);
+    long acknowledgeable = arrivals.prefix(peer.peer().replica()) + history.options().phi();
+    return sequence <= acknowledgeable && holds(peer, sequence);
   }
 
   private static boolean holds(ReceiverNode peer, long sequence) {

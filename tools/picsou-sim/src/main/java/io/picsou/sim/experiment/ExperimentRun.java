@@ -94,7 +94,7 @@ public final class ExperimentRun {
     runUntil(warmNanos, watch);
     Totals before = totals();
     runUntil(endNanos, watch);
-    return figures(before, totals());
+    return result(before, totals());
   }
 
   private void runUntil(long untilNanos, Watch watch) throws InterruptedException {
@@ -143,14 +143,16 @@ public final class ExperimentRun {
     LinkOptions options = experiment.options();
     ReceiverProtocol honest =
         withoutVouching(experiment.strategy().receiver(experiment.link(), replica, options, 0));
-    ReceiverBehavior lie =
+    ReceiverBehavior behavior =
         switch (fault) {
           case ACK_INF -> ReceiverBehavior.ACK_INF;
           case ACK_ZERO -> ReceiverBehavior.ACK_ZERO;
           case ACK_DELAY -> ReceiverBehavior.ACK_DELAY;
           case NONE, CRASHED -> null;
         };
-    return lie == null ? honest : lie.wrap(honest, options.phi(), new Random(SEED + replica));
+    return behavior == null
+        ? honest
+        : behavior.wrap(honest, options.phi(), new Random(SEED + replica));
   }
 
   /** The counters at one point in time. */
@@ -180,7 +182,7 @@ public final class ExperimentRun {
         dropped);
   }
 
-  private ExperimentResult figures(Totals from, Totals to) {
+  private ExperimentResult result(Totals from, Totals to) {
     double entries = Math.max(1, to.everywhere() - from.everywhere());
     Traffic traffic =
         new Traffic(

@@ -48,7 +48,7 @@ final class WireBytes {
     if (message instanceof Message.Forward forward) {
       return of(forward.ack());
     } else if (message instanceof Message.Acknowledge acknowledge) {
-      return of(acknowledge.ack()) + WireSize.ofHeard(acknowledge.heard());
+      return of(acknowledge.ack()) + WireSize.ofActiveSenders(acknowledge.activeSenders());
     }
     return message instanceof Message.Fetch fetch ? of(fetch.ack()) : 0;
   }

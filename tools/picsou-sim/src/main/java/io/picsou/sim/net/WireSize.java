@@ -22,7 +22,7 @@ public final class WireSize {
       return OVERHEAD + forward.frame().sizeBytes() + of(forward.ack());
     }
     if (message instanceof Message.Acknowledge acknowledge) {
-      return OVERHEAD + of(acknowledge.ack()) + ofHeard(acknowledge.heard());
+      return OVERHEAD + of(acknowledge.ack()) + ofActiveSenders(acknowledge.activeSenders());
     }
     if (message instanceof Message.Vouch vouch) {
       return OVERHEAD + DIGEST * vouch.runs().size();
@@ -38,7 +38,7 @@ public final class WireSize {
   /**
    * Returns the size of the bitmap of active senders. Its words are varints, as on the real wire.
    */
-  public static int ofHeard(long[] senders) {
+  public static int ofActiveSenders(long[] senders) {
     int bytes = 0;
     for (long word : senders) {
       bytes += Math.max(1, (Long.SIZE - Long.numberOfLeadingZeros(word) + 6) / 7);

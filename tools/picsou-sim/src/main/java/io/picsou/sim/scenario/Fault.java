@@ -20,7 +20,7 @@ public sealed interface Fault {
   }
 
   /** Returns whether the victims are Byzantine, and count against r. */
-  default boolean lie() {
+  default boolean byzantine() {
     return false;
   }
 
@@ -133,38 +133,50 @@ public sealed interface Fault {
   record Expiry(Peer peer, long atNanos, long upTo) implements Single {}
 
   /** A receiver is Byzantine. */
-  record LyingReceiver(Peer peer, ReceiverBehavior lieOf) implements Single {
+  record ByzantineReceiver(Peer peer, ReceiverBehavior behavior) implements Single {
     @Override
     public boolean permanent() {
       return true;
     }
 
     @Override
-    public boolean lie() {
+    public boolean byzantine() {
       return true;
     }
 
     @Override
     public String kind() {
-      return "receiver " + lieOf;
+      return "receiver " + behavior;
+    }
+
+    /** Keeps the text of released reports. */
+    @Override
+    public String toString() {
+      return "LyingReceiver[peer=" + peer + ", lieOf=" + behavior + "]";
     }
   }
 
   /** A sender is Byzantine. */
-  record LyingSender(Peer peer, SenderBehavior lieOf) implements Single {
+  record ByzantineSender(Peer peer, SenderBehavior behavior) implements Single {
     @Override
     public boolean permanent() {
       return true;
     }
 
     @Override
-    public boolean lie() {
+    public boolean byzantine() {
       return true;
     }
 
     @Override
     public String kind() {
-      return "sender " + lieOf;
+      return "sender " + behavior;
+    }
+
+    /** Keeps the text of released reports. */
+    @Override
+    public String toString() {
+      return "LyingSender[peer=" + peer + ", lieOf=" + behavior + "]";
     }
   }
 

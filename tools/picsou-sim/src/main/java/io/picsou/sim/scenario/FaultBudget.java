@@ -40,8 +40,8 @@ final class FaultBudget {
 
   /** Returns whether the failed replicas are within the threshold in every configuration. */
   boolean isWithinLimits() {
-    for (long rest : left) {
-      if (rest < 0) {
+    for (long stake : left) {
+      if (stake < 0) {
         return false;
       }
     }

@@ -42,7 +42,9 @@ final class FaultGenerator {
     for (int replica : random.shuffled(receivers.size())) {
       if (receivers.stake(replica) <= left) {
         left -= receivers.stake(replica);
-        faults.add(new Fault.LyingReceiver(Peer.receiver(replica), lie(BehaviorKind.ACKS)));
+        faults.add(
+            new Fault.ByzantineReceiver(
+                Peer.receiver(replica), receiverBehavior(BehaviorKind.ACKS)));
       }
     }
   }
@@ -55,7 +57,7 @@ final class FaultGenerator {
    */
   void permanent(Side side, List<Cluster> configurations, boolean fromTheStart) {
     FaultBudget failing = new FaultBudget(configurations, Thresholds::u);
-    FaultBudget lying = new FaultBudget(configurations, Thresholds::r);
+    FaultBudget byzantine = new FaultBudget(configurations, Thresholds::r);
     int size = configurations.stream().mapToInt(Cluster::size).max().orElseThrow();
     for (int replica : random.shuffled(size)) {
       if (!failing.allows(replica) || random.chance(0.1)) {
@@ -63,9 +65,9 @@ final class FaultGenerator {
       }
       failing.charge(replica);
       Peer peer = new Peer(side, replica);
-      if (lying.allows(replica) && random.chance(0.8)) {
-        lying.charge(replica);
-        faults.add(lie(peer));
+      if (byzantine.allows(replica) && random.chance(0.8)) {
+        byzantine.charge(replica);
+        faults.add(byzantineFault(peer));
       } else {
         faults.add(permanentFailure(peer, fromTheStart, configurations.size() > 1));
       }
@@ -91,8 +93,8 @@ final class FaultGenerator {
     return generated.stream()
         .map(
             fault ->
-                fault instanceof Fault.LyingReceiver byzantine && random.chance(0.25)
-                    ? new Fault.LyingReceiver(byzantine.peer(), ReceiverBehavior.ROLL_BACK)
+                fault instanceof Fault.ByzantineReceiver byzantine && random.chance(0.25)
+                    ? new Fault.ByzantineReceiver(byzantine.peer(), ReceiverBehavior.ROLL_BACK)
                     : fault)
         .toList();
   }
@@ -104,22 +106,23 @@ final class FaultGenerator {
 
   /** Half of the senders vouch for what they forge. */
   private Fault forging(Fault fault) {
-    if (fault instanceof Fault.LyingSender byzantine
-        && byzantine.lieOf().kind() == BehaviorKind.OMISSIONS) {
-      SenderBehavior any = random.oneOf(senderLies(List.of(BehaviorKind.FORGERIES)));
+    if (fault instanceof Fault.ByzantineSender byzantine
+        && byzantine.behavior().kind() == BehaviorKind.OMISSIONS) {
+      SenderBehavior any = random.oneOf(senderBehaviors(List.of(BehaviorKind.FORGERIES)));
       SenderBehavior vouched = random.oneOf(SenderBehavior.WRONG_PAYLOAD, SenderBehavior.OTHER_LOG);
-      return new Fault.LyingSender(byzantine.peer(), random.chance(0.5) ? any : vouched);
+      return new Fault.ByzantineSender(byzantine.peer(), random.chance(0.5) ? any : vouched);
     }
-    if (fault instanceof Fault.LyingReceiver byzantine
-        && byzantine.lieOf().kind() == BehaviorKind.OMISSIONS) {
-      return new Fault.LyingReceiver(byzantine.peer(), lie(BehaviorKind.FORGERIES));
+    if (fault instanceof Fault.ByzantineReceiver byzantine
+        && byzantine.behavior().kind() == BehaviorKind.OMISSIONS) {
+      return new Fault.ByzantineReceiver(
+          byzantine.peer(), receiverBehavior(BehaviorKind.FORGERIES));
     }
     return fault;
   }
 
-  private static List<SenderBehavior> senderLies(List<BehaviorKind> kinds) {
+  private static List<SenderBehavior> senderBehaviors(List<BehaviorKind> kinds) {
     return Arrays.stream(SenderBehavior.values())
-        .filter(lie -> kinds.contains(lie.kind()))
+        .filter(each -> kinds.contains(each.kind()))
         .toList();
   }
 
@@ -200,17 +203,17 @@ final class FaultGenerator {
     return new Fault.Crash(peer, at, Fault.NEVER, true);
   }
 
-  private Fault lie(Peer peer) {
+  private Fault byzantineFault(Peer peer) {
     if (peer.side() == Side.RECEIVING) {
       BehaviorKind kind = random.oneOf(usableKinds());
-      return new Fault.LyingReceiver(peer, lie(kind));
+      return new Fault.ByzantineReceiver(peer, receiverBehavior(kind));
     }
-    return new Fault.LyingSender(peer, random.oneOf(senderLies(usableKinds())));
+    return new Fault.ByzantineSender(peer, random.oneOf(senderBehaviors(usableKinds())));
   }
 
-  private ReceiverBehavior lie(BehaviorKind kind) {
+  private ReceiverBehavior receiverBehavior(BehaviorKind kind) {
     return random.oneOf(
-        Arrays.stream(ReceiverBehavior.values()).filter(l -> l.kind() == kind).toList());
+        Arrays.stream(ReceiverBehavior.values()).filter(each -> each.kind() == kind).toList());
   }
 
   private List<BehaviorKind> usableKinds() {

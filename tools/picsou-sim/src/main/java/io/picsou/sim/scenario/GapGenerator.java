@@ -52,8 +52,8 @@ final class GapGenerator {
     return generated.stream()
         .map(
             fault ->
-                fault instanceof Fault.LyingSender byzantine && random.chance(0.6)
-                    ? new Fault.LyingSender(
+                fault instanceof Fault.ByzantineSender byzantine && random.chance(0.6)
+                    ? new Fault.ByzantineSender(
                         byzantine.peer(),
                         random.oneOf(SenderBehavior.FALSE_GAPS, SenderBehavior.NO_GAPS))
                     : fault)

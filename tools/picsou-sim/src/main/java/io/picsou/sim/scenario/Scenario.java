@@ -74,17 +74,17 @@ public record Scenario(
 
   private boolean withinThresholds(Side side) {
     FaultBudget failing = new FaultBudget(clusters(side), Thresholds::u);
-    FaultBudget lying = new FaultBudget(clusters(side), Thresholds::r);
+    FaultBudget byzantine = new FaultBudget(clusters(side), Thresholds::r);
     for (int i = 0; i < size(side); i++) {
       Peer peer = new Peer(side, i);
       if (!correct(peer)) {
         failing.charge(i);
       }
-      if (lies(peer)) {
-        lying.charge(i);
+      if (isByzantine(peer)) {
+        byzantine.charge(i);
       }
     }
-    return failing.isWithinLimits() && lying.isWithinLimits();
+    return failing.isWithinLimits() && byzantine.isWithinLimits();
   }
 
   /** The same with other faults. */
@@ -128,8 +128,8 @@ public record Scenario(
         + faults.stream().map(fault -> "\n  " + fault).collect(Collectors.joining());
   }
 
-  private boolean lies(Peer peer) {
-    return faults.stream().anyMatch(f -> f.lie() && f.victims().contains(peer));
+  private boolean isByzantine(Peer peer) {
+    return faults.stream().anyMatch(f -> f.byzantine() && f.victims().contains(peer));
   }
 
   private static String describe(Cluster cluster) {

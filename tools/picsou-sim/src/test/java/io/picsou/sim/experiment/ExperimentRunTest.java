@@ -66,14 +66,14 @@ class ExperimentRunTest {
 
   @Test
   void picsouIsAsFastAsOneCardAndSendsOneCopy() throws Exception {
-    ExperimentResult figures = run(onSlowCards(Strategy.PICSOU, Fault.NONE));
-    assertThat(figures.entriesPerSecond()).isCloseTo(NIC_RATE, within(4.0));
-    assertThat(figures.quacksPerSecond()).isCloseTo(NIC_RATE, within(4.0));
-    assertThat(figures.traffic().copies()).isCloseTo(1, within(0.05));
-    assertThat(figures.traffic().crossBytes()).isCloseTo(MEGABYTE, within(0.05 * MEGABYTE));
-    assertThat(figures.traffic().localBytes()).isCloseTo(3.0 * MEGABYTE, within(0.15 * MEGABYTE));
-    assertThat(figures.traffic().resent()).isZero();
-    assertThat(figures.traffic().dropped()).isZero();
+    ExperimentResult result = run(onSlowCards(Strategy.PICSOU, Fault.NONE));
+    assertThat(result.entriesPerSecond()).isCloseTo(NIC_RATE, within(4.0));
+    assertThat(result.quacksPerSecond()).isCloseTo(NIC_RATE, within(4.0));
+    assertThat(result.traffic().copies()).isCloseTo(1, within(0.05));
+    assertThat(result.traffic().crossBytes()).isCloseTo(MEGABYTE, within(0.05 * MEGABYTE));
+    assertThat(result.traffic().localBytes()).isCloseTo(3.0 * MEGABYTE, within(0.15 * MEGABYTE));
+    assertThat(result.traffic().resent()).isZero();
+    assertThat(result.traffic().dropped()).isZero();
   }
 
   @Test
@@ -99,11 +99,11 @@ class ExperimentRunTest {
             Fault.NONE,
             Testbed.published().withNic(NIC_BITS));
     // The receivers drift apart at first, so the warm-up is long.
-    ExperimentResult figures = new ExperimentRun(skewed, 20, 10).run(done -> {});
+    ExperimentResult result = new ExperimentRun(skewed, 20, 10).run(done -> {});
     double share = stake / (stake + REPLICAS - 1.0);
     double limit = NIC_RATE / (share * (REPLICAS - 1));
-    assertThat(figures.entriesPerSecond()).isBetween(0.9 * limit, 1.02 * limit);
-    assertThat((double) figures.traffic().dropped()).isLessThan(0.1 * 10 * limit);
+    assertThat(result.entriesPerSecond()).isBetween(0.9 * limit, 1.02 * limit);
+    assertThat((double) result.traffic().dropped()).isLessThan(0.1 * 10 * limit);
   }
 
   @Test
@@ -114,18 +114,18 @@ class ExperimentRunTest {
 
   @Test
   void crashedReplicasCostResendsAndNothingMore() throws Exception {
-    ExperimentResult figures = run(onSlowCards(Strategy.PICSOU, Fault.CRASHED));
-    assertThat(figures.entriesPerSecond()).isGreaterThan(0.4 * NIC_RATE);
-    assertThat(figures.traffic().resent()).isPositive();
+    ExperimentResult result = run(onSlowCards(Strategy.PICSOU, Fault.CRASHED));
+    assertThat(result.entriesPerSecond()).isGreaterThan(0.4 * NIC_RATE);
+    assertThat(result.traffic().resent()).isPositive();
     // Entries that were in flight when the measurement began arrive without being counted as sent.
-    assertThat(figures.traffic().copies()).isBetween(0.95, 1.2);
+    assertThat(result.traffic().copies()).isBetween(0.95, 1.2);
   }
 
   @Test
   void byzantineReceiversDoNotStopPicsou() throws Exception {
-    for (Fault lie : List.of(Fault.ACK_INF, Fault.ACK_ZERO, Fault.ACK_DELAY)) {
-      assertThat(run(onSlowCards(Strategy.PICSOU, lie)).entriesPerSecond())
-          .as(lie.name())
+    for (Fault fault : List.of(Fault.ACK_INF, Fault.ACK_ZERO, Fault.ACK_DELAY)) {
+      assertThat(run(onSlowCards(Strategy.PICSOU, fault)).entriesPerSecond())
+          .as(fault.name())
           .isGreaterThan(0.5 * NIC_RATE);
     }
   }
@@ -152,19 +152,19 @@ class ExperimentRunTest {
   }
 
   private static void assertComesBack(LinkOptions options, long seed) throws Exception {
-    ExperimentRun run = slowWithoutLiars(options, 10_000, 10);
+    ExperimentRun run = slowWithoutFaults(options, 10_000, 10);
     stallRandomly(run, new Random(seed), 20);
-    ExperimentResult figures = run.run(done -> {});
-    assertThat(figures.entriesPerSecond()).as("seed " + seed).isGreaterThan(HELD_UP * 1_250);
+    ExperimentResult result = run.run(done -> {});
+    assertThat(result.entriesPerSecond()).as("seed " + seed).isGreaterThan(HELD_UP * 1_250);
   }
 
   @Test
   void aReceiverCatchesUpAfterALongStall() throws Exception {
-    ExperimentRun run = slowWithoutLiars(10_000, 10);
+    ExperimentRun run = slowWithoutFaults(10_000, 10);
     run.stall(1, 6_000_000_000L, 12_500_000_000L);
-    ExperimentResult figures = run.run(done -> {});
-    assertThat(figures.entriesPerSecond()).isGreaterThan(HELD_UP * 1_250);
-    assertThat(figures.traffic().copies()).isLessThan(1.05);
+    ExperimentResult result = run.run(done -> {});
+    assertThat(result.entriesPerSecond()).isGreaterThan(HELD_UP * 1_250);
+    assertThat(result.traffic().copies()).isLessThan(1.05);
   }
 
   /**
@@ -175,9 +175,9 @@ class ExperimentRunTest {
   void aStalledReceiverCatchesUpDespiteAByzantineOne() throws Exception {
     ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.PICSOU, Fault.ACK_INF), 20, 10);
     run.stall(1, 6_000_000_000L, 8_000_000_000L);
-    ExperimentResult figures = run.run(done -> {});
-    assertThat(figures.entriesPerSecond()).isGreaterThan(0.95 * NIC_RATE);
-    assertThat(figures.traffic().copies()).isLessThan(1.05);
+    ExperimentResult result = run.run(done -> {});
+    assertThat(result.entriesPerSecond()).isGreaterThan(0.95 * NIC_RATE);
+    assertThat(result.traffic().copies()).isLessThan(1.05);
   }
 
   /** After such a start, one sender detects losses later than all others, and so never sees any. */
@@ -195,16 +195,16 @@ class ExperimentRunTest {
 
   @Test
   void longEntriesFillSlowCardsToo() throws Exception {
-    ExperimentResult figures = slowWithoutLiars(MEGABYTE, 60).run(done -> {});
-    assertThat(figures.entriesPerSecond()).isGreaterThan(0.95 * 12.5);
+    ExperimentResult result = slowWithoutFaults(MEGABYTE, 60).run(done -> {});
+    assertThat(result.entriesPerSecond()).isGreaterThan(0.95 * 12.5);
   }
 
   /** Uses NICs with 12.5 MB/s, and measures after 30 seconds. */
-  private static ExperimentRun slowWithoutLiars(int bytes, int seconds) {
-    return slowWithoutLiars(LinkOptions.defaults(), bytes, seconds);
+  private static ExperimentRun slowWithoutFaults(int bytes, int seconds) {
+    return slowWithoutFaults(LinkOptions.defaults(), bytes, seconds);
   }
 
-  private static ExperimentRun slowWithoutLiars(LinkOptions options, int bytes, int seconds) {
+  private static ExperimentRun slowWithoutFaults(LinkOptions options, int bytes, int seconds) {
     Thresholds crashes = Thresholds.crash(REPLICAS);
     Link link = new Link("link", cluster("A", 1, crashes), cluster("B", 1, crashes));
     Testbed testbed = Testbed.published().withNic(100_000_000);

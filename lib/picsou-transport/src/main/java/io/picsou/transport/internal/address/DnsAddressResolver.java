@@ -16,14 +16,14 @@ import java.util.concurrent.CompletableFuture;
  * on any of them. Thread-safe.
  */
 public final class DnsAddressResolver implements PeerAddressResolver {
-  private final List<HostPorts> places;
+  private final List<HostPorts> endpoints;
   private final Driver driver;
 
   /**
    * @param driver runs the callback with the result
    */
-  public DnsAddressResolver(List<HostPorts> places, Driver driver) {
-    this.places = List.copyOf(places);
+  public DnsAddressResolver(List<HostPorts> endpoints, Driver driver) {
+    this.endpoints = List.copyOf(endpoints);
     this.driver = driver;
   }
 
@@ -37,9 +37,9 @@ public final class DnsAddressResolver implements PeerAddressResolver {
 
   private List<Destination> addresses() {
     Set<Destination> all = new LinkedHashSet<>();
-    for (HostPorts place : places) {
-      for (String host : hosts(place.host())) {
-        place.addresses().forEach(address -> all.add(new Destination(address, host)));
+    for (HostPorts endpoint : endpoints) {
+      for (String host : hosts(endpoint.host())) {
+        endpoint.addresses().forEach(address -> all.add(new Destination(address, host)));
       }
     }
     return new ArrayList<>(all);

@@ -83,12 +83,12 @@ public final class BatchCodec {
     } else if (message instanceof Message.Forward forward) {
       return MESSAGE_OVERHEAD_BYTES + forward.frame().sizeBytes() + phiBytes(forward.ack());
     } else if (message instanceof Message.Acknowledge acknowledge) {
-      int heard = acknowledge.heard().length * MAX_VARINT_BYTES;
-      return MESSAGE_OVERHEAD_BYTES + phiBytes(acknowledge.ack()) + heard;
+      int activeSenders = acknowledge.activeSenders().length * MAX_VARINT_BYTES;
+      return MESSAGE_OVERHEAD_BYTES + phiBytes(acknowledge.ack()) + activeSenders;
     } else if (message instanceof Message.Fetch fetch) {
       return MESSAGE_OVERHEAD_BYTES + phiBytes(fetch.ack());
     } else if (message instanceof Message.Probe probe) {
-      return MESSAGE_OVERHEAD_BYTES + probe.starts().length * MAX_VARINT_BYTES;
+      return MESSAGE_OVERHEAD_BYTES + probe.snapshotStarts().length * MAX_VARINT_BYTES;
     } else if (message instanceof Message.Vouch vouch) {
       return MESSAGE_OVERHEAD_BYTES + vouch.runs().size() * VouchCodec.RUN_BYTES;
     }
@@ -158,8 +158,8 @@ public final class BatchCodec {
           Wire.Probe.newBuilder()
               .setQuacked(probe.quacked())
               .setOffered(probe.offered())
-              .setGone(probe.gone())
-              .addAllStarts(LongStream.of(probe.starts()).boxed().toList()));
+              .setGone(probe.unavailable())
+              .addAllStarts(LongStream.of(probe.snapshotStarts()).boxed().toList()));
     } else if (message instanceof Message.Fetch fetch) {
       out.setFetch(
           Wire.Fetch.newBuilder()
@@ -202,16 +202,16 @@ public final class BatchCodec {
   private static Wire.Acknowledge.Builder acknowledge(
       Message.Acknowledge message, AckEncoder acks) {
     Wire.Acknowledge.Builder out = Wire.Acknowledge.newBuilder();
-    for (long word : message.heard()) {
+    for (long word : message.activeSenders()) {
       out.addHeard(word);
     }
-    return out.setAck(acks.encode(message.ack())).setNeedless(message.needless());
+    return out.setAck(acks.encode(message.ack())).setNeedless(message.spuriousResends());
   }
 
   private static Message acknowledge(Wire.Acknowledge message) {
-    long[] heard = new long[message.getHeardCount()];
-    Arrays.setAll(heard, message::getHeard);
-    return new Message.Acknowledge(ack(message.getAck()), message.getNeedless(), heard);
+    long[] activeSenders = new long[message.getHeardCount()];
+    Arrays.setAll(activeSenders, message::getHeard);
+    return new Message.Acknowledge(ack(message.getAck()), message.getNeedless(), activeSenders);
   }
 
   private static Message probe(Wire.Probe probe) {

@@ -111,7 +111,7 @@ final class BatchParser {
   }
 
   /** Reads a nested message whose first field is usually a frame. */
-  private void mergeWithFrame(int frameTag, Consumer<ByteString> frame, Message.Builder others)
+  private void mergeWithFrame(int frameTag, Consumer<ByteString> frame, Message.Builder builder)
       throws IOException {
     budget.spend(1);
     int outer = in.pushLimit(length());
@@ -120,7 +120,7 @@ final class BatchParser {
       frame.accept(UnsafeByteOperations.unsafeWrap(in.readRawBytes(length())));
       tag = in.readTag();
     }
-    mergeRest(tag, others);
+    mergeRest(tag, builder);
     in.popLimit(outer);
   }
 

@@ -50,7 +50,7 @@ final class Dialer implements PeerSession.Owner {
   private final ConnectionOptions options;
 
   /** The setting that lists the addresses of receivers without a fixed one. */
-  private final String placesKey;
+  private final String addressesKey;
 
   /** Null if the peer has only one possible address. */
   private final PeerAddressResolver resolver;
@@ -86,7 +86,8 @@ final class Dialer implements PeerSession.Owner {
     this.network = network;
     this.channels = channels;
     this.options = network.identity().options().connection();
-    this.placesKey = network.identity().usesLocalPlaces() ? LinkKeys.LOCAL_PLACES : LinkKeys.PLACES;
+    this.addressesKey =
+        network.identity().usesLocalPlaces() ? LinkKeys.LOCAL_PLACES : LinkKeys.PLACES;
     this.dueNanos = nowNanos;
   }
 
@@ -182,7 +183,7 @@ final class Dialer implements PeerSession.Owner {
    */
   private void resolveAddresses(long nowNanos) {
     if (resolving) {
-      fail(unreachable("the look-up of " + placesKey + " has timed out"), false, nowNanos);
+      fail(unreachable("the look-up of " + addressesKey + " has timed out"), false, nowNanos);
       return;
     }
     resolving = true;
@@ -195,7 +196,7 @@ final class Dialer implements PeerSession.Owner {
     rotation.begin(addresses);
     roundFailure = remote.address().isEmpty() ? notFoundMessage(addresses) : null;
     if (addresses.isEmpty()) {
-      fail(unreachable("no host in " + placesKey + " has an address"), false, nowNanos);
+      fail(unreachable("no host in " + addressesKey + " has an address"), false, nowNanos);
     } else {
       dueNanos = nowNanos;
     }
@@ -281,16 +282,16 @@ final class Dialer implements PeerSession.Owner {
    * are logged only once.
    */
   private String notFoundMessage(List<Destination> addresses) {
-    int others = Math.max(0, addresses.size() - MAX_LISTED_ADDRESSES);
+    int unlisted = Math.max(0, addresses.size() - MAX_LISTED_ADDRESSES);
     return "not found at any address in "
-        + placesKey
+        + addressesKey
         + ", which are "
         + addresses.stream()
             .map(Destination::toString)
             .sorted()
             .limit(MAX_LISTED_ADDRESSES)
             .collect(Collectors.joining(", "))
-        + (others == 0 ? "" : " and " + others + " more")
+        + (unlisted == 0 ? "" : " and " + unlisted + " more")
         + "; start it, or add its address. Retrying";
   }
 

@@ -139,7 +139,7 @@ public final class PeerNetwork {
     if (!signers.isEmpty()) {
       return new ProofVerifier(link.sending().id(), signers);
     }
-    if (link.toleratesLies() && identity.options().strategy() != Strategy.PICSOU) {
+    if (link.toleratesByzantine() && identity.options().strategy() != Strategy.PICSOU) {
       LOG.warn(
           "link {}: replicas may be Byzantine (r > 0), but {} is not set: only the strategy PICSOU detects"
               + " entries that {} has not committed",
@@ -231,7 +231,7 @@ public final class PeerNetwork {
   void received(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
     RemotePeer remote = currentPeerOf(from);
     if (remote != null) {
-      remote.heard();
+      remote.recordActivity();
       if (batch.ping()) {
         from.send(Wire.Batch.getDefaultInstance());
       }
@@ -247,7 +247,7 @@ public final class PeerNetwork {
   void arriving(PeerSession from, long nowNanos) {
     RemotePeer remote = currentPeerOf(from);
     if (remote != null) {
-      remote.heard();
+      remote.recordActivity();
       if (remote.peer().side() == Side.SENDING
           && remote.mayReportArrival(ARRIVING_NANOS, nowNanos)) {
         listener.arriving(remote.peer(), nowNanos);

@@ -194,7 +194,7 @@ public final class RemotePeer {
   }
 
   /** Records that a batch has arrived or is arriving, which answers any pending challenge. */
-  void heard() {
+  void recordActivity() {
     challenged = false;
   }
 
