@@ -5,6 +5,7 @@ import io.picsou.sim.scenario.Profile;
 import io.picsou.sim.scenario.Scenario;
 import io.picsou.sim.scenario.ScenarioGenerator;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -12,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * Runs many histories, one per seed, on several threads. Each history is deterministic on its own.
@@ -58,24 +60,20 @@ public record Campaign(List<Strategy> strategies, List<Profile> profiles) {
     Summary summary = new Summary();
     AtomicLong next = new AtomicLong(first);
     AtomicLong done = new AtomicLong();
+    Callable<Void> worker =
+        () -> {
+          for (long seed = next.getAndIncrement();
+              seed < first + count && !Thread.currentThread().isInterrupted();
+              seed = next.getAndIncrement()) {
+            summary.add(simulator.apply(scenario(seed)));
+            progress.accept(done.incrementAndGet());
+          }
+          return null;
+        };
     ExecutorService pool = Executors.newFixedThreadPool(threads);
     try {
-      List<Future<?>> workers =
-          java.util.stream.IntStream.range(0, threads)
-              .<Future<?>>mapToObj(
-                  i ->
-                      pool.submit(
-                          () -> {
-                            for (long seed = next.getAndIncrement();
-                                seed < first + count && !Thread.currentThread().isInterrupted();
-                                seed = next.getAndIncrement()) {
-                              summary.add(simulator.apply(scenario(seed)));
-                              progress.accept(done.incrementAndGet());
-                            }
-                          }))
-              .toList();
-      for (Future<?> worker : workers) {
-        worker.get();
+      for (Future<Void> each : Stream.generate(() -> pool.submit(worker)).limit(threads).toList()) {
+        each.get();
       }
     } catch (ExecutionException e) {
       throw new IllegalStateException("the simulator itself failed", e.getCause());

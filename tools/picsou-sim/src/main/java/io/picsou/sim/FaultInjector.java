@@ -35,7 +35,7 @@ final class FaultInjector {
 
   private void schedule(Fault fault) {
     if (fault instanceof Fault.Crash crash) {
-      schedule(crash, node(crash.peer()));
+      schedule(crash, history.node(crash.peer()));
     } else if (fault instanceof Fault.Rollback loss) {
       ReceiverNode node = history.receivers().get(loss.peer().replica());
       events.at(loss.atNanos(), () -> node.rollBack(loss.keptPercent()));
@@ -48,9 +48,9 @@ final class FaultInjector {
     } else if (fault instanceof Fault.Expiry expiry) {
       events.at(expiry.atNanos(), () -> sender(expiry.peer()).expire(expiry.upTo()));
     } else if (fault instanceof Fault.Pause pause) {
-      events.at(pause.atNanos(), () -> node(pause.peer()).pause(pause.forNanos()));
+      events.at(pause.atNanos(), () -> history.node(pause.peer()).pause(pause.forNanos()));
     } else if (fault instanceof Fault.ClockJump jump) {
-      events.at(jump.atNanos(), () -> node(jump.peer()).jumpClock(jump.byNanos()));
+      events.at(jump.atNanos(), () -> history.node(jump.peer()).jumpClock(jump.byNanos()));
     } else if (fault instanceof Fault.SlowNode slow) {
       events.at(slow.atNanos(), () -> network.slow(slow.peer(), slow.factor()));
     } else if (fault instanceof Fault.SharedLine line) {
@@ -120,12 +120,5 @@ final class FaultInjector {
 
   private SenderNode sender(Peer peer) {
     return history.senders().get(peer.replica());
-  }
-
-  private Node<?> node(Peer peer) {
-    return switch (peer.side()) {
-      case SENDING -> history.senders().get(peer.replica());
-      case RECEIVING -> history.receivers().get(peer.replica());
-    };
   }
 }

@@ -39,7 +39,21 @@ public record Outcome(Scenario scenario, Failure violation, String trace, Totals
       long localCopies,
       long ackBytes,
       long messages,
-      long mostBytes) {}
+      long mostBytes) {
+    /** Returns the sums of two totals, and the larger of their peaks. */
+    Totals plus(Totals other) {
+      return new Totals(
+          events + other.events,
+          virtualNanos + other.virtualNanos,
+          entries + other.entries,
+          copies + other.copies,
+          resends + other.resends,
+          localCopies + other.localCopies,
+          ackBytes + other.ackBytes,
+          messages + other.messages,
+          Math.max(mostBytes, other.mostBytes));
+    }
+  }
 
   /** Whether every invariant held. */
   public boolean clean() {

@@ -8,6 +8,7 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.Messages;
 import io.picsou.sim.check.Checkers;
 import io.picsou.sim.check.History;
 import io.picsou.sim.check.Violation;
@@ -22,7 +23,6 @@ import io.picsou.sim.scenario.Profile;
 import io.picsou.sim.scenario.Scenario;
 import io.picsou.sim.scenario.Workload;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 
 /**
@@ -85,7 +85,7 @@ public final class Simulation {
             scenario.size(Side.RECEIVING),
             this::arrived);
     if (scenario.profile() == Profile.SLOW_LINES) {
-      network.useLines((from, to) -> node(to).arriving(from));
+      network.useLines((from, to) -> history.node(to).arriving(from));
     }
     observers.add(recorder);
     createNodes(
@@ -159,14 +159,14 @@ public final class Simulation {
   }
 
   private void arrived(Peer from, Peer to, Envelope in) {
-    Node<?> origin = node(from);
+    Node<?> origin = history.node(from);
     if (!origin.correct() && !intact(in.message())) {
       return;
     }
     if (proofs == null) {
-      node(to).receive(in);
+      history.node(to).receive(in);
     } else {
-      receiveProven(node(to), in);
+      receiveProven(history.node(to), in);
     }
   }
 
@@ -185,23 +185,12 @@ public final class Simulation {
    * fail this check.
    */
   private static boolean intact(Message message) {
-    Frame frame = null;
-    if (message instanceof Message.Data data) {
-      frame = data.frame();
-    } else if (message instanceof Message.Forward forward) {
-      frame = forward.frame();
-    }
+    Frame frame = Messages.frame(message);
     try {
       return frame == null || Frame.verified(frame.bytes()).last() == frame.last();
     } catch (CorruptEntryException e) {
       return false;
     }
-  }
-
-  private Node<?> node(Peer peer) {
-    List<? extends Node<?>> nodes =
-        peer.side() == Side.SENDING ? history.senders() : history.receivers();
-    return nodes.get(peer.replica());
   }
 
   private Outcome.Failure failure(String checker, String message) {

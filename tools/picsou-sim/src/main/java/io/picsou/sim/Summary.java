@@ -12,29 +12,12 @@ public final class Summary {
   private final List<Outcome> failures = new ArrayList<>();
   private final Map<String, Long> faults = new TreeMap<>();
   private final Map<String, Long> histories = new TreeMap<>();
-  private long events;
-  private long entries;
-  private long copies;
-  private long resends;
-  private long localCopies;
-  private long ackBytes;
-  private long messages;
-  private long virtualNanos;
-  private long mostBytes;
+  private Outcome.Totals totals = new Outcome.Totals(0, 0, 0, 0, 0, 0, 0, 0, 0);
   private long count;
 
   synchronized void add(Outcome outcome) {
-    Outcome.Totals totals = outcome.totals();
     count++;
-    events += totals.events();
-    entries += totals.entries();
-    copies += totals.copies();
-    resends += totals.resends();
-    localCopies += totals.localCopies();
-    ackBytes += totals.ackBytes();
-    messages += totals.messages();
-    virtualNanos += totals.virtualNanos();
-    mostBytes = Math.max(mostBytes, totals.mostBytes());
+    totals = totals.plus(outcome.totals());
     String kind = outcome.scenario().setup().strategy() + " " + outcome.scenario().profile();
     histories.merge(kind, 1L, Long::sum);
     for (Fault fault : outcome.scenario().faults()) {
@@ -68,7 +51,6 @@ public final class Summary {
 
   /** Returns the sums of all counters. The exception is {@code mostBytes}, which is the maximum. */
   public synchronized Outcome.Totals totals() {
-    return new Outcome.Totals(
-        events, virtualNanos, entries, copies, resends, localCopies, ackBytes, messages, mostBytes);
+    return totals;
   }
 }

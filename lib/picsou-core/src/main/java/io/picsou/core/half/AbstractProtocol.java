@@ -9,7 +9,6 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Protocol;
-import io.picsou.core.protocol.Side;
 import java.util.ArrayDeque;
 
 /**
@@ -41,7 +40,7 @@ public abstract class AbstractProtocol implements Protocol {
   /** Switches to the next configuration, and drops outgoing messages that were not polled yet. */
   protected final void switchConfiguration(Link next) {
     link.requireSuccessor(next);
-    Cluster cluster = cluster(next, selfPeer.side());
+    Cluster cluster = selfPeer.side().of(next);
     if (self >= cluster.size()) {
       throw new IllegalArgumentException(selfPeer + " is not a member of epoch " + cluster.epoch());
     }
@@ -57,17 +56,11 @@ public abstract class AbstractProtocol implements Protocol {
       otherEpochs = otherEpochs.plus(envelope.epochs(), epochs);
       return;
     }
-    boolean isOtherMember =
-        !peer.equals(selfPeer) && peer.replica() < cluster(link, peer.side()).size();
+    boolean isOtherMember = !peer.equals(selfPeer) && peer.replica() < peer.side().of(link).size();
     boolean handled = isOtherMember && onMessage(peer, envelope.message(), nowNanos);
     if (!handled) {
       recordEvidence(peer, Evidence.Rule.WRONG_ROLE, 0);
     }
-  }
-
-  /** One of the two clusters of a link. */
-  private static Cluster cluster(Link link, Side side) {
-    return side == Side.SENDING ? link.sending() : link.receiving();
   }
 
   /**

@@ -309,7 +309,7 @@ final class ReceiverVouching {
   }
 
   private void sendRequest(Side side, Message request, boolean toAll) {
-    Cluster cluster = side == Side.SENDING ? link.sending() : link.receiving();
+    Cluster cluster = side.of(link);
     long remainingStake = toAll ? cluster.totalStake() : cluster.honestStake();
     for (int i = 0; i < cluster.size() && remainingStake > 0; i++) {
       Peer peer = new Peer(side, (int) ((rotation + i) % cluster.size()));

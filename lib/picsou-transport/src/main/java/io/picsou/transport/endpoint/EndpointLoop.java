@@ -233,21 +233,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     }
   }
 
-  boolean congested(long nowNanos) {
-    return network.congested(nowNanos);
-  }
-
-  /** Returns whether enough receivers are connected to start sending. */
-  boolean reachable() {
-    return network.reachable();
-  }
-
-  String connectivityProblem() {
-    return network.connectivityProblem();
-  }
-
-  boolean hasMetSender() {
-    return network.hasMetSender();
+  PeerNetwork network() {
+    return network;
   }
 
   Driver driver() {
@@ -268,10 +255,6 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   /** Returns the total time during which the bandwidth limit has delayed bytes. */
   double throttledSeconds() {
     return limiter == null ? 0 : limiter.throttledNanos() / 1e9;
-  }
-
-  String status() {
-    return network.status();
   }
 
   /** Stops the driver, and then waits briefly for the sockets to be released. */

@@ -135,7 +135,7 @@ public class LinkConfig {
   }
 
   private int readReplica(Side side) {
-    Cluster own = side == Side.SENDING ? link.sending() : link.receiving();
+    Cluster own = side.of(link);
     int id = config.getInt(LinkKeys.REPLICA_ID);
     if (id >= own.size()) {
       throw new ConfigException(
@@ -207,7 +207,7 @@ public class LinkConfig {
     }
     TlsFiles files =
         new TlsFiles(path(LinkKeys.TLS_CERT), path(LinkKeys.TLS_KEY), path(LinkKeys.TLS_CA));
-    Cluster own = side == Side.SENDING ? link.sending() : link.receiving();
+    Cluster own = side.of(link);
     own.replicas().stream()
         .filter(each -> wholeSide || each.id() == replica)
         .forEach(each -> new TlsContexts(files).check(PeerCertificate.name(own.id(), each.id())));

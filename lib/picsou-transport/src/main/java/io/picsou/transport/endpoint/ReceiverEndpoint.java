@@ -140,7 +140,7 @@ public class ReceiverEndpoint implements AutoCloseable {
 
   /** Whether any sender has been connected since the endpoint was opened. */
   public boolean hasMetSender() {
-    return loop.hasMetSender();
+    return loop.network().hasMetSender();
   }
 
   /** Returns the exception that stopped the endpoint, or null while it is healthy. */
@@ -188,7 +188,7 @@ public class ReceiverEndpoint implements AutoCloseable {
 
   /** Returns a readable status with one line per peer. */
   public String status() {
-    return loop.status();
+    return loop.network().status();
   }
 
   /**

@@ -270,12 +270,12 @@ public class SenderEndpoint implements AutoCloseable {
    * or else null.
    */
   public String connectivityProblem() {
-    return loop.connectivityProblem();
+    return loop.network().connectivityProblem();
   }
 
   /** Returns a readable status with one line per receiver. */
   public String status() {
-    return loop.status();
+    return loop.network().status();
   }
 
   /**
@@ -292,10 +292,10 @@ public class SenderEndpoint implements AutoCloseable {
   private final class Feed implements EndpointLoop.Application {
     @Override
     public boolean exchange(long nowNanos) {
-      if (!loop.reachable()) {
+      if (!loop.network().reachable()) {
         return false;
       }
-      for (int i = 0; i < MAX_FRAMES_PER_CYCLE && !loop.congested(nowNanos); i++) {
+      for (int i = 0; i < MAX_FRAMES_PER_CYCLE && !loop.network().congested(nowNanos); i++) {
         Frame run = offers.peek();
         if (run == null || !core.offer(run, nowNanos)) {
           return false;

@@ -4,6 +4,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.internal.Messages;
 import io.picsou.core.vouch.RunDigest;
 import java.util.HashMap;
 import java.util.List;
@@ -63,10 +64,8 @@ final class FalseWitness implements ByzantineBehavior {
 
   @Override
   public boolean accepts(Envelope in) {
-    if (in.message() instanceof Message.Data data) {
-      keep(data.frame());
-    } else if (in.message() instanceof Message.Forward forward) {
-      keep(forward.frame());
+    if (Messages.hasEntries(in.message())) {
+      keep(Messages.frame(in.message()));
     }
     return true;
   }

@@ -86,12 +86,8 @@ final class Rewrites {
 
   /** Returns well-formed entries that were never committed. Their payload depends on the salt. */
   static Frame forged(Frame frame, int salt) {
-    List<Entry> entries = new ArrayList<>();
-    for (Entry entry : frame.entries()) {
-      byte[] payload = {(byte) 'f', (byte) 'o', (byte) 'r', (byte) 'g', (byte) 'e', (byte) salt};
-      entries.add(new Entry(entry.sequence(), entry.key(), payload, entry.headers()));
-    }
-    return Frame.of(entries);
+    byte[] payload = {(byte) 'f', (byte) 'o', (byte) 'r', (byte) 'g', (byte) 'e', (byte) salt};
+    return map(frame, entry -> new Entry(entry.sequence(), entry.key(), payload, entry.headers()));
   }
 
   /**
@@ -120,11 +116,12 @@ final class Rewrites {
 
   /** Returns the genuine entries with shifted sequence numbers. */
   static Frame moved(Frame frame, int by) {
-    List<Entry> entries = new ArrayList<>();
-    for (Entry entry : frame.entries()) {
-      long sequence = entry.sequence() + by;
-      entries.add(new Entry(sequence, entry.key(), entry.payload(), entry.headers()));
-    }
-    return Frame.of(entries);
+    return map(
+        frame,
+        entry -> new Entry(entry.sequence() + by, entry.key(), entry.payload(), entry.headers()));
+  }
+
+  private static Frame map(Frame frame, UnaryOperator<Entry> change) {
+    return Frame.of(frame.entries().stream().map(change).toList());
   }
 }

@@ -12,182 +12,43 @@ import java.util.function.Consumer;
 /** What a Byzantine sender does (docs/simulator.md). */
 public enum SenderBehavior {
   /** Sends nothing. */
-  SILENCE(BehaviorKind.OMISSIONS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return (original, out) -> {};
-    }
-  },
+  SILENCE(BehaviorKind.OMISSIONS),
   /** Sends to some receivers only. */
-  SOME_SILENCE(BehaviorKind.OMISSIONS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      int favoured = 2 + random.nextInt(2);
-      return (original, out) -> {
-        if (original.peer().replica() % favoured == 0) {
-          out.accept(original);
-        }
-      };
-    }
-  },
+  SOME_SILENCE(BehaviorKind.OMISSIONS),
   /** Reports a false QUACK. */
-  FALSE_WATERMARK(BehaviorKind.OMISSIONS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      long[] claims = {Long.MAX_VALUE, Long.MAX_VALUE / 2, 1L << 40, 100_000, 0};
-      long claim = claims[random.nextInt(claims.length)];
-      return (original, out) -> out.accept(Rewrites.watermark(original, claim));
-    }
-  },
+  FALSE_WATERMARK(BehaviorKind.OMISSIONS),
   /** Sends every message several times. */
-  DUPLICATES(BehaviorKind.OMISSIONS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return (original, out) -> {
-        for (int i = random.nextInt(4); i >= 0; i--) {
-          out.accept(original);
-        }
-      };
-    }
-  },
+  DUPLICATES(BehaviorKind.OMISSIONS),
   /** Copies its messages to other receivers, and floods them with probes. */
-  FLOOD(BehaviorKind.OMISSIONS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return (original, out) -> {
-        out.accept(original);
-        for (int receiver = 0; receiver <= original.peer().replica(); receiver++) {
-          Peer peer = Peer.receiver(receiver);
-          Message probe = new Message.Probe(0, Long.MAX_VALUE);
-          out.accept(new Envelope(peer, original.epochs(), original.message()));
-          out.accept(new Envelope(peer, original.epochs(), probe));
-        }
-      };
-    }
-  },
+  FLOOD(BehaviorKind.OMISSIONS),
   /** Sends frames whose checksums are wrong. */
-  CORRUPT(BehaviorKind.OMISSIONS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return (original, out) -> out.accept(Rewrites.frame(original, Rewrites::corrupted));
-    }
-  },
+  CORRUPT(BehaviorKind.OMISSIONS),
   /** Uses an epoch that does not exist. */
-  WRONG_EPOCH(BehaviorKind.OMISSIONS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return (original, out) -> out.accept(Rewrites.epoch(original, 1));
-    }
-  },
+  WRONG_EPOCH(BehaviorKind.OMISSIONS),
   /** Sends what only receivers send. */
-  WRONG_ROLE(BehaviorKind.OMISSIONS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      Ack everything = new Ack(Long.MAX_VALUE, Long.MAX_VALUE, new long[0]);
-      return (original, out) -> {
-        out.accept(original);
-        out.accept(Rewrites.message(original, new Message.Acknowledge(everything)));
-        out.accept(Rewrites.message(original, new Message.Fetch(1, Long.MAX_VALUE, everything)));
-      };
-    }
-  },
+  WRONG_ROLE(BehaviorKind.OMISSIONS),
   /**
    * Sends forged entries, and vouches for runs that mix them with the genuine entries of other
    * senders.
    */
-  WRONG_PAYLOAD(BehaviorKind.FORGERIES) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return new FalseWitness(frame -> Rewrites.forged(frame, 0));
-    }
-  },
+  WRONG_PAYLOAD(BehaviorKind.FORGERIES),
   /** Sends committed entries under wrong sequences. */
-  WRONG_SEQUENCE(BehaviorKind.FORGERIES) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      int by = 1 + random.nextInt(3);
-      return (original, out) ->
-          out.accept(Rewrites.frame(original, frame -> Rewrites.moved(frame, by)));
-    }
-  },
+  WRONG_SEQUENCE(BehaviorKind.FORGERIES),
   /** Sends different entries to each receiver. */
-  EQUIVOCATION(BehaviorKind.FORGERIES) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return (original, out) -> {
-        int salt = original.peer().replica();
-        out.accept(Rewrites.frame(original, f -> salt == 0 ? f : Rewrites.forged(f, salt)));
-      };
-    }
-  },
+  EQUIVOCATION(BehaviorKind.FORGERIES),
   /**
    * Sends and vouches for an altered log. All senders with this behavior collude on the same
    * alteration.
    */
-  OTHER_LOG(BehaviorKind.FORGERIES) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return new ByzantineBehavior() {
-        @Override
-        public void send(Envelope original, Consumer<Envelope> out) {
-          out.accept(original);
-        }
-
-        @Override
-        public Frame read(Frame original) {
-          return Rewrites.altered(original);
-        }
-      };
-    }
-  },
+  OTHER_LOG(BehaviorKind.FORGERIES),
   /** Vouches with wrong digests, for wrong ranges, or not at all. */
-  FALSE_VOUCHES(BehaviorKind.FORGERIES) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return (original, out) -> {
-        int by = random.nextInt(5);
-        if (by < 4 || !(original.message() instanceof Message.Vouch)) {
-          out.accept(
-              Rewrites.vouch(
-                  original,
-                  sent -> {
-                    byte[] digest = sent.digest().clone();
-                    digest[0] ^= (byte) (by == 0 ? 1 : 0);
-                    return new Message.Run(sent.first() + by / 2, sent.last() + by, digest);
-                  }));
-        }
-      };
-    }
-  },
+  FALSE_VOUCHES(BehaviorKind.FORGERIES),
   /** Pretends to run a release that does not vouch, and forges entries. */
-  OLD_RELEASE(BehaviorKind.FORGERIES) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return (original, out) -> {
-        if (!(original.message() instanceof Message.Vouch)) {
-          out.accept(Rewrites.frame(original, Rewrites::altered));
-        }
-      };
-    }
-  },
+  OLD_RELEASE(BehaviorKind.FORGERIES),
   /** Reports available entries as unavailable, and invents snapshot starts. */
-  FALSE_GAPS(BehaviorKind.GAPS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return new FalseGaps(1 + random.nextInt(3));
-    }
-  },
+  FALSE_GAPS(BehaviorKind.GAPS),
   /** Never reports unavailable entries. */
-  NO_GAPS(BehaviorKind.GAPS) {
-    @Override
-    ByzantineBehavior behavior(Random random) {
-      return (original, out) ->
-          out.accept(
-              original.message() instanceof Message.Probe sent
-                  ? Rewrites.message(original, new Message.Probe(sent.quacked(), sent.offered()))
-                  : original);
-    }
-  };
+  NO_GAPS(BehaviorKind.GAPS);
 
   private final BehaviorKind kind;
 
@@ -204,5 +65,99 @@ public enum SenderBehavior {
     return new ByzantineSender(original, behavior(random));
   }
 
-  abstract ByzantineBehavior behavior(Random random);
+  private ByzantineBehavior behavior(Random random) {
+    return switch (this) {
+      case SILENCE -> (original, out) -> {};
+      case SOME_SILENCE -> {
+        int favoured = 2 + random.nextInt(2);
+        yield (original, out) -> {
+          if (original.peer().replica() % favoured == 0) {
+            out.accept(original);
+          }
+        };
+      }
+      case FALSE_WATERMARK -> {
+        long[] claims = {Long.MAX_VALUE, Long.MAX_VALUE / 2, 1L << 40, 100_000, 0};
+        long claim = claims[random.nextInt(claims.length)];
+        yield (original, out) -> out.accept(Rewrites.watermark(original, claim));
+      }
+      case DUPLICATES ->
+          (original, out) -> {
+            for (int i = random.nextInt(4); i >= 0; i--) {
+              out.accept(original);
+            }
+          };
+      case FLOOD ->
+          (original, out) -> {
+            out.accept(original);
+            for (int receiver = 0; receiver <= original.peer().replica(); receiver++) {
+              Peer peer = Peer.receiver(receiver);
+              Message probe = new Message.Probe(0, Long.MAX_VALUE);
+              out.accept(new Envelope(peer, original.epochs(), original.message()));
+              out.accept(new Envelope(peer, original.epochs(), probe));
+            }
+          };
+      case CORRUPT -> (original, out) -> out.accept(Rewrites.frame(original, Rewrites::corrupted));
+      case WRONG_EPOCH -> (original, out) -> out.accept(Rewrites.epoch(original, 1));
+      case WRONG_ROLE -> {
+        Ack everything = new Ack(Long.MAX_VALUE, Long.MAX_VALUE, new long[0]);
+        yield (original, out) -> {
+          out.accept(original);
+          out.accept(Rewrites.message(original, new Message.Acknowledge(everything)));
+          out.accept(Rewrites.message(original, new Message.Fetch(1, Long.MAX_VALUE, everything)));
+        };
+      }
+      case WRONG_PAYLOAD -> new FalseWitness(frame -> Rewrites.forged(frame, 0));
+      case WRONG_SEQUENCE -> {
+        int by = 1 + random.nextInt(3);
+        yield (original, out) ->
+            out.accept(Rewrites.frame(original, frame -> Rewrites.moved(frame, by)));
+      }
+      case EQUIVOCATION ->
+          (original, out) -> {
+            int salt = original.peer().replica();
+            out.accept(Rewrites.frame(original, f -> salt == 0 ? f : Rewrites.forged(f, salt)));
+          };
+      case OTHER_LOG ->
+          new ByzantineBehavior() {
+            @Override
+            public void send(Envelope original, Consumer<Envelope> out) {
+              out.accept(original);
+            }
+
+            @Override
+            public Frame read(Frame original) {
+              return Rewrites.altered(original);
+            }
+          };
+      case FALSE_VOUCHES ->
+          (original, out) -> {
+            int by = random.nextInt(5);
+            if (by < 4 || !(original.message() instanceof Message.Vouch)) {
+              out.accept(
+                  Rewrites.vouch(
+                      original,
+                      sent -> {
+                        byte[] digest = sent.digest().clone();
+                        digest[0] ^= (byte) (by == 0 ? 1 : 0);
+                        return new Message.Run(sent.first() + by / 2, sent.last() + by, digest);
+                      }));
+            }
+          };
+      case OLD_RELEASE ->
+          (original, out) -> {
+            if (!(original.message() instanceof Message.Vouch)) {
+              out.accept(Rewrites.frame(original, Rewrites::altered));
+            }
+          };
+      case FALSE_GAPS -> new FalseGaps(1 + random.nextInt(3));
+      case NO_GAPS ->
+          (original, out) ->
+              out.accept(
+                  original.message() instanceof Message.Probe sent
+                      ? Rewrites.message(
+                          original, new Message.Probe(sent.quacked(), sent.offered()))
+                      : original);
+    };
+  }
 }

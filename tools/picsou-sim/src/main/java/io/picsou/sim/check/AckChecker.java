@@ -2,7 +2,7 @@ package io.picsou.sim.check;
 
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Envelope;
-import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.internal.Messages;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.node.ReceiverNode;
 
@@ -27,7 +27,7 @@ final class AckChecker extends Checker {
   @Override
   @SuppressWarnings("ReferenceEquality") // This only avoids checking one instance repeatedly.
   public void sent(Node<?> from, Envelope out) {
-    Ack ack = ack(out.message());
+    Ack ack = Messages.ack(out.message());
     if (ack != null && ack != checked && from instanceof ReceiverNode receiver && from.correct()) {
       check(receiver, ack);
       checked = ack;
@@ -64,15 +64,5 @@ final class AckChecker extends Checker {
             sequence);
       }
     }
-  }
-
-  static Ack ack(Message message) {
-    if (message instanceof Message.Acknowledge acknowledge) {
-      return acknowledge.ack();
-    }
-    if (message instanceof Message.Forward forward) {
-      return forward.ack();
-    }
-    return message instanceof Message.Fetch fetch ? fetch.ack() : null;
   }
 }

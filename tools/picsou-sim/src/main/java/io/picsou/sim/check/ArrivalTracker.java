@@ -2,7 +2,7 @@ package io.picsou.sim.check;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Envelope;
-import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.internal.Messages;
 import io.picsou.sim.node.CommittedLog;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.node.Observer;
@@ -45,7 +45,7 @@ final class ArrivalTracker implements Observer {
 
   @Override
   public void received(Node<?> at, Envelope in) {
-    Frame frame = frame(in.message());
+    Frame frame = Messages.frame(in.message());
     if (frame != null && at instanceof ReceiverNode && frame.last() < Integer.MAX_VALUE) {
       arrived[at.peer().replica()].set((int) frame.first(), (int) frame.last() + 1);
       if (log.willContain(frame)) {
@@ -86,12 +86,5 @@ final class ArrivalTracker implements Observer {
   /** Returns the sequence number up to which each entry has reached some correct receiver. */
   long prefixAnywhere() {
     return anywhere.nextClearBit(1) - 1L;
-  }
-
-  static Frame frame(Message message) {
-    if (message instanceof Message.Data data) {
-      return data.frame();
-    }
-    return message instanceof Message.Forward forward ? forward.frame() : null;
   }
 }

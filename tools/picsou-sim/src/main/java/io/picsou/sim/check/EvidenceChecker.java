@@ -1,8 +1,6 @@
 package io.picsou.sim.check;
 
 import io.picsou.core.protocol.Evidence;
-import io.picsou.core.protocol.Peer;
-import io.picsou.core.protocol.Side;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.node.SenderNode;
 
@@ -15,7 +13,7 @@ final class EvidenceChecker extends Checker {
   @Override
   public void accused(Node<?> by, Evidence evidence) {
     require(
-        !by.correct() || !node(evidence.peer()).correct() || isKnownFalsePositive(evidence),
+        !by.correct() || !history.node(evidence.peer()).correct() || isKnownFalsePositive(evidence),
         "%s accuses %s, which is correct, of %s about entry %d",
         by.peer(),
         evidence.peer(),
@@ -29,13 +27,7 @@ final class EvidenceChecker extends Checker {
    */
   private boolean isKnownFalsePositive(Evidence evidence) {
     return evidence.rule() == Evidence.Rule.FALSE_WATERMARK
-        && node(evidence.peer()) instanceof SenderNode sender
+        && history.node(evidence.peer()) instanceof SenderNode sender
         && sender.startedAfterGap();
-  }
-
-  private Node<?> node(Peer peer) {
-    return peer.side() == Side.SENDING
-        ? history.senders().get(peer.replica())
-        : history.receivers().get(peer.replica());
   }
 }

@@ -2,6 +2,7 @@ package io.picsou.sim.check;
 
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.Side;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.event.EventQueue;
 import io.picsou.sim.node.CommittedLog;
@@ -51,5 +52,12 @@ public record History(
   /** All replicas. */
   public Stream<Node<?>> nodes() {
     return Stream.concat(senders.stream(), receivers.stream());
+  }
+
+  /** Returns the node that runs a replica. */
+  public Node<?> node(Peer peer) {
+    return peer.side() == Side.SENDING
+        ? senders.get(peer.replica())
+        : receivers.get(peer.replica());
   }
 }

@@ -1,6 +1,5 @@
 package io.picsou.sim.experiment;
 
-import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Side;
@@ -42,9 +41,5 @@ public record Experiment(
   Fault fault(Side side, int replica) {
     boolean faulty = replica % FAULTY_EVERY == FAULTY_EVERY - 1;
     return faulty && (side == Side.RECEIVING || fault == Fault.CRASHED) ? fault : Fault.NONE;
-  }
-
-  Cluster cluster(Side side) {
-    return side == Side.SENDING ? link.sending() : link.receiving();
   }
 }

@@ -3,6 +3,7 @@ package io.picsou.sim.experiment;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.internal.Messages;
 import io.picsou.sim.net.WireSize;
 
 /**
@@ -27,30 +28,23 @@ final class WireBytes {
   private int lastBytes;
 
   int of(Message message) {
-    Frame frame = frame(message);
+    Frame frame = Messages.frame(message);
     return MESSAGE + (frame == null ? 0 : frame.sizeBytes()) + ack(message);
   }
 
   /** How many entries a message carries. */
   static int entries(Message message) {
-    Frame frame = frame(message);
+    Frame frame = Messages.frame(message);
     return frame == null ? 0 : frame.count();
   }
 
-  private static Frame frame(Message message) {
-    if (message instanceof Message.Data data) {
-      return data.frame();
-    }
-    return message instanceof Message.Forward forward ? forward.frame() : null;
-  }
-
   private int ack(Message message) {
-    if (message instanceof Message.Forward forward) {
-      return of(forward.ack());
-    } else if (message instanceof Message.Acknowledge acknowledge) {
-      return of(acknowledge.ack()) + WireSize.ofActiveSenders(acknowledge.activeSenders());
-    }
-    return message instanceof Message.Fetch fetch ? of(fetch.ack()) : 0;
+    Ack ack = Messages.ack(message);
+    int senders =
+        message instanceof Message.Acknowledge acknowledge
+            ? WireSize.ofActiveSenders(acknowledge.activeSenders())
+            : 0;
+    return ack == null ? 0 : of(ack) + senders;
   }
 
   // This is a cache of the last instance, so identity is enough.

@@ -3,6 +3,7 @@ package io.picsou.sim.net;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.Messages;
 import io.picsou.sim.event.EventQueue;
 import java.util.Random;
 import java.util.function.BiConsumer;
@@ -87,7 +88,7 @@ public final class Network {
   /** Sends a message to the replica that its envelope names. */
   public void send(Peer from, Envelope out) {
     int size = WireSize.of(out.message());
-    boolean ahead = !WireSize.carriesEntries(out.message());
+    boolean ahead = !Messages.hasEntries(out.message());
     Pipe pipe = pipe(from, out.peer());
     messages++;
     bytes += size;

@@ -45,11 +45,4 @@ public final class WireSize {
     }
     return bytes;
   }
-
-  /**
-   * Returns whether a message carries entries. All other messages overtake those in every queue.
-   */
-  static boolean carriesEntries(Message message) {
-    return message instanceof Message.Data || message instanceof Message.Forward;
-  }
 }

@@ -7,7 +7,6 @@ import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Protocol;
-import io.picsou.core.protocol.Side;
 import java.util.Random;
 
 /**
@@ -61,7 +60,7 @@ public abstract class Node<P extends Protocol> {
 
   /** Whether it belongs to its cluster under its configuration. */
   public final boolean member() {
-    Cluster cluster = peer.side() == Side.SENDING ? link.sending() : link.receiving();
+    Cluster cluster = peer.side().of(link);
     return peer.replica() < cluster.size();
   }
 

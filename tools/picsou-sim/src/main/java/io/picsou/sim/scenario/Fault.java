@@ -19,11 +19,6 @@ public sealed interface Fault {
     return false;
   }
 
-  /** Returns whether the victims are Byzantine, and count against r. */
-  default boolean byzantine() {
-    return false;
-  }
-
   /** Its kind, for reports. */
   default String kind() {
     return getClass().getSimpleName();
@@ -132,18 +127,16 @@ public sealed interface Fault {
   /** Old entries up to a sequence number are deleted from a sender's copy of the log. */
   record Expiry(Peer peer, long atNanos, long upTo) implements Single {}
 
+  /** A replica deviates from the protocol for the whole history. It counts against both u and r. */
+  sealed interface Byzantine extends Single {
+    @Override
+    default boolean permanent() {
+      return true;
+    }
+  }
+
   /** A receiver is Byzantine. */
-  record ByzantineReceiver(Peer peer, ReceiverBehavior behavior) implements Single {
-    @Override
-    public boolean permanent() {
-      return true;
-    }
-
-    @Override
-    public boolean byzantine() {
-      return true;
-    }
-
+  record ByzantineReceiver(Peer peer, ReceiverBehavior behavior) implements Byzantine {
     @Override
     public String kind() {
       return "receiver " + behavior;
@@ -157,17 +150,7 @@ public sealed interface Fault {
   }
 
   /** A sender is Byzantine. */
-  record ByzantineSender(Peer peer, SenderBehavior behavior) implements Single {
-    @Override
-    public boolean permanent() {
-      return true;
-    }
-
-    @Override
-    public boolean byzantine() {
-      return true;
-    }
-
+  record ByzantineSender(Peer peer, SenderBehavior behavior) implements Byzantine {
     @Override
     public String kind() {
       return "sender " + behavior;

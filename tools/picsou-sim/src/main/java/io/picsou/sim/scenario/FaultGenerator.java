@@ -81,9 +81,7 @@ final class FaultGenerator {
     for (int i = random.between(1, 2 * cluster.size()); i > 0; i--) {
       Peer peer = any(side, cluster);
       long at = atOnce ? together : time();
-      long back =
-          Math.min(
-              healAtNanos, at + random.between(SeededRandom.MILLIS, 400 * SeededRandom.MILLIS));
+      long back = end(at, 400);
       faults.add(new Fault.Crash(peer, at, back, random.chance(0.7)));
     }
   }
@@ -133,9 +131,7 @@ final class FaultGenerator {
     long together = time();
     for (int replica : random.shuffled(receivers.size()).subList(0, victims)) {
       long at = atOnce ? together : time();
-      long back =
-          Math.min(
-              healAtNanos, at + random.between(SeededRandom.MILLIS, 400 * SeededRandom.MILLIS));
+      long back = end(at, 400);
       int kept = random.chance(0.3) ? 0 : random.between(0, 99);
       faults.add(new Fault.Rollback(Peer.receiver(replica), at, back, kept));
     }
@@ -164,9 +160,7 @@ final class FaultGenerator {
         }
       }
       long at = time();
-      long until =
-          Math.min(
-              healAtNanos, at + random.between(SeededRandom.MILLIS, 500 * SeededRandom.MILLIS));
+      long until = end(at, 500);
       int ways = random.between(0, 2);
       faults.add(new Fault.Partition(island, at, until, ways != 1, ways != 2));
     }
@@ -239,5 +233,12 @@ final class FaultGenerator {
 
   private long time() {
     return random.between(0, healAtNanos - 1);
+  }
+
+  /** Returns when a transient fault ends, which is never after the safety phase. */
+  private long end(long atNanos, int maxMillis) {
+    return Math.min(
+        healAtNanos,
+        atNanos + random.between(SeededRandom.MILLIS, maxMillis * SeededRandom.MILLIS));
   }
 }

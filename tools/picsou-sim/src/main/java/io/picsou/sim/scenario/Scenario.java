@@ -31,7 +31,7 @@ public record Scenario(
 
   /** The cluster on one side. */
   public Cluster cluster(Side side) {
-    return cluster(setup.link(), side);
+    return side.of(setup.link());
   }
 
   /** The configurations of the link, one after the other. */
@@ -47,16 +47,12 @@ public record Scenario(
 
   /** The configurations of the cluster on one side, one after the other. */
   public List<Cluster> clusters(Side side) {
-    return links().stream().map(link -> cluster(link, side)).toList();
+    return links().stream().map(side::of).toList();
   }
 
   /** How many replicas a side ever has; some may join or leave on the way. */
   public int size(Side side) {
     return clusters(side).stream().mapToInt(Cluster::size).max().orElseThrow();
-  }
-
-  private static Cluster cluster(Link link, Side side) {
-    return side == Side.SENDING ? link.sending() : link.receiving();
   }
 
   /** Returns whether a replica is neither Byzantine nor permanently failed. */
@@ -129,7 +125,8 @@ public record Scenario(
   }
 
   private boolean isByzantine(Peer peer) {
-    return faults.stream().anyMatch(f -> f.byzantine() && f.victims().contains(peer));
+    return faults.stream()
+        .anyMatch(f -> f instanceof Fault.Byzantine && f.victims().contains(peer));
   }
 
   private static String describe(Cluster cluster) {

@@ -10,6 +10,7 @@ import io.picsou.core.proof.ProofVerifier;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.internal.Messages;
 import io.picsou.transport.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,21 +79,15 @@ public final class BatchCodec {
 
   /** Returns an upper bound of a message's size on the wire. */
   public static int wireBytes(Message message) {
-    if (message instanceof Message.Data data) {
-      return MESSAGE_OVERHEAD_BYTES + data.frame().sizeBytes();
-    } else if (message instanceof Message.Forward forward) {
-      return MESSAGE_OVERHEAD_BYTES + forward.frame().sizeBytes() + phiBytes(forward.ack());
-    } else if (message instanceof Message.Acknowledge acknowledge) {
-      int activeSenders = acknowledge.activeSenders().length * MAX_VARINT_BYTES;
-      return MESSAGE_OVERHEAD_BYTES + phiBytes(acknowledge.ack()) + activeSenders;
-    } else if (message instanceof Message.Fetch fetch) {
-      return MESSAGE_OVERHEAD_BYTES + phiBytes(fetch.ack());
+    int bytes = MESSAGE_OVERHEAD_BYTES + phiBytes(Messages.ack(message));
+    if (message instanceof Message.Acknowledge acknowledge) {
+      return bytes + acknowledge.activeSenders().length * MAX_VARINT_BYTES;
     } else if (message instanceof Message.Probe probe) {
-      return MESSAGE_OVERHEAD_BYTES + probe.snapshotStarts().length * MAX_VARINT_BYTES;
+      return bytes + probe.snapshotStarts().length * MAX_VARINT_BYTES;
     } else if (message instanceof Message.Vouch vouch) {
-      return MESSAGE_OVERHEAD_BYTES + vouch.runs().size() * VouchCodec.RUN_BYTES;
+      return bytes + vouch.runs().size() * VouchCodec.RUN_BYTES;
     }
-    return MESSAGE_OVERHEAD_BYTES;
+    return Messages.hasEntries(message) ? bytes + Messages.frame(message).sizeBytes() : bytes;
   }
 
   /**
@@ -127,7 +122,7 @@ public final class BatchCodec {
       }
       try {
         Message decoded = decode(message);
-        phiBytes += phiBytes(decoded);
+        phiBytes += phiBytes(Messages.ack(decoded));
         messages.add(decoded);
       } catch (CorruptEntryException | IllegalArgumentException e) {
         corrupt++;
@@ -285,17 +280,8 @@ public final class BatchCodec {
     return single ? output.array : ByteBuffer.wrap(bytes.toByteArray());
   }
 
-  private static int phiBytes(Message message) {
-    if (message instanceof Message.Forward forward) {
-      return phiBytes(forward.ack());
-    } else if (message instanceof Message.Acknowledge acknowledge) {
-      return phiBytes(acknowledge.ack());
-    }
-    return message instanceof Message.Fetch fetch ? phiBytes(fetch.ack()) : 0;
-  }
-
   private static int phiBytes(Ack ack) {
-    return ack.phi().length * Long.BYTES;
+    return ack == null ? 0 : ack.phi().length * Long.BYTES;
   }
 
   /**

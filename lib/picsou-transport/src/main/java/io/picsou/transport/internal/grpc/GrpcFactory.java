@@ -16,6 +16,9 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -223,16 +226,25 @@ public final class GrpcFactory {
 
   private static ServerChannel serverChannel(
       ConnectionOptions options, NonGrpcConnectionFilter filter, HandshakeLimits limits) {
-    ServerChannel server =
-        LargeHttp2Frames.onAccepted(
-            EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel());
-    server.pipeline().addLast(KeepAlive.acceptor(options.keepAlive(), options.keepAliveTimeout()));
-    if (filter != null) {
-      server.pipeline().addLast(filter);
-    }
-    if (limits != null) {
-      server.pipeline().addLast(limits.acceptor());
-    }
+    ServerChannel server = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    ChannelHandler acceptor =
+        new ChannelInboundHandlerAdapter() {
+          @Override
+          public void channelRead(ChannelHandlerContext context, Object accepted) {
+            Channel connection = LargeHttp2Frames.on((Channel) accepted);
+            connection
+                .pipeline()
+                .addFirst(new KeepAlive(options.keepAlive(), options.keepAliveTimeout()));
+            if (filter != null) {
+              filter.install(connection);
+            }
+            if (limits != null) {
+              limits.install(connection);
+            }
+            context.fireChannelRead(connection);
+          }
+        };
+    server.pipeline().addLast(acceptor);
     return server;
   }
 

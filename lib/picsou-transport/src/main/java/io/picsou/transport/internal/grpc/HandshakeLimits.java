@@ -2,7 +2,6 @@ package io.picsou.transport.internal.grpc;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.SocketAddress;
@@ -53,18 +52,9 @@ public final class HandshakeLimits {
     this.maxBytes = MAX_BYTES + (tls ? TLS_BYTES : 0);
   }
 
-  /**
-   * Returns the handler that applies the limits to each connection that a server channel accepts.
-   */
-  ChannelHandler acceptor() {
-    return new ChannelInboundHandlerAdapter() {
-      @Override
-      public void channelRead(ChannelHandlerContext context, Object accepted) {
-        Channel connection = (Channel) accepted;
-        connection.pipeline().addFirst(new Guard(connection));
-        context.fireChannelRead(accepted);
-      }
-    };
+  /** Applies the limits to a connection that a server has accepted. */
+  void install(Channel connection) {
+    connection.pipeline().addFirst(new Guard(connection));
   }
 
   /**

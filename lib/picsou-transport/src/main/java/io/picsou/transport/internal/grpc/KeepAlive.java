@@ -1,10 +1,7 @@
 package io.picsou.transport.internal.grpc;
 
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -54,17 +51,6 @@ final class KeepAlive extends ChannelDuplexHandler {
     // The ping is early by the time that it and the close may each wait for the next check.
     this.idleNanos = idle.toNanos() - 2 * checkNanos;
     this.timeoutNanos = timeout.toNanos();
-  }
-
-  /** Returns the handler that adds keepalive to each connection that a server channel accepts. */
-  static ChannelHandler acceptor(Duration idle, Duration timeout) {
-    return new ChannelInboundHandlerAdapter() {
-      @Override
-      public void channelRead(ChannelHandlerContext context, Object connection) {
-        ((Channel) connection).pipeline().addFirst(new KeepAlive(idle, timeout));
-        context.fireChannelRead(connection);
-      }
-    };
   }
 
   @Override

@@ -45,15 +45,6 @@ final class LargeHttp2Frames extends ChannelInboundHandlerAdapter {
     return connection;
   }
 
-  /**
-   * Installs the handler on every connection that a server channel accepts, and returns the
-   * channel.
-   */
-  static <C extends Channel> C onAccepted(C server) {
-    server.pipeline().addFirst(new Accepted());
-    return server;
-  }
-
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // Netty closes the connection if a write fails.
   public void channelRead(ChannelHandlerContext context, Object message) {
@@ -68,12 +59,5 @@ final class LargeHttp2Frames extends ChannelInboundHandlerAdapter {
     http.encoder()
         .writeSettings(
             httpContext, new Http2Settings().maxFrameSize(FRAME_BYTES), httpContext.newPromise());
-  }
-
-  private static final class Accepted extends ChannelInboundHandlerAdapter {
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object connection) {
-      context.fireChannelRead(on((Channel) connection));
-    }
   }
 }

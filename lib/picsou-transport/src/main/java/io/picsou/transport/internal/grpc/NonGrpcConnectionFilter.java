@@ -3,7 +3,6 @@ package io.picsou.transport.internal.grpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,10 +12,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Closes connections to a plaintext port that do not speak HTTP/2, such as HTTP health checks. gRPC
- * would close them too, but would log a stack trace for each. It belongs in the pipeline of a
- * server channel.
+ * would close them too, but would log a stack trace for each.
  */
-final class NonGrpcConnectionFilter extends ChannelInboundHandlerAdapter {
+final class NonGrpcConnectionFilter {
   private static final Logger LOG = LoggerFactory.getLogger(NonGrpcConnectionFilter.class);
 
   /**
@@ -39,10 +37,9 @@ final class NonGrpcConnectionFilter extends ChannelInboundHandlerAdapter {
     this.owner = owner;
   }
 
-  @Override
-  public void channelRead(ChannelHandlerContext context, Object connection) {
-    ((Channel) connection).pipeline().addFirst(new Check());
-    context.fireChannelRead(connection);
+  /** Applies the filter to a connection that a server has accepted. */
+  void install(Channel connection) {
+    connection.pipeline().addFirst(new Check());
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // there is nothing to do once it is closed

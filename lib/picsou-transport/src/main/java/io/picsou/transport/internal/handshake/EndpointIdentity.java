@@ -22,7 +22,7 @@ public record EndpointIdentity(Link link, Peer self, EndpointOptions options, lo
   static final int VERSION = 1;
 
   public static EndpointIdentity of(Link link, Peer self, EndpointOptions options) {
-    Cluster own = self.side() == Side.SENDING ? link.sending() : link.receiving();
+    Cluster own = self.side().of(link);
     if (self.replica() < 0 || self.replica() >= own.size()) {
       throw new IllegalArgumentException(
           "picsou.replica.id is "
@@ -33,11 +33,6 @@ public record EndpointIdentity(Link link, Peer self, EndpointOptions options, lo
               + (own.size() - 1));
     }
     return new EndpointIdentity(link, self, options, ThreadLocalRandom.current().nextLong());
-  }
-
-  /** Returns the cluster on the given side of the link. */
-  Cluster cluster(Side side) {
-    return side == Side.SENDING ? link.sending() : link.receiving();
   }
 
   /**

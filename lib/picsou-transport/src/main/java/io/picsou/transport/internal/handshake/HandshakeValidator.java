@@ -61,7 +61,7 @@ public final class HandshakeValidator {
       return null;
     }
     Peer peer = peer(theirs);
-    String cluster = identity.cluster(peer.side()).id();
+    String cluster = peer.side().of(identity.link()).id();
     return PeerCertificate.refusal(PeerCertificate.name(cluster, peer.replica()), tls);
   }
 
@@ -101,14 +101,14 @@ public final class HandshakeValidator {
   private String checkReplica(Wire.Hello theirs) {
     Peer self = identity.self();
     Peer peer = peer(theirs);
-    int size = identity.cluster(peer.side()).size();
+    int size = peer.side().of(identity.link()).size();
     if (theirs.getSide() != Wire.Side.SENDING && theirs.getSide() != Wire.Side.RECEIVING) {
       return "the hello names no side";
     } else if (peer.replica() < 0 || peer.replica() >= size) {
       return "picsou.replica.id of the caller is "
           + Integer.toUnsignedString(theirs.getReplica())
           + ", but cluster "
-          + identity.cluster(peer.side()).id()
+          + peer.side().of(identity.link()).id()
           + " has replicas 0 to "
           + (size - 1);
     } else if (peer.equals(self)) {

@@ -105,10 +105,6 @@ final class Outbox {
     return entries.isEmpty() && !requested && acknowledge == null && probe == null;
   }
 
-  static boolean hasEntries(Message message) {
-    return message instanceof Message.Data || message instanceof Message.Forward;
-  }
-
   /** Returns how many messages with entries were dropped so far. */
   long dropped() {
     return dropped;

@@ -9,6 +9,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.netty.channel.Channel;
 import io.picsou.core.proof.ProofVerifier;
 import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.internal.Messages;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.codec.BatchCodec;
 import io.picsou.transport.internal.codec.BatchCompressor;
@@ -51,7 +52,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
   record Inbound(
       BatchCodec.Decoded content, boolean ping, int bytes, int wireBytes, boolean readAhead) {
     boolean hasEntries() {
-      return content.messages().stream().anyMatch(Outbox::hasEntries);
+      return content.messages().stream().anyMatch(Messages::hasEntries);
     }
   }
 

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.picsou.core.pace.CongestionTimer;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.internal.Messages;
 import io.picsou.transport.Wire;
 
 /**
@@ -127,7 +128,7 @@ public final class RemotePeer {
   boolean add(Envelope envelope) {
     if (queueing) {
       outbox.add(envelope);
-    } else if (Outbox.hasEntries(envelope.message())) {
+    } else if (Messages.hasEntries(envelope.message())) {
       droppedWhileDown++;
     }
     boolean becameBusy = !busy;

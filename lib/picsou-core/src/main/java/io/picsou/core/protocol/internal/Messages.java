@@ -1,0 +1,33 @@
+package io.picsou.core.protocol.internal;
+
+import io.picsou.core.entry.Frame;
+import io.picsou.core.protocol.Ack;
+import io.picsou.core.protocol.Message;
+
+/** Reads the parts that several kinds of messages have. */
+public final class Messages {
+  private Messages() {}
+
+  /** Returns the entries that a message carries, or null if it is a control message. */
+  public static Frame frame(Message message) {
+    if (message instanceof Message.Data data) {
+      return data.frame();
+    }
+    return message instanceof Message.Forward forward ? forward.frame() : null;
+  }
+
+  /** Returns whether a message carries entries. Control messages overtake these in every queue. */
+  public static boolean hasEntries(Message message) {
+    return frame(message) != null;
+  }
+
+  /** Returns the acknowledgment that a message carries, or null. */
+  public static Ack ack(Message message) {
+    if (message instanceof Message.Acknowledge acknowledge) {
+      return acknowledge.ack();
+    } else if (message instanceof Message.Forward forward) {
+      return forward.ack();
+    }
+    return message instanceof Message.Fetch fetch ? fetch.ack() : null;
+  }
+}
