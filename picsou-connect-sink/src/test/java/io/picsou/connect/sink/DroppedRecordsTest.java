@@ -16,6 +16,7 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,7 +87,11 @@ class DroppedRecordsTest {
   /** Runs the worker, which commits only when the task has asked for that. */
   private void work() {
     for (int i = 0; i < 25; i++) {
-      worker.round();
+      try {
+        worker.round();
+      } catch (RetriableException e) {
+        // The worker repeats the call, and the task keeps running.
+      }
       sender.quacked = sender.offered;
       if (worker.commitRequested) {
         worker.commitRequested = false;
@@ -167,6 +172,20 @@ class DroppedRecordsTest {
 
     assertThat(stallReason()).isNull();
     assertThat(worker.committed).isEqualTo(32);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void survivesAFilteredStrayRecordBeforeTheFirstEntry(Sink sink) throws JMException {
+    worker.appendStray();
+    worker.drops = record -> record.headers().isEmpty();
+    run(sink, "transforms", "filter");
+    work();
+    worker.append(1, 2);
+    work();
+
+    assertThat(stallReason()).isNull();
+    assertThat(worker.committed).isEqualTo(3);
   }
 
   @ParameterizedTest

@@ -171,7 +171,9 @@ public final class DroppedRecordDetector {
     problem =
         "The worker has dropped the records of %s from offset %d to %d before they reached the task. %s"
             .formatted(partition, expected, position - 1, advice());
-    fatal = !hasRecords && (expected == 0 || position - expected >= MAX_DROPPED_OFFSETS);
+    // A transform may filter a stray record, but a suitable converter rejects none.
+    boolean rejectsAll = expected == 0 && !transforms;
+    fatal = !hasRecords && (rejectsAll || position - expected >= MAX_DROPPED_OFFSETS);
     if (isNew && !fatal) {
       LOG.warn("{} Ignore this if another producer has written those records.", problem);
     }
