@@ -31,6 +31,15 @@ class SettingsCommandTest {
           "b.etcd.endpoints=b0:2379",
           "b.workers=wb");
 
+  /** Defaults of Connect and its clients, which a worker's own settings could replace. */
+  private static final Map<String, String> RESTATED_DEFAULTS =
+      Map.of(
+          "producer.override.retries", "" + Integer.MAX_VALUE,
+          "producer.override.delivery.timeout.ms", "" + Integer.MAX_VALUE,
+          "producer.override.max.block.ms", "" + Long.MAX_VALUE,
+          "producer.override.buffer.memory", "" + (32 << 20),
+          "consumer.override.heartbeat.interval.ms", "3000");
+
   @TempDir Path directory;
 
   private String run(int code, String... arguments) {
@@ -76,6 +85,7 @@ class SettingsCommandTest {
             "etcd.forward.applied",
             "etcd.foreign.keys");
     made.keySet().removeAll(others);
+    made.entrySet().removeAll(RESTATED_DEFAULTS.entrySet());
     example.keySet().removeAll(others);
     assertThat(made).isEqualTo(example);
   }
@@ -164,10 +174,32 @@ class SettingsCommandTest {
         .containsEntry("connector.plugin.version", "2")
         .doesNotContainKeys(
             "consumer.override.session.timeout.ms",
+            "consumer.override.heartbeat.interval.ms",
             "consumer.override.partition.assignment.strategy");
     assertThat(settings("a", "b", "a/a-to-b-picsou-sink.json", more))
         .containsEntry("consumer.override.group.protocol", "classic")
         .containsKey("consumer.override.session.timeout.ms");
+  }
+
+  @Test
+  void overrideWhatAWorkerMayHaveChanged() throws IOException {
+    Map<String, String> both = settings("a", "b", "a/a-to-b-etcd-source.json");
+    both.putAll(read(directory.resolve("a/a-to-b-picsou-sink.json")));
+    assertThat(both).containsAllEntriesOf(RESTATED_DEFAULTS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "b.producer.override.max.request.size=2000000, 2000000",
+    "b.producer.override.buffer.memory=3000000, 3000000",
+    "b.topic.creation.default.max.message.bytes=4000000, 4000000",
+    "a.producer.override.max.request.size=20000000, 16777216",
+    "producer.override.max.request.size=20000000, 20000000",
+    "b.producer.override.max.request.size=${env:SIZE}, 16777216"
+  })
+  void limitTheSourceToWhatTheReceiversCanWrite(String line, String limit) throws IOException {
+    assertThat(settings("a", "b", "a/a-to-b-etcd-source.json", line))
+        .containsEntry("producer.override.max.request.size", limit);
   }
 
   @Test

@@ -16,6 +16,9 @@ public final class MessageLimit {
   /** A producer also rejects a record that is larger than its buffer. */
   private static final String BUFFER_SETTING = "producer.override.buffer.memory";
 
+  /** The limit of the topic, if the worker has created it. */
+  private static final String TOPIC_SETTING = "topic.creation.default.max.message.bytes";
+
   private static final long DEFAULT_BUFFER_BYTES = 32 << 20;
   private static final long RECOMMENDED_BYTES = 16 << 20;
 
@@ -51,12 +54,14 @@ public final class MessageLimit {
   }
 
   /**
-   * Returns how many bytes of payload and headers a source can expect its producer to accept in one
-   * record. A task cannot read the worker's settings, so it assumes those that the manual gives.
+   * Returns how many bytes of payload and headers a source can expect its producer and its topic to
+   * accept in one record. A task cannot read the worker's settings, so it assumes those that the
+   * manual gives.
    */
   public static long maxEntryBytes(AbstractConfig config) {
     long request = number(config, SETTING, RECOMMENDED_BYTES);
-    return Math.min(request, number(config, BUFFER_SETTING, DEFAULT_BUFFER_BYTES)) - MAX_OVERHEAD;
+    long producer = Math.min(request, number(config, BUFFER_SETTING, DEFAULT_BUFFER_BYTES));
+    return Math.min(producer, number(config, TOPIC_SETTING, Long.MAX_VALUE)) - MAX_OVERHEAD;
   }
 
   private static long number(AbstractConfig config, String name, long otherwise) {

@@ -30,19 +30,32 @@ public record ConnectMirror(
     Pair pair, Side from, Side to, String id, int generation, long baseRevision, boolean replace) {
   public static final String LINK = "picsou.link.id";
   public static final String LISTEN = "picsou.listen";
+  public static final String REQUEST_SIZE = "producer.override.max.request.size";
+
+  /** The settings of a source connector that limit the size of a record. */
+  private static final List<String> RECORD_LIMITS =
+      List.of(
+          REQUEST_SIZE,
+          "producer.override.buffer.memory",
+          "topic.creation.default.max.message.bytes");
 
   /**
    * The defaults for source connectors. With a daily snapshot, a week of retention is enough for
    * any new target. A worker's producer waits for each batch, so batches are large, but just below
    * the common limit of 1,000,000 bytes. The operating system sizes socket buffers better than
-   * Kafka's fixed defaults do. A worker's own settings must not lose or reorder records.
+   * Kafka's fixed defaults do. A worker's own settings must not lose or reorder records, or fail a
+   * task during an outage of Kafka.
    */
   private static final Map<String, String> SOURCE_DEFAULTS =
       Map.ofEntries(
           Map.entry("exactly.once.support", "required"),
           Map.entry("producer.override.acks", "all"),
           Map.entry("producer.override.max.in.flight.requests.per.connection", "1"),
-          Map.entry("producer.override.max.request.size", "16777216"),
+          Map.entry("producer.override.retries", "2147483647"),
+          Map.entry("producer.override.delivery.timeout.ms", "2147483647"),
+          Map.entry("producer.override.max.block.ms", "9223372036854775807"),
+          Map.entry("producer.override.buffer.memory", "33554432"),
+          Map.entry(REQUEST_SIZE, "16777216"),
           Map.entry("producer.override.batch.size", "990000"),
           Map.entry("producer.override.linger.ms", "5"),
           Map.entry("producer.override.send.buffer.bytes", "-1"),
@@ -80,7 +93,8 @@ public record ConnectMirror(
       Map.of(
           "consumer.override.partition.assignment.strategy",
               "org.apache.kafka.clients.consumer.CooperativeStickyAssignor",
-          "consumer.override.session.timeout.ms", "10000");
+          "consumer.override.session.timeout.ms", "10000",
+          "consumer.override.heartbeat.interval.ms", "3000");
 
   private static final Map<String, String> CONVERTERS =
       Map.of(
@@ -174,7 +188,28 @@ public record ConnectMirror(
     }
     // An empty value in the pair file removes one of Connect's own settings.
     settings.entrySet().removeIf(each -> each.getValue().isEmpty() && !role.defines(each.getKey()));
+    if (role == ConnectorRole.ETCD_SOURCE && settings.containsKey(REQUEST_SIZE)) {
+      // Only this source can replace a revision by a snapshot, so it needs the receivers' limits.
+      Map<String, String> receivers = settings(ConnectorRole.PICSOU_SOURCE);
+      for (String key : RECORD_LIMITS) {
+        if (limit(receivers, key) < Math.min(limit(settings, key), limit(settings, REQUEST_SIZE))) {
+          settings.put(REQUEST_SIZE, receivers.get(key));
+        }
+      }
+    }
     return settings;
+  }
+
+  /** Returns the size above which the etcd source replaces a revision by a snapshot. */
+  public long largestRecord() {
+    Map<String, String> source = settings(ConnectorRole.ETCD_SOURCE);
+    return RECORD_LIMITS.stream().mapToLong(key -> limit(source, key)).min().orElseThrow();
+  }
+
+  /** A setting that is absent, or that only the worker can resolve, is no limit. */
+  private static long limit(Map<String, String> settings, String key) {
+    String value = settings.getOrDefault(key, "").strip();
+    return value.matches("\\d{1,18}") ? Long.parseLong(value) : Long.MAX_VALUE;
   }
 
   /** Returns a connector's topic. A topic that the pair file names is reused by later links. */
