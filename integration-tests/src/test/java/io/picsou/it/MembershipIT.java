@@ -43,6 +43,7 @@ class MembershipIT {
   private EtcdCluster a;
   private EtcdCluster b;
   private ConnectProcess worker;
+  private String brokers;
 
   private enum Sequence {
     /** Some changes are refused, and then the standby grows. */
@@ -71,6 +72,7 @@ class MembershipIT {
       a = first;
       b = second;
       worker = process;
+      brokers = kafka.bootstrap();
       client.writeTo(a);
       writePairFile();
       connect(0, "start", "a", "b");
@@ -127,6 +129,8 @@ class MembershipIT {
   private void assertRefusalsAndDryRunsChangeNothing() throws IOException {
     writePairFile("b.etcd.endpoints=" + b.endpoints() + "," + a.endpoint(0));
     assertThat(connect(1, "start", "a", "b")).contains("belong to different etcd clusters");
+    writePairFile("b.topic.received=absent", "b.command.kafka.bootstrap.servers=" + brokers);
+    assertThat(connect(1, "start", "a", "b")).contains("does not exist", "Nothing was changed");
     writePairFile("etcd.include.prefixes=app/,other/");
     assertThat(connect(1, "start", "a", "b")).contains("Nothing was changed", "--replace");
     assertThat(connect(1, "failover", "b", "--lost", "--dry-run")).contains("Undo that change");

@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
@@ -8,10 +9,12 @@ import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Applies the entries that are still in the topics of a link, before a promotion without the source
@@ -48,16 +51,28 @@ final class ConnectorDrain {
   }
 
   /**
-   * Starts every connector that carries entries from the source's topic to the standby.
+   * Starts every connector that carries entries from the source's topic to the standby. Of the pair
+   * file, the sink gets only the standby's members and login.
    *
    * @param found the link's connectors at the sides whose workers answer
    */
   void begin(Map<ConnectorRole, JsonNode> found) throws InterruptedException {
+    begin(found, link.settings(ConnectorRole.ETCD_SINK), Side::isEtcdConnection);
+  }
+
+  /**
+   * Like {@link #begin(Map)}, but changes other settings of the sink.
+   *
+   * @param changes selects the settings that get their wanted value, or are removed
+   */
+  void begin(
+      Map<ConnectorRole, JsonNode> found, Map<String, String> wanted, Predicate<String> changes)
+      throws InterruptedException {
     isHandingOver = Handover.isUnfinished(link, found);
     if (isHandingOver) {
       return;
     }
-    reconnectSink(found.get(ConnectorRole.ETCD_SINK));
+    reconfigureSink(found.get(ConnectorRole.ETCD_SINK), wanted, changes);
     for (ConnectorRole role : List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK)) {
       workers.start(link, role, found.get(role));
     }
@@ -73,13 +88,11 @@ final class ConnectorDrain {
     }
   }
 
-  /** Gives the sink the standby's members and login of the pair file, and changes nothing else. */
-  private void reconnectSink(JsonNode sink) throws InterruptedException {
+  private void reconfigureSink(JsonNode sink, Map<String, String> wanted, Predicate<String> changes)
+      throws InterruptedException {
     Map<String, String> settings = ConnectCluster.settings(sink);
-    settings.keySet().removeIf(key -> key.equals("name") || Side.isEtcdConnection(key));
-    Map<String, String> connection = link.settings(ConnectorRole.ETCD_SINK);
-    connection.keySet().removeIf(key -> !Side.isEtcdConnection(key));
-    settings.putAll(connection);
+    settings.keySet().removeIf(changes.or("name"::equals));
+    wanted.keySet().stream().filter(changes).forEach(key -> settings.put(key, wanted.get(key)));
     if (ConnectCluster.hasSettings(sink, settings)) {
       return;
     }
@@ -87,7 +100,7 @@ final class ConnectorDrain {
       workers.change(link, ConnectorRole.ETCD_SINK, settings);
     } catch (RsmException e) {
       // The old settings may still work. If they do not, the drain reports it.
-      workers.say("The sink keeps its connection settings: " + e.getMessage());
+      workers.say("The sink keeps its settings: " + e.getMessage());
     }
   }
 
@@ -100,7 +113,7 @@ final class ConnectorDrain {
     if (isHandingOver) {
       return Optional.empty();
     }
-    awaitLink(applied);
+    awaitLink(lastAtSource, applied);
     // Without exactly-once support, a connector's offsets are current only after it has stopped.
     workers.stop(link, ConnectorRole.PICSOU_SOURCE);
     long received = workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
@@ -112,6 +125,11 @@ final class ConnectorDrain {
     return awaitSink(applied, received);
   }
 
+  /** Whether the source's topic is known to have entries after a checkpoint. */
+  boolean leavesEntriesAfter(long checkpoint) {
+    return lastAtSource > checkpoint;
+  }
+
   /** Resumes the receivers that {@link #finish} has stopped. */
   void resumeReceivers() throws InterruptedException {
     if (!isHandingOver) {
@@ -119,21 +137,35 @@ final class ConnectorDrain {
     }
   }
 
-  private void awaitLink(Position applied) throws InterruptedException {
+  /**
+   * Waits until the standby's side has the entry of a revision of the source.
+   *
+   * @return false if the link has stopped making progress before that
+   */
+  boolean awaitRevision(long revision, Position applied) throws InterruptedException {
+    JsonNode newest =
+        workers.offsets(link, ConnectorRole.ETCD_SOURCE).values().stream()
+            .max(Comparator.comparingLong(SourceOffsets::sequence))
+            .orElse(NullNode.instance);
+    return awaitLink(revision + SourceOffsets.shift(newest, link.baseRevision()), applied);
+  }
+
+  private boolean awaitLink(long sequence, Position applied) throws InterruptedException {
     long received = -1;
     long deadline = 0;
-    while (received < lastAtSource) {
+    while (received < sequence) {
       long current =
           Math.max(applied.read(), workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE));
       if (current > received) {
         received = current;
         deadline = System.nanoTime() + linkTimeout.toNanos();
       } else if (System.nanoTime() - deadline >= 0) {
-        return;
+        return false;
       } else {
         Thread.sleep(POLL_MILLIS);
       }
     }
+    return true;
   }
 
   private Optional<String> awaitSink(Position applied, long received) throws InterruptedException {

@@ -2,9 +2,7 @@ package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.cli.connect.check.MemberCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
@@ -20,7 +18,6 @@ import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
-import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -43,13 +40,10 @@ final class ConnectorReplication implements Replication {
   /** How long the link may make no progress before a promotion gives up the source's topic. */
   private static final Duration PROMOTION_LINK_TIMEOUT = Duration.ofSeconds(20);
 
-  /** A handover waits less long, because it reads the undelivered entries from etcd again. */
+  /** A handover waits less long, because it loses nothing: it replays the entries or fails. */
   private static final Duration HANDOVER_LINK_TIMEOUT = Duration.ofSeconds(10);
 
   private static final long POLL_MILLIS = 300;
-
-  /** As the value of the snapshot marker, this requests a snapshot. */
-  private static final ByteString BEGIN = ByteString.copyFromUtf8("begin");
 
   private final PairSession session;
   private final PairWorkers workers;
@@ -73,8 +67,8 @@ final class ConnectorReplication implements Replication {
   /** What the last plan changes in the registered link; null if it does not resume that link. */
   private LinkUpdate update;
 
-  /** The entry after which this command has moved the link to new topics; -1 if it has not. */
-  private long handedOverAfter = -1;
+  /** The entry after which this command has moved the link to new topics; 0 if it has not. */
+  private long handedOverAfter;
 
   private Position applied;
 
@@ -264,28 +258,18 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public Link createConnectors() throws InterruptedException {
-    SinkKeys keys = session.site(wanted, wanted.to()).sinkKeys();
-    // The new log begins after this deletion. A source that reads it would lose its position.
-    writeToSource(Requests.delete(keys.sourceName()));
-    long begin = writeToSource(Requests.put(keys.snapshotMarker(), BEGIN));
     link =
         ConnectMirror.withNewId(wanted.pair(), wanted.from(), wanted.to(), false)
-            .startingAfter(begin - 1);
+            .startingAfter(source().beginLog());
     for (ConnectorRole role : PairConnectors.CREATION_ORDER) {
       workers.create(link, role);
     }
     return new Link(link.id(), link.baseRevision());
   }
 
-  /** Returns the revision of the write. */
-  private long writeToSource(RequestOp operation) throws InterruptedException {
-    TxnRequest request = TxnRequest.newBuilder().addSuccess(operation).build();
-    return session
-        .site(wanted, wanted.from())
-        .etcd()
-        .call("requesting a snapshot", request)
-        .getHeader()
-        .getRevision();
+  private LogSource source() {
+    return new LogSource(
+        session.site(wanted, wanted.from()).etcd(), session.site(wanted, wanted.to()).sinkKeys());
   }
 
   @Override
@@ -313,8 +297,7 @@ final class ConnectorReplication implements Replication {
       }
       if (update.needsHandover()) {
         ConnectorDrain oldTopics = newDrain(HANDOVER_LINK_TIMEOUT);
-        handedOverAfter =
-            new Handover(workers, update, oldTopics, position, this::requestSnapshot).run(found);
+        handedOverAfter = new Handover(workers, update, oldTopics, position, source()).run(found);
       }
       if (update.needsHandover() || update.applyInPlace(found)) {
         restarted = true;
@@ -323,26 +306,6 @@ final class ConnectorReplication implements Replication {
     }
     resumed = true;
     return true;
-  }
-
-  /** Requests a snapshot, unless that would hide that the source was restored or wiped. */
-  private void requestSnapshot() throws InterruptedException {
-    SinkKeys keys = session.site(wanted, wanted.to()).sinkKeys();
-    Compare.Builder restored =
-        Compare.newBuilder()
-            .setKey(keys.snapshotMarker())
-            .setTarget(Compare.CompareTarget.VALUE)
-            .setResult(Compare.CompareResult.EQUAL)
-            .setValue(RestoreGuard.RESTORED);
-    writeToSource(
-        Requests.nested(
-            TxnRequest.newBuilder()
-                .addCompare(Requests.exists(keys.sourceName()))
-                .addSuccess(
-                    Requests.nested(
-                        TxnRequest.newBuilder()
-                            .addCompare(restored)
-                            .addFailure(Requests.put(keys.snapshotMarker(), BEGIN))))));
   }
 
   private ConnectorDrain newDrain(Duration linkTimeout) {
@@ -359,7 +322,7 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public void requireRunning() throws InterruptedException {
-    workers.awaitAllReplicas(link, Math.max(0, handedOverAfter));
+    workers.awaitAllReplicas(link, handedOverAfter);
     long deadline = System.nanoTime() + session.timeout().plus(PROBATION).toNanos();
     while (true) {
       Map<ConnectorRole, JsonNode> found = workers.find(link);
@@ -369,29 +332,24 @@ final class ConnectorReplication implements Replication {
       boolean running =
           found.size() == ConnectorRole.values().length
               && found.values().stream().allMatch(ConnectorReplication::isRunning);
-      if (running && !restartedWithin(PROBATION) && hasDelivered()) {
-        return;
+      if (running && !restartedWithin(PROBATION)) {
+        break;
       }
       if (System.nanoTime() - deadline > 0) {
         throw RsmException.fatal(
-            "%s after %d s. See picsou status."
-                .formatted(
-                    running
-                        ? "The link has delivered no entry"
-                        : "Not all tasks of the link are running",
-                    session.timeout().toSeconds()));
+            "Not all tasks of the link are running after %d s. See picsou status."
+                .formatted(session.timeout().toSeconds()));
       }
       Thread.sleep(POLL_MILLIS);
     }
-  }
-
-  /**
-   * Equal keys do not show that the link works after a handover, because the source may be idle.
-   */
-  private boolean hasDelivered() throws InterruptedException {
-    return handedOverAfter < 0
-        || applied.read() > handedOverAfter
-        || workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE) > handedOverAfter;
+    // A new copy has crossed the link. Otherwise the keys may be equal because the source is idle.
+    // The probe comes this late so that no task with former settings can deliver it.
+    if (update != null && !newDrain(session.timeout()).awaitRevision(source().probe(), applied)) {
+      refuseFailures(workers.find(link));
+      throw RsmException.fatal(
+          "The link has delivered no entry for %d s. See picsou status."
+              .formatted(session.timeout().toSeconds()));
+    }
   }
 
   private static boolean isRunning(JsonNode connector) {

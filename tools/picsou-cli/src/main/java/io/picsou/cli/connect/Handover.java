@@ -4,10 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.SettingKind;
+import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Moves a link to its next generation, whose topics begin after the standby's checkpoint. The link
@@ -27,11 +30,19 @@ record Handover(
     LinkUpdate update,
     ConnectorDrain drain,
     Position applied,
-    SnapshotRequest snapshot) {
+    Primary primary) {
 
-  /** Asks the source for a snapshot, so that the new topics can refill a standby too. */
-  interface SnapshotRequest {
-    void send() throws InterruptedException;
+  /** The settings by which a sink finds the records of its generation. */
+  private static final Set<String> TOPIC_SETTINGS =
+      Set.of("topics", RecordSettings.LINK_ID, "tasks.max");
+
+  /** What a handover needs of the primary's etcd cluster. */
+  interface Primary {
+    /** Asks the source for a snapshot, so that the new topics can refill a standby too. */
+    void requestSnapshot() throws InterruptedException;
+
+    /** Whether a source would read every later revision, and not skip to a snapshot. */
+    boolean canReplayAfter(long revision) throws InterruptedException;
   }
 
   private record Start(long checkpoint, JsonNode sourceOffset) {}
@@ -71,7 +82,7 @@ record Handover(
     change(ConnectorRole.PICSOU_SOURCE);
     workers.moveReplicas(link, ConnectorRole.ETCD_SOURCE, start.sourceOffset());
     change(ConnectorRole.ETCD_SOURCE);
-    snapshot.send();
+    primary.requestSnapshot();
     change(ConnectorRole.PICSOU_SINK);
     resume(link);
     return start.checkpoint();
@@ -80,7 +91,11 @@ record Handover(
   private Start stopAtCheckpoint(ConnectMirror link, Map<ConnectorRole, JsonNode> found)
       throws InterruptedException {
     workers.stop(link, ConnectorRole.ETCD_SOURCE);
-    drain.begin(found);
+    boolean hasFailed =
+        !PairWorkers.failures(Map.of(ConnectorRole.ETCD_SINK, found.get(ConnectorRole.ETCD_SINK)))
+            .isEmpty();
+    drain.begin(
+        found, update.settings(ConnectorRole.ETCD_SINK), key -> suitsOldTopic(key, hasFailed));
     Optional<String> unapplied = drain.finish(applied);
     if (unapplied.isPresent()) {
       throw failure(link, unapplied.get());
@@ -98,7 +113,28 @@ record Handover(
           "The link must deliver its entries first, because the revision of entry %d is unknown."
               .formatted(checkpoint));
     }
+    long revision =
+        SourceOffsets.sequence(offset.get())
+            - SourceOffsets.shift(offset.get(), link.baseRevision());
+    if (drain.leavesEntriesAfter(checkpoint) && !primary.canReplayAfter(revision)) {
+      throw failure(
+          link,
+          ("The link must deliver its entries first, because %s has compacted the revisions after"
+                  + " %d or is too far ahead. %s would be incomplete until a snapshot has ended.")
+              .formatted(link.from().name(), revision, link.to().name()));
+    }
     return new Start(checkpoint, offset.get());
+  }
+
+  /**
+   * Whether the sink gets a new setting before the drain, because the old one may be what stops it.
+   * Another converter or consumer group may not fit the old records, so only a failed sink tries
+   * it.
+   */
+  private static boolean suitsOldTopic(String key, boolean hasFailed) {
+    return hasFailed
+        ? !TOPIC_SETTINGS.contains(key)
+        : !SettingKind.of(key).equals(Optional.of(SettingKind.HANDOVER));
   }
 
   private static RsmException failure(ConnectMirror link, String problem) {

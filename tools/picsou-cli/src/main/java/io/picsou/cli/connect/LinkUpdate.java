@@ -166,11 +166,12 @@ final class LinkUpdate {
       throw RsmException.fatal(String.join(" ", problems) + " Nothing was changed.");
     }
     for (ConnectorRole role : List.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE)) {
-      if (link.hasNamedTopic(role) && isResized(role) && !hasEffect(role, role.topicKey())) {
-        TopicCheck.requireSuitable(link, role);
+      if (link.hasNamedTopic(role) && (isResized(role) || hasEffect(role, role.topicKey()))) {
+        TopicCheck.requireSuitable(link, role, wanted.get(role));
       }
     }
     if (validates && !changes().isEmpty()) {
+      workers.refuseTakenResources(link);
       workers.validate(link);
     }
   }

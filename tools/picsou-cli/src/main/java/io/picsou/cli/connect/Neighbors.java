@@ -44,9 +44,17 @@ final class Neighbors {
                     .formatted(name, topic, side.name(), source.topicSetting()));
           }
         });
-    if (source == ConnectorRole.PICSOU_SOURCE && own.isEmpty()) {
-      checkPorts(side, mirror.settings(source).get(LISTEN), others);
+    String listen = mirror.settings(source).get(LISTEN);
+    if (source == ConnectorRole.PICSOU_SOURCE
+        && (side.replicas() > receivers(own) || !listen.equals(own.get(LISTEN)))) {
+      checkPorts(side, listen, others);
     }
+  }
+
+  private static int receivers(Map<String, String> settings) {
+    return settings.containsKey("picsou.replica.id")
+        ? 1
+        : Side.items(settings.getOrDefault("picsou.receiving.replicas", "")).size();
   }
 
   /** Connect may run all receivers on one worker, so together they need a port each. */
@@ -66,10 +74,7 @@ final class Neighbors {
       boolean receives = settings.getOrDefault("connector.class", "").contains("PicsouSource");
       if (receives && other != null && overlap(own, other)) {
         ports.set(other.first(), other.last() + 1);
-        receivers +=
-            settings.containsKey("picsou.replica.id")
-                ? 1
-                : Side.items(settings.getOrDefault("picsou.receiving.replicas", "")).size();
+        receivers += receivers(settings);
         names.add(each.getKey());
       }
     }

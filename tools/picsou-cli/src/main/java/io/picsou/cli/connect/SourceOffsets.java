@@ -25,6 +25,11 @@ final class SourceOffsets {
     return offset.path(SEQUENCE).asLong();
   }
 
+  /** Returns the sequence number minus the revision, at an offset of an etcd source. */
+  static long shift(JsonNode offset, long baseRevision) {
+    return offset.path(SHIFT).asLong(-Math.max(1, baseRevision));
+  }
+
   static JsonNode partition(String log, int replica) {
     return JsonNodeFactory.instance
         .objectNode()

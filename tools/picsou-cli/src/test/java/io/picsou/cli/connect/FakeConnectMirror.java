@@ -76,6 +76,8 @@ final class FakeConnectMirror implements AutoCloseable {
           repeat(() -> applier.apply(next));
           repeat(applier::flush);
           positions.put(link, reader.offset(next.last()));
+        } else {
+          repeat(applier::flush); // An entry without operations is checkpointed after a delay.
         }
       }
     } catch (InterruptedException e) {

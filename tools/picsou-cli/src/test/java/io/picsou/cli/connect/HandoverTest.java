@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.pair.ConnectMirror;
@@ -23,7 +24,22 @@ class HandoverTest {
   private static final int NEVER = Integer.MAX_VALUE;
 
   private LinkModel model;
-  private int snapshotRequests;
+  private final FakePrimary primary = new FakePrimary();
+
+  private static final class FakePrimary implements Handover.Primary {
+    int snapshotRequests;
+    long compacted;
+
+    @Override
+    public void requestSnapshot() {
+      snapshotRequests++;
+    }
+
+    @Override
+    public boolean canReplayAfter(long revision) {
+      return revision >= compacted;
+    }
+  }
 
   /** What the operator does after an interruption. */
   private enum Sequel {
@@ -122,7 +138,7 @@ class HandoverTest {
     start(file("012", "0", false), NEVER, null);
 
     assertThat(model.changes()).isEqualTo(changes);
-    assertThat(snapshotRequests).isOne();
+    assertThat(primary.snapshotRequests).isOne();
     assertThat(model.settings(ConnectorRole.PICSOU_SINK))
         .containsEntry("picsou.sending.epoch", "1")
         .containsEntry("topics", "a-to-b-1-1-sent");
@@ -145,6 +161,69 @@ class HandoverTest {
     start(file("123", "012", false), NEVER, null);
 
     assertReplicates(file("123", "012", false));
+  }
+
+  @Test
+  void aBacklogIsGivenUpOnlyIfThePrimaryCanReplayIt() throws InterruptedException {
+    begin(file("0", "0", false));
+    model.setCut(true);
+    long revision = model.settle() + 1;
+    primary.compacted = revision + 1;
+
+    assertThatThrownBy(() -> start(file("0", "012", false), NEVER, null))
+        .hasMessageContainingAll("compacted the revisions after " + revision, "--replace");
+    model.setCut(false);
+    model.write();
+    assertThat(model.settle()).as("the old link continues").isEqualTo(model.head());
+
+    model.setCut(true);
+    model.write();
+    primary.compacted = model.settle() + 1;
+    start(file("0", "012", false), NEVER, null);
+    model.setCut(false);
+    assertReplicates(file("0", "012", false));
+  }
+
+  @Test
+  void aCompactionDoesNotPreventTheHandoverOfADrainedLink() throws InterruptedException {
+    begin(file("0", "0", false));
+    primary.compacted = Long.MAX_VALUE;
+
+    start(file("0", "012", false), NEVER, null);
+
+    assertReplicates(file("0", "012", false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"etcd.txn.max.ops, 9999", "consumer.override.group.id, denied"})
+  void aHandoverRepairsASinkThatItsSettingsHaveFailed(String key, String value)
+      throws InterruptedException {
+    Map<String, String> faulty = file("0", "0", false);
+    faulty.put("b." + key, value);
+    begin(faulty);
+    model.failSinkWith(key, value);
+
+    start(file("0", "012", false), NEVER, null);
+
+    assertReplicates(file("0", "012", false));
+  }
+
+  /** The sequence number of a revision is one less, because the model's log has no base. */
+  @Test
+  void aRevisionIsDeliveredOnlyByALinkThatWorks() throws InterruptedException {
+    begin(file("012", "0", false));
+    ConnectorDrain drain = drain(LinkModel.link(file("012", "0", false)));
+    long delivered = model.settle();
+    model.setCut(true);
+    model.write();
+
+    assertThat(drain.awaitRevision(delivered + 1, model::settle)).isTrue();
+    assertThat(drain.awaitRevision(delivered + 2, model::settle)).isFalse();
+    model.setCut(false);
+    model.settle();
+    assertThat(drain.awaitRevision(model.head() + 1, () -> delivered))
+        .as("the checkpoint of an idle sink lags")
+        .isTrue();
   }
 
   private void begin(Map<String, String> file) {
@@ -170,13 +249,15 @@ class HandoverTest {
       Map<ConnectorRole, JsonNode> found = workers.find(link);
       LinkUpdate update = LinkUpdate.plan(workers, link, found);
       if (update.needsHandover()) {
-        new Handover(workers, update, drain(link), model::settle, () -> snapshotRequests++)
-            .run(found);
+        new Handover(workers, update, drain(link), model::settle, primary).run(found);
       } else {
         update.applyInPlace(found);
       }
       return true;
     } catch (Killed | RsmException e) {
+      if (failure == null) {
+        throw e;
+      }
       assertThat(e).isSameAs(failure);
       return false;
     } finally {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The workers, topics and clusters of one link from a to b, without threads or sockets. An entry is
@@ -41,6 +42,8 @@ final class LinkModel {
   private final Map<String, List<TreeSet<Long>>> topics = new HashMap<>();
   private final Set<String> deadMembers = new TreeSet<>();
   private final List<String> output = new ArrayList<>();
+  private Predicate<Map<String, String>> failsSink = sink -> false;
+  private boolean isCut;
   private Runnable afterChange = () -> {};
   private int changes;
   private long head;
@@ -102,6 +105,16 @@ final class LinkModel {
     deadMembers.add(endpoint);
   }
 
+  /** Makes the etcd sink fail as long as it has a setting. */
+  void failSinkWith(String key, String value) {
+    failsSink = sink -> value.equals(sink.get(key));
+  }
+
+  /** Cuts or restores the network between the sides. */
+  void setCut(boolean cut) {
+    isCut = cut;
+  }
+
   long head() {
     return head;
   }
@@ -153,9 +166,11 @@ final class LinkModel {
         (role, config) -> {
           Map<String, String> state =
               Map.of("state", running.contains(role) ? "RUNNING" : "STOPPED");
+          boolean hasFailed = role == ETCD_SINK && failsSink.test(config);
+          Object task = hasFailed ? Map.of("state", "FAILED") : state;
           Object status =
               Map.of(
-                  "connector", state, "tasks", running.contains(role) ? List.of(state) : List.of());
+                  "connector", state, "tasks", running.contains(role) ? List.of(task) : List.of());
           all.put(link.name(role), Map.of("info", Map.of("config", config), "status", status));
         });
     return all;
@@ -164,7 +179,7 @@ final class LinkModel {
   private void change(ConnectorRole role, String action, JsonNode body) {
     switch (action) {
       case "stop" -> running.remove(role);
-      case "resume" -> running.add(role);
+      case "resume", "restart" -> running.add(role);
       case "config" ->
           settings.put(role, JSON.convertValue(body, new TypeReference<Map<String, String>>() {}));
       case "offsets" -> {
@@ -193,7 +208,9 @@ final class LinkModel {
   long settle() {
     read();
     deliver(head);
-    if (running.contains(ETCD_SINK) && !deadMembers.containsAll(endpoints(ETCD_SINK))) {
+    if (running.contains(ETCD_SINK)
+        && !failsSink.test(settings.get(ETCD_SINK))
+        && !deadMembers.containsAll(endpoints(ETCD_SINK))) {
       while (copies(ETCD_SINK, checkpoint + 1) > 0) {
         checkpoint++;
       }
@@ -213,7 +230,8 @@ final class LinkModel {
 
   private void deliver(long limit) {
     boolean connects =
-        running.contains(PICSOU_SINK)
+        !isCut
+            && running.contains(PICSOU_SINK)
             && settings.get(PICSOU_SINK).keySet().stream()
                 .filter(key -> key.matches("picsou.*(replicas|epoch)"))
                 .allMatch(

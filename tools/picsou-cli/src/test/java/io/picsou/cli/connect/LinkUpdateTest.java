@@ -47,8 +47,6 @@ class LinkUpdateTest {
         "b.picsou.listen=0.0.0.0:7100-7109 | false",
         "b.picsou.listen=0.0.0.0:7200-7202 b.picsou.receiving.places=b:7200-7202 | false",
         "b.etcd.endpoints=b0:1,b1:1,b2:1 | true",
-        "a.etcd.endpoints=a0:1,a1:1 a.topic.sent=wider | true",
-        "b.topic.received=named | true",
         "topic.creation.default.retention.ms=-1 | true",
         "picsou.receiving.u=0 | true"
       })
@@ -70,7 +68,9 @@ class LinkUpdateTest {
         "a.picsou.send.window.bytes=40000000 | at least twice",
         "b.etcd.endpoints=b0:1,b1:1,b2:1,b3:1 | a port for each of its 4 receivers",
         "b.picsou.listen=0.0.0.0:7200-7202 | Change b.picsou.receiving.places too",
-        "a.etcd.endpoints=a0:1,a1:1 | create a new topic, and name it in a.topic.sent"
+        "a.etcd.endpoints=a0:1,a1:1 | topic sent needs partitions=2",
+        "a.etcd.endpoints=a0:1,a1:1 a.topic.sent=wider | set a.command.kafka.bootstrap.servers",
+        "b.topic.received=named | topic named needs partitions=1"
       })
   void refuses(String edits, String wayForward) {
     assertThatThrownBy(() -> plan(edits).check(false))

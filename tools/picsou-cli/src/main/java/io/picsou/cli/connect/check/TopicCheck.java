@@ -32,6 +32,7 @@ public final class TopicCheck {
   /** The topic must retain records for at least the interval between two snapshots. */
   private static final Duration MIN_RETENTION = Duration.ofDays(1);
 
+  private final ConnectMirror mirror;
   private final Side side;
   private final String topic;
   private final String setting;
@@ -41,6 +42,7 @@ public final class TopicCheck {
    * @param connector the settings that the source connector gets
    */
   TopicCheck(ConnectMirror mirror, ConnectorRole source, Map<String, String> connector) {
+    this.mirror = mirror;
     this.side = mirror.sideOf(source);
     this.topic = mirror.topic(source);
     this.setting = source.topicSetting();
@@ -48,21 +50,22 @@ public final class TopicCheck {
   }
 
   /**
-   * Fails unless a named topic is known to suit the number of members of its side.
+   * Fails unless a named topic is known to suit a running link that is about to move to it.
    *
    * @param source the source connector that writes to the topic
+   * @param settings the settings that it gets
    */
-  public static void requireSuitable(ConnectMirror mirror, ConnectorRole source)
+  public static void requireSuitable(
+      ConnectMirror mirror, ConnectorRole source, Map<String, String> settings)
       throws InterruptedException {
-    TopicCheck check = new TopicCheck(mirror, source, Map.of());
+    TopicCheck check = new TopicCheck(mirror, source, settings);
     for (Finding finding : check.run()) {
       if (finding.isError()) {
         throw RsmException.fatal(finding.text() + ". Nothing was changed.");
       } else if (finding.level() == Finding.Level.UNKNOWN) {
         throw RsmException.fatal(
-            ("%s. Nothing was changed, because the topic was made for another number of members."
-                    + " You can also create a new topic, and name it in %s.%s.")
-                .formatted(finding.text(), check.side.name(), check.setting));
+            finding.text()
+                + ". Nothing was changed, because an unsuitable topic would stop the link.");
       }
     }
   }
@@ -136,6 +139,12 @@ public final class TopicCheck {
           Finding.warning(
               about("has max.message.bytes=%d, so a larger etcd revision fails the task. Raise it")
                   .formatted(limit)));
+    } else if (limit < mirror.largestRecord()) {
+      findings.add(
+          Finding.warning(
+              about(
+                      "has max.message.bytes=%d, so a larger deletion fails the task. Raise it, or set %s.%s=%1$d, so that a snapshot replaces such a deletion")
+                  .formatted(limit, mirror.from().name(), ConnectMirror.REQUEST_SIZE)));
     }
     long retention = number(config, TopicConfig.RETENTION_MS_CONFIG, -1);
     if (retention >= 0 && retention < MIN_RETENTION.toMillis()) {

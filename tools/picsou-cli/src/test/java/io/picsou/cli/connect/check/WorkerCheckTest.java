@@ -165,6 +165,8 @@ class WorkerCheckTest {
         "cleanup.policy | compact,delete | ERROR",
         "max.message.bytes | 500000 | ERROR",
         "max.message.bytes | 1048588 | WARNING",
+        "max.message.bytes | 4000000 | WARNING",
+        "max.message.bytes | 16777216 | OK",
         "retention.ms | 3600000 | WARNING",
         "retention.ms | -1 | OK"
       })

@@ -1,0 +1,76 @@
+package io.picsou.cli.connect;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
+import java.util.List;
+
+/** The requests of a command to the etcd cluster that a link's log is read from. */
+record LogSource(EtcdCaller etcd, SinkKeys keys) implements Handover.Primary {
+  /** As the value of the snapshot marker, this requests a snapshot. */
+  private static final ByteString BEGIN = ByteString.copyFromUtf8("begin");
+
+  /** Sources skip a backlog of twice this size. The other half is for writes during a handover. */
+  private static final long MAX_REPLAY = ClusterWatch.MAX_LAG_REVISIONS / 2;
+
+  /** Requests the first snapshot of a new log, and returns the log's base revision. */
+  long beginLog() throws InterruptedException {
+    // The new log begins after this deletion. A source that reads it would lose its position.
+    write("beginning a log", Requests.delete(keys.sourceName()));
+    return write("beginning a log", Requests.put(keys.snapshotMarker(), BEGIN)) - 1;
+  }
+
+  /** Does nothing if the request would hide that the cluster was restored or wiped. */
+  @Override
+  public void requestSnapshot() throws InterruptedException {
+    Compare.Builder restored =
+        Compare.newBuilder()
+            .setKey(keys.snapshotMarker())
+            .setTarget(Compare.CompareTarget.VALUE)
+            .setResult(Compare.CompareResult.EQUAL)
+            .setValue(RestoreGuard.RESTORED);
+    write(
+        "requesting a snapshot",
+        Requests.nested(
+            TxnRequest.newBuilder()
+                .addCompare(Requests.exists(keys.sourceName()))
+                .addSuccess(
+                    Requests.nested(
+                        TxnRequest.newBuilder()
+                            .addCompare(restored)
+                            .addFailure(Requests.put(keys.snapshotMarker(), BEGIN))))));
+  }
+
+  @Override
+  public boolean canReplayAfter(long revision) throws InterruptedException {
+    RangeRequest request =
+        RangeRequest.newBuilder().setKey(keys.sourceName()).setRevision(revision).build();
+    try {
+      return etcd.range("reading the history", request).getHeader().getRevision() - revision
+          <= MAX_REPLAY;
+    } catch (HistoryUnavailableException e) {
+      return false;
+    }
+  }
+
+  /** Creates a revision that becomes an entry without operations, and returns it. */
+  long probe() throws InterruptedException {
+    ByteString key = ByteString.copyFromUtf8(keys.prefix() + "probe/" + keys.log());
+    long revision = write("probing the link", Requests.put(key, ByteString.EMPTY));
+    write("probing the link", Requests.delete(key));
+    return revision;
+  }
+
+  /** Returns the revision of the write. */
+  private long write(String what, RequestOp operation) throws InterruptedException {
+    return etcd.call(what, Requests.txn(List.of(operation))).getHeader().getRevision();
+  }
+}
