@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -39,9 +41,43 @@ import org.slf4j.LoggerFactory;
  * backwards. Offsets are committed only for entries that are durable in the target.
  *
  * <p>While the target is unreachable, the task holds one batch and pauses the partition. No call
- * blocks the worker for long.
+ * blocks the worker for long. An outage does not change the {@link State}.
  */
 abstract class ApplierSinkTask extends SinkTask {
+  /**
+   * How the queued entries relate to those in the target. Only {@link #APPLYING} passes entries to
+   * the target and commits offsets. Revoking the partition leads from any state to the first one.
+   */
+  private enum State {
+    /**
+     * No record has arrived since the partition was assigned or since the last seek, so the queue
+     * is empty. The first record leads to {@link #ALIGNING}.
+     */
+    AWAITING_RECORD,
+
+    /**
+     * The target has yet to be compared with the queue. If there is no gap between them, {@link
+     * #APPLYING} follows. Otherwise the task seeks backwards and is {@link #AWAITING_RECORD}, or
+     * finds that the topic no longer has the missing entries and needs a snapshot.
+     */
+    ALIGNING,
+
+    /**
+     * The task discards entries until a snapshot starts, which leads to {@link #ALIGNING}. It fails
+     * if it reaches the end of the topic first.
+     */
+    SKIPPING_TO_SNAPSHOT,
+
+    /**
+     * The target is open, and can apply the first queued entry. Closing the target, for example
+     * because it was restored from a backup, leads to {@link #ALIGNING}.
+     */
+    APPLYING
+  }
+
+  /** An open target, and the ID of the state machine for which it was opened. */
+  private record Target(EntryApplier applier, String rsm) {}
+
   /** How long the worker may poll before it calls {@link #put} without records. */
   static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -65,21 +101,11 @@ abstract class ApplierSinkTask extends SinkTask {
   /** The consumer's position as reported before any record arrived, or 0 if it is unknown. */
   private long idlePosition;
 
-  /** True once the entries in the log are known to follow those in the target without a gap. */
-  private boolean aligned;
-
-  /**
-   * Set if the topic no longer has the entry that the target needs. The task then skips to the next
-   * snapshot, and throws this exception if the topic has none.
-   */
-  private ConnectException missingEntries;
-
   private boolean paused;
+  private volatile State state = State.AWAITING_RECORD;
 
-  /** The ID of the state machine for which the target was opened. */
-  private String targetRsm = "";
-
-  private volatile EntryApplier applier;
+  /** The target is opened on demand, in any state. */
+  private volatile Optional<Target> opened = Optional.empty();
 
   ApplierSinkTask(ConnectorSettings settings) {
     this(settings, System::nanoTime);
@@ -127,8 +153,7 @@ abstract class ApplierSinkTask extends SinkTask {
     log = new TopicLog(FRAME_BYTES);
     search = new ResumeOffsetSearch();
     idlePosition = 0;
-    aligned = false;
-    missingEntries = null;
+    state = State.AWAITING_RECORD;
   }
 
   /** Requests a commit, because {@link #preCommit} reveals the position even on an idle topic. */
@@ -149,11 +174,8 @@ abstract class ApplierSinkTask extends SinkTask {
       enqueue(records);
       taskMetrics.recordsRead(records, log.next() - 1, log.last());
       advance(search.isAtEnd(paused || !records.isEmpty(), nanoTime.getAsLong()));
-      if (applier == null) {
-        taskMetrics.idle();
-      } else {
-        taskMetrics.succeeded(applier.applied());
-      }
+      opened.ifPresentOrElse(
+          target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
       throttle.reset();
       taskMetrics.setStallReason(dropped.problem());
       setPaused(false);
@@ -189,30 +211,34 @@ abstract class ApplierSinkTask extends SinkTask {
       }
       log.append(frame, record);
       search.observe(frame, record);
+      if (state == State.AWAITING_RECORD) {
+        state = State.ALIGNING;
+      }
     }
     log.endFrame();
   }
 
   /**
-   * Does the next step: probes an idle topic, skips towards a snapshot, or applies entries.
+   * Does the work of the current state, and of those that it leads to.
    *
    * @param atEnd whether the consumer has reached the end of the topic
    */
   private void advance(boolean atEnd) throws InterruptedException {
-    if (log.isUninitialized() && idlePosition == 0 && applier == null) {
+    if (state == State.AWAITING_RECORD && idlePosition == 0 && opened.isEmpty()) {
       return;
     }
     EntryApplier target = openTarget();
     target.keepUp();
-    if (log.isUninitialized()) {
+    if (state == State.AWAITING_RECORD) {
       rewindIdle(target.applied());
-    } else if (missingEntries != null && !log.skipToSnapshot()) {
-      if (atEnd) {
-        closeTarget();
-        throw missingEntries;
-      }
-    } else if (aligned || align(target)) {
-      missingEntries = null;
+    }
+    if (state == State.SKIPPING_TO_SNAPSHOT) {
+      state = skipToSnapshot(atEnd);
+    }
+    if (state == State.ALIGNING) {
+      state = align(target.applied());
+    }
+    if (state == State.APPLYING) {
       apply(target);
     }
   }
@@ -220,13 +246,13 @@ abstract class ApplierSinkTask extends SinkTask {
   /** Returns the target, and reopens it when the first record reveals the state machine's ID. */
   private EntryApplier openTarget() throws InterruptedException {
     String rsm = decoder.rsm();
-    if (!rsm.equals(targetRsm)) {
-      closeTarget();
+    Optional<Target> current = opened.filter(target -> target.rsm().equals(rsm));
+    if (current.isPresent()) {
+      return current.get().applier();
     }
-    if (applier == null) {
-      applier = open(config, rsm);
-      targetRsm = rsm;
-    }
+    closeTarget();
+    EntryApplier applier = open(config, rsm);
+    opened = Optional.of(new Target(applier, rsm));
     return applier;
   }
 
@@ -242,10 +268,7 @@ abstract class ApplierSinkTask extends SinkTask {
   private void rewindIdle(long applied) {
     long now = nanoTime.getAsLong();
     if (idlePosition > (dropped.isActive() ? 0 : applied)) {
-      long offset = search.rewindIdle(idlePosition, now);
-      if (offset != ResumeOffsetSearch.NO_OFFSET) {
-        context.offset(log.partition(), Math.max(offset, filter.linkStartOffset()));
-      }
+      search.rewindIdle(idlePosition, now).ifPresent(this::seek);
     }
     idlePosition = 0;
     if (search.hasTimedOut(applied, now)) {
@@ -260,37 +283,37 @@ abstract class ApplierSinkTask extends SinkTask {
     }
   }
 
-  /**
-   * Returns true if the target can apply the queued entries. Otherwise it seeks backwards, or
-   * discards the entries if the search has failed.
-   */
-  private boolean align(EntryApplier target) {
-    long wanted = target.applied() + 1;
-    aligned = log.canResumeAfter(target.applied());
-    if (aligned) {
+  private State skipToSnapshot(boolean atEnd) {
+    if (log.skipToSnapshot()) {
+      return State.ALIGNING;
+    }
+    if (atEnd) {
+      closeTarget();
+      throw new ConnectException(search.describeGap(log.partition().topic()));
+    }
+    return State.SKIPPING_TO_SNAPSHOT;
+  }
+
+  private State align(long applied) {
+    if (log.canResumeAfter(applied)) {
       search.reset();
-      return true;
+      return State.APPLYING;
     }
-    long offset;
-    try {
-      offset = search.nextOffset(wanted, log.partition().topic(), nanoTime.getAsLong());
-    } catch (ConnectException e) {
-      // A snapshot may follow.
-      missingEntries = e;
-      aligned = log.skipToSnapshot();
-      return aligned;
+    OptionalLong offset = search.nextOffset(applied + 1, nanoTime.getAsLong());
+    if (offset.isEmpty()) {
+      return log.skipToSnapshot() ? State.APPLYING : State.SKIPPING_TO_SNAPSHOT;
     }
+    TopicPartition partition = log.partition();
     LOG.info(
         "The target needs entry {} next, and {} is at entry {}: reading it again from offset {}",
-        wanted,
-        log.partition(),
+        applied + 1,
+        partition,
         log.next(),
-        offset);
-    TopicPartition partition = log.partition();
+        offset.getAsLong());
     log = new TopicLog(FRAME_BYTES);
     log.assign(Set.of(partition));
-    context.offset(partition, Math.max(offset, filter.linkStartOffset()));
-    return false;
+    seek(offset.getAsLong());
+    return State.AWAITING_RECORD;
   }
 
   /** Applies the queued frames. A frame that fails stays in the queue, and is retried. */
@@ -307,7 +330,15 @@ abstract class ApplierSinkTask extends SinkTask {
    * task without any reads one more batch, because it could not report its lag otherwise.
    */
   private boolean hasPendingEntries() {
-    return aligned ? log.peek() != null : !log.isUninitialized();
+    return switch (state) {
+      case AWAITING_RECORD -> false;
+      case ALIGNING, SKIPPING_TO_SNAPSHOT -> true;
+      case APPLYING -> log.peek() != null;
+    };
+  }
+
+  private void seek(long offset) {
+    context.offset(log.partition(), Math.max(offset, filter.linkStartOffset()));
   }
 
   private void setPaused(boolean pause) {
@@ -326,11 +357,13 @@ abstract class ApplierSinkTask extends SinkTask {
   public final Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
     dropped.onPreCommit(currentOffsets);
-    if (log.isUninitialized()) {
+    if (state == State.AWAITING_RECORD) {
       currentOffsets.values().forEach(each -> idlePosition = each.offset());
     }
-    EntryApplier target = applier;
-    return target == null || !aligned ? Map.of() : log.offsetsToCommit(target.applied());
+    return opened
+        .filter(target -> state == State.APPLYING)
+        .map(target -> log.offsetsToCommit(target.applier().applied()))
+        .orElse(Map.of());
   }
 
   /** The partition is revoked. If it is assigned again, reading starts at the committed offset. */
@@ -349,11 +382,11 @@ abstract class ApplierSinkTask extends SinkTask {
   }
 
   private void closeTarget() {
-    EntryApplier target = applier;
-    applier = null;
-    aligned = false;
-    if (target != null) {
-      target.close();
+    Optional<Target> closing = opened;
+    opened = Optional.empty();
+    if (state == State.APPLYING) {
+      state = State.ALIGNING;
     }
+    closing.ifPresent(target -> target.applier().close());
   }
 }

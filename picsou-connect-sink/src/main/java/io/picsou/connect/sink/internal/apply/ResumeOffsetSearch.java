@@ -5,7 +5,7 @@ import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import java.time.Duration;
-import org.apache.kafka.connect.errors.ConnectException;
+import java.util.OptionalLong;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -19,8 +19,6 @@ public final class ResumeOffsetSearch {
   /** The search times out if no record arrives for this long after a seek. */
   public static final Duration NO_RECORDS_TIMEOUT = Duration.ofSeconds(30);
 
-  public static final long NO_OFFSET = -1;
-
   /** The distance of the first seek on an idle partition. */
   private static final long FIRST_STEP = 8;
 
@@ -31,6 +29,9 @@ public final class ResumeOffsetSearch {
 
   /** True once a record has proved that the target lacks earlier entries. */
   private boolean targetIsBehind;
+
+  /** The entry that was last searched for. */
+  private long wanted;
 
   private boolean seeking;
   private long seekNanos;
@@ -79,19 +80,13 @@ public final class ResumeOffsetSearch {
   }
 
   /**
-   * Returns the next offset to seek to in search of an entry. It requires that a record has
-   * arrived.
-   *
-   * @throws ConnectException if the topic no longer has the entry
+   * Returns the next offset to seek to in search of an entry, or nothing if the topic no longer has
+   * the entry. It requires that a record has arrived.
    */
-  public long nextOffset(long wanted, String topic, long nowNanos) {
+  public OptionalLong nextOffset(long entry, long nowNanos) {
+    wanted = entry;
     if (firstSequence > wanted && (searchedFarEnough || firstOffset == 0)) {
-      throw new ConnectException(
-          "%s is entry %d, but the target needs entry %d next: entries %d to %d are no longer in"
-                  .formatted(firstRecord, firstSequence, wanted, wanted, firstSequence - 1)
-              + " topic %s. Restore a newer state of the target; or delete the topic and reset the"
-                  .formatted(topic)
-              + " offsets of the source connector that writes it, so that all entries come again.");
+      return OptionalLong.empty();
     }
     long offset =
         firstOffset >= previousOffset ? 0 : index.offsetAtOrBefore(wanted, offsetsPerEntry);
@@ -102,15 +97,23 @@ public final class ResumeOffsetSearch {
     return seek(offset, nowNanos);
   }
 
+  /** Names the missing entries and the remedy, after {@link #nextOffset} has returned nothing. */
+  public String describeGap(String topic) {
+    return ("%s is entry %d, but the target needs entry %d next: entries %d to %d are no longer in"
+            + " topic %s. Restore a newer state of the target; or delete the topic and reset the"
+            + " offsets of the source connector that writes it, so that all entries come again.")
+        .formatted(firstRecord, firstSequence, wanted, wanted, firstSequence - 1, topic);
+  }
+
   /**
    * Returns an offset to seek to on an idle partition, in order to get any record and its sequence
    * number. Each call goes further back.
    *
-   * @return the offset, or {@link #NO_OFFSET} if there is no reason to seek further back
+   * @return the offset, or nothing if there is no reason to seek further back
    */
-  public long rewindIdle(long position, long nowNanos) {
+  public OptionalLong rewindIdle(long position, long nowNanos) {
     if (searchedFarEnough || targetIsBehind) {
-      return NO_OFFSET;
+      return OptionalLong.empty();
     }
     long offset = Math.max(0, position - step);
     step *= 4;
@@ -118,11 +121,11 @@ public final class ResumeOffsetSearch {
     return seek(offset, nowNanos);
   }
 
-  private long seek(long offset, long nowNanos) {
+  private OptionalLong seek(long offset, long nowNanos) {
     firstRecord = null;
     seeking = true;
     seekNanos = nowNanos;
-    return offset;
+    return OptionalLong.of(offset);
   }
 
   /**
