@@ -1,5 +1,6 @@
 package io.picsou.connect.source.internal.checks;
 
+import io.picsou.connect.source.internal.inspection.WitnessSchema;
 import java.lang.StackWalker.Option;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Header;

@@ -1,6 +1,7 @@
 package io.picsou.connect.source.internal.checks;
 
 import io.picsou.connect.config.ConverterSettings;
+import io.picsou.connect.source.internal.inspection.WitnessSchema;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**

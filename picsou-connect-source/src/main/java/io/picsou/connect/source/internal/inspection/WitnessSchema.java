@@ -1,4 +1,4 @@
-package io.picsou.connect.source.internal.checks;
+package io.picsou.connect.source.internal.inspection;
 
 import java.util.Map;
 import org.apache.kafka.connect.data.ConnectSchema;
@@ -11,16 +11,16 @@ import org.apache.kafka.connect.data.Schema;
  * <p>A converter that passes bytes through only checks the type. StringConverter ignores the
  * schema, and converters for JSON, Avro and Protobuf read further properties.
  */
-final class WitnessSchema extends ConnectSchema {
+public final class WitnessSchema extends ConnectSchema {
   private boolean typeChecked;
   private boolean propertiesRead;
 
-  WitnessSchema() {
+  public WitnessSchema() {
     super(Schema.Type.BYTES, true, null, null, null, null);
   }
 
   /** Returns true if the calls so far are those of a converter that passes bytes through. */
-  boolean indicatesPassThrough() {
+  public boolean indicatesPassThrough() {
     return typeChecked && !propertiesRead;
   }
 
