@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The checks in {@code io.picsou.connect.source.internal.checks} depend on how a worker reads a
- * record, which Connect's API does not specify. This test runs them in real workers of the oldest
- * and the newest supported Kafka.
+ * The package {@code io.picsou.connect.source.internal.inspection} depends on behavior that
+ * Connect's API does not specify. This test runs sources with and without it, in real workers of
+ * the oldest and the newest supported Kafka.
  */
 @Tag("slow")
 class SendChecksIT {
@@ -28,7 +28,7 @@ class SendChecksIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"oldest", "newest"})
-  void checksTheWorkersDefaultConvertersAndTheRecordSize(String version) {
+  void checksConvertersRecordSizesAndPartitions(String version) {
     Path work = WORK.resolve(version);
     Path libs = version.equals("oldest") ? TestFiles.kafkaLibs() : TestFiles.newestKafkaLibs();
     Path plugins = work.resolve("plugins");
@@ -39,9 +39,13 @@ class SendChecksIT {
     try (KafkaProcess kafka = KafkaProcess.start(work);
         ConnectProcess worker =
             ConnectProcess.start(work, "checks", kafka.bootstrap(), plugins, defaults, jvm)) {
-      List.of("plain", "keyed", "large").forEach(topic -> kafka.createTopic(topic, 1));
+      List.of("plain", "keyed", "large", "damaged").forEach(topic -> kafka.createTopic(topic, 1));
+      Entry unkeyed = Entry.of(1, new byte[30]);
       Entry keyed = new Entry(1, new byte[] {1}, new byte[30], List.of());
-      worker.rest().put("plain", source(work, "plain", Entry.of(1, new byte[30])));
+      worker.rest().put("late", withoutInspection(source(work, "late", unkeyed)));
+      worker.rest().put("missing", source(work, "missing", unkeyed));
+      worker.rest().put("damaged", withoutInspection(source(work, "damaged", keyed)));
+      worker.rest().put("plain", source(work, "plain", unkeyed));
       worker.rest().put("keyed", source(work, "keyed", keyed));
       Map<String, String> large = source(work, "large", Entry.of(1, new byte[20_000]));
       large.put("producer.override.max.request.size", "10000");
@@ -50,11 +54,32 @@ class SendChecksIT {
       assertThat(worker.rest().awaitFailure("keyed")).contains("Entry 1 ", "key.converter");
       assertThat(new TopicLog(kafka.bootstrap(), "keyed").sequences()).isEmpty();
       assertThat(worker.rest().awaitFailure("large")).contains("Entry 1 needs a message of more");
-      TopicLog plain = new TopicLog(kafka.bootstrap(), "plain");
+      assertThat(worker.rest().awaitFailure("damaged"))
+          .contains("Entry 1 is damaged", "key.converter");
+
+      assertThat(worker.rest().awaitFailure("missing"))
+          .contains("InterruptException", "KafkaProducer.waitOnMetadata");
       await()
           .atMost(Duration.ofSeconds(180))
-          .untilAsserted(() -> assertThat(plain.sequences()).containsExactly(1L));
+          .untilAsserted(
+              () ->
+                  assertThat(work.resolve("worker-checks.log"))
+                      .content()
+                      .contains("topic late: Kafka answers, but has no such partition."));
+      kafka.createTopic("late", 1);
+      for (String topic : List.of("plain", "late")) {
+        TopicLog log = new TopicLog(kafka.bootstrap(), topic);
+        await()
+            .atMost(Duration.ofSeconds(180))
+            .untilAsserted(() -> assertThat(log.sequences()).containsExactly(1L));
+        assertThat(worker.rest().failures(topic)).isEmpty();
+      }
     }
+  }
+
+  private static Map<String, String> withoutInspection(Map<String, String> config) {
+    config.put("picsou.worker.inspection", "false");
+    return config;
   }
 
   /** Writes a log with one entry, and returns a source for it that names no converters. */

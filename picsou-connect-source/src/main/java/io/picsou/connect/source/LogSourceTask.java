@@ -1,42 +1,27 @@
 package io.picsou.connect.source;
 
 import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.PluginVersion;
-import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.SourceHealth;
-import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
 import io.picsou.connect.source.internal.monitor.SourceTaskMetrics;
 import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.connect.source.internal.records.RecordEncoder;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.apache.kafka.connect.source.SourceTask;
 
 /** Reads a committed log, starting after the stored offset, and converts its entries to records. */
-abstract class LogSourceTask extends SourceTask implements SourceHealth {
-  /** How long {@link #poll} waits for entries. */
-  static final Duration POLL_WAIT = Duration.ofSeconds(1);
-
+abstract class LogSourceTask extends ReplicaSourceTask {
   private final ConnectorSettings settings;
   private final OffsetFormat offsets;
   private final SourceTaskMetrics taskMetrics = new SourceTaskMetrics();
   private volatile CommittedLogReader reader;
-  private RecordEncoder encoder;
-  private int maxBytes;
-  private int maxRecords;
   private Frame remainder;
   private int replica;
-  private volatile ProducerWatchdog watchdog;
 
   /** The sequence of the last entry that became a record. */
   private long last;
@@ -76,18 +61,10 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
   abstract Map<String, Object> offset(long last, long bytes);
 
   @Override
-  public final String version() {
-    return PluginVersion.current();
-  }
-
-  @Override
   public final void start(Map<String, String> props) {
     AbstractConfig config = settings.parse(props);
     String rsm = config.getString(RsmSettings.ID);
     replica = ReplicaTasks.replica(props);
-    encoder = new RecordEncoder(config, rsm, replica);
-    maxBytes = config.getInt(RecordSettings.MAX_BYTES);
-    maxRecords = config.getInt(RecordSettings.MAX_RECORDS);
     Map<String, Object> offset = offsets.stored(context, rsm, replica);
     last = OffsetFormat.sequence(offset);
     try {
@@ -95,29 +72,20 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
     } catch (RsmException e) {
       throw SourceErrors.of(e);
     }
-    watchdog = ProducerWatchdog.start(context, props, replica);
+    startWriting(config, props, rsm, replica);
     taskMetrics.start(context, props, replica, last, metrics());
   }
 
   @Override
-  public final List<SourceRecord> poll() throws InterruptedException {
-    return watchdog.poll(this::nextRecords);
-  }
-
-  private List<SourceRecord> nextRecords() throws InterruptedException {
+  final List<SourceRecord> nextRecords() throws InterruptedException {
     CommittedLogReader current = reader;
     Frame frame = current == null ? null : next(current);
     if (frame == null) {
-      return null;
+      return List.of();
     }
     List<SourceRecord> batch = encoder.encode(frame, last, this::offset);
     last = frame.last();
     return batch;
-  }
-
-  @Override
-  public final void commitRecord(SourceRecord record, RecordMetadata metadata) {
-    watchdog.acknowledged();
   }
 
   @Override
@@ -161,9 +129,7 @@ abstract class LogSourceTask extends SourceTask implements SourceHealth {
   public final void stop() {
     CommittedLogReader current = reader;
     reader = null;
-    if (watchdog != null) {
-      watchdog.close();
-    }
+    super.stop();
     taskMetrics.close();
     if (current != null) {
       current.close();

@@ -1,14 +1,9 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.config.PluginVersion;
-import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.ReplicaTasks;
-import io.picsou.connect.config.SourceHealth;
 import io.picsou.connect.source.internal.link.DurablePrefix;
 import io.picsou.connect.source.internal.link.Receiver;
-import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
 import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.connect.source.internal.records.RecordEncoder;
 import io.picsou.core.entry.Frame;
 import io.picsou.transport.LinkConfig;
 import io.picsou.transport.metrics.Shown;
@@ -26,7 +21,6 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,10 +33,7 @@ import org.slf4j.LoggerFactory;
  * offset may be older than the last acknowledgment. The entries in between then arrive again, from
  * other receivers or from the senders, and appear twice in the topic. None is lost or reordered.
  */
-public final class PicsouSourceTask extends SourceTask implements SourceHealth {
-  /** How long {@link #poll} waits for entries. */
-  static final Duration POLL_WAIT = Duration.ofSeconds(1);
-
+public final class PicsouSourceTask extends ReplicaSourceTask {
   /** The approximate maximum number of entries that were polled but are not in the topic yet. */
   static final long MAX_OUTSTANDING = 1 << 20;
 
@@ -60,10 +51,6 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
   private final long maxOutstanding;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private LinkConfig link;
-  private volatile ProducerWatchdog watchdog;
-  private RecordEncoder encoder;
-  private int maxBytes;
-  private int maxRecords;
   private long startedNanos;
   private long delivered;
   private volatile DurablePrefix durable;
@@ -82,41 +69,29 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
   }
 
   @Override
-  public String version() {
-    return PluginVersion.current();
-  }
-
-  @Override
   public void start(Map<String, String> props) {
     int task = ReplicaTasks.replica(props);
     AbstractConfig config =
         PicsouSourceConnector.SETTINGS.parse(ReplicaTasks.asReplica(props, task));
     link = PicsouSourceConnector.link(config);
     String rsm = link.link().sending().id();
-    encoder = new RecordEncoder(config, rsm, task);
-    maxBytes = config.getInt(RecordSettings.MAX_BYTES);
-    maxRecords = config.getInt(RecordSettings.MAX_RECORDS);
     delivered = OffsetFormat.sequence(PicsouSourceConnector.OFFSETS.stored(context, rsm, task));
     durable = new DurablePrefix(delivered);
     startedNanos = nanoTime.getAsLong();
-    watchdog = ProducerWatchdog.start(context, props, task);
+    startWriting(config, props, rsm, task);
   }
 
   @Override
-  public List<SourceRecord> poll() throws InterruptedException {
-    return watchdog.poll(this::nextRecords);
-  }
-
-  private List<SourceRecord> nextRecords() throws InterruptedException {
+  List<SourceRecord> nextRecords() throws InterruptedException {
     if (stopped.getCount() == 0 || !hasCapacity()) {
-      return null;
+      return List.of();
     }
     Receiver current = openReceiver();
     try {
       return pollBatch(current);
     } catch (IllegalStateException e) {
       if (stopped.getCount() == 0) {
-        return null;
+        return List.of();
       }
       throw SourceErrors.endpoint(
           link.link().id(), current.failure() == null ? e : current.failure());
@@ -180,7 +155,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
         break;
       }
     }
-    return batch.isEmpty() ? null : batch;
+    return batch;
   }
 
   /** Registers a record that is handed to the worker, and returns its source offset. */
@@ -223,17 +198,11 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
     return new RetriableException(message, e);
   }
 
-  /**
-   * The worker calls this from any thread and in any order. The metadata of a dropped record is
-   * null.
-   */
   @Override
   public void commitRecord(SourceRecord record, RecordMetadata metadata) {
-    @SuppressWarnings("unchecked")
-    Map<String, ?> offset = (Map<String, ?>) record.sourceOffset();
-    watchdog.acknowledged();
+    super.commitRecord(record, metadata);
     long before = durable.prefix();
-    long prefix = durable.add(OffsetFormat.sequence(offset));
+    long prefix = durable.add(OffsetFormat.sequence(record.sourceOffset()));
     Receiver current = receiver;
     if (prefix > before && current != null) {
       current.durable(prefix);
@@ -243,9 +212,7 @@ public final class PicsouSourceTask extends SourceTask implements SourceHealth {
   @Override
   public void stop() {
     stopped.countDown();
-    if (watchdog != null) {
-      watchdog.close();
-    }
+    super.stop();
     Receiver current = receiver;
     if (current != null) {
       linkMetrics.close();

@@ -3,7 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.source.internal.checks.CheckedRecord;
+import io.picsou.connect.source.internal.checks.SendChecks;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.connect.source.internal.records.RecordEncoder;
 import io.picsou.core.entry.Entry;
@@ -13,6 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.converters.ByteArrayConverter;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -30,8 +34,12 @@ import org.apache.kafka.connect.transforms.predicates.RecordIsTombstone;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SendChecksTest {
+  private static final String MAX_REQUEST_SIZE = "producer.override.max.request.size";
+  private static final String INSPECTION = "picsou.worker.inspection";
+  private static final Map<String, String> NO_INSPECTION = Map.of(INSPECTION, "false");
   private static final byte[] KEY = {1};
   private static final byte[] PAYLOAD = {1, 2, 3};
   private static final Converter BYTES = new ByteArrayConverter();
@@ -67,9 +75,9 @@ class SendChecksTest {
     transformations()
         .forEach(
             transformation -> {
-              RecordEncoder records = records(Map.of());
+              SendChecks checks = checks(Map.of());
               for (long sequence = 1; sequence <= 3; sequence++) {
-                SourceRecord record = record(records, sequence, KEY, PAYLOAD);
+                SourceRecord record = record(checks, sequence, KEY, PAYLOAD);
                 send(transformation.apply(record), converter, converter);
               }
             });
@@ -78,8 +86,8 @@ class SendChecksTest {
   @ParameterizedTest
   @MethodSource("badConverters")
   void refusesEveryConverterThatChangesBytes(Converter converter) {
-    SourceRecord record = record(records(Map.of()), 7, KEY, PAYLOAD);
-    SourceRecord other = record(records(Map.of()), 7, KEY, PAYLOAD);
+    SourceRecord record = record(checks(Map.of()), 7, KEY, PAYLOAD);
+    SourceRecord other = record(checks(Map.of()), 7, KEY, PAYLOAD);
 
     assertThatThrownBy(() -> send(record, BYTES, converter))
         .hasMessageContainingAll("Entry 7", "value.converter", "ByteArrayConverter");
@@ -90,7 +98,7 @@ class SendChecksTest {
   @ParameterizedTest
   @MethodSource("transformations")
   void refusesAConverterThatDestroysValues(UnaryOperator<SourceRecord> transformation) {
-    SourceRecord record = transformation.apply(record(records(Map.of()), 7, null, PAYLOAD));
+    SourceRecord record = transformation.apply(record(checks(Map.of()), 7, null, PAYLOAD));
 
     assertThatThrownBy(() -> send(record, BYTES, TEXT))
         .isInstanceOf(ConnectException.class)
@@ -100,7 +108,7 @@ class SendChecksTest {
   @ParameterizedTest
   @MethodSource("transformations")
   void refusesAConverterThatDestroysKeys(UnaryOperator<SourceRecord> transformation) {
-    SourceRecord record = transformation.apply(record(records(Map.of()), 7, KEY, PAYLOAD));
+    SourceRecord record = transformation.apply(record(checks(Map.of()), 7, KEY, PAYLOAD));
 
     assertThatThrownBy(() -> send(record, TEXT, BYTES))
         .isInstanceOf(ConnectException.class)
@@ -109,19 +117,19 @@ class SendChecksTest {
 
   @Test
   void findsTheFirstKeyHoweverLateItComes() {
-    RecordEncoder records = records(Map.of());
-    send(record(records, 1, null, PAYLOAD), TEXT, BYTES);
-    send(record(records, 2, null, null), TEXT, BYTES);
+    SendChecks checks = checks(Map.of());
+    send(record(checks, 1, null, PAYLOAD), TEXT, BYTES);
+    send(record(checks, 2, null, null), TEXT, BYTES);
 
-    assertThatThrownBy(() -> send(record(records, 3, KEY, PAYLOAD), TEXT, BYTES))
+    assertThatThrownBy(() -> send(record(checks, 3, KEY, PAYLOAD), TEXT, BYTES))
         .hasMessageContaining("Entry 3");
   }
 
   @Test
   void transformationsSeeAnOrdinaryRecord() {
-    SourceRecord record = record(records(Map.of()), 1, KEY, PAYLOAD);
+    SourceRecord record = record(checks(Map.of()), 1, KEY, PAYLOAD);
 
-    assertThat(record).isInstanceOf(CheckedRecord.class);
+    assertThat(record).isNotExactlyInstanceOf(SourceRecord.class);
     assertThat(record.keySchema()).isSameAs(Schema.OPTIONAL_BYTES_SCHEMA);
     assertThat(record.valueSchema()).isSameAs(Schema.OPTIONAL_BYTES_SCHEMA);
     assertThat(record.timestamp()).isNull();
@@ -129,7 +137,7 @@ class SendChecksTest {
 
   @Test
   void timestampsMayBeReadAtAnyTime() {
-    SourceRecord record = record(records(Map.of()), 1, KEY, PAYLOAD);
+    SourceRecord record = record(checks(Map.of()), 1, KEY, PAYLOAD);
     SourceRecord stamped =
         record.newRecord(
             "log", 0, record.keySchema(), KEY, record.valueSchema(), PAYLOAD, 1_000_000L);
@@ -143,7 +151,7 @@ class SendChecksTest {
 
   @Test
   void textThatATransformationMadeMayBeConvertedAsText() {
-    SourceRecord record = record(records(Map.of()), 1, null, PAYLOAD);
+    SourceRecord record = record(checks(Map.of()), 1, null, PAYLOAD);
     SourceRecord text =
         record.newRecord("log", 0, null, null, Schema.STRING_SCHEMA, "text", record.timestamp());
 
@@ -152,53 +160,122 @@ class SendChecksTest {
 
   @Test
   void probesACustomConverter() {
-    RecordEncoder good = records(Map.of("value.converter", ComparingConverter.class.getName()));
-    assertThat(record(good, 1, null, PAYLOAD)).isNotInstanceOf(CheckedRecord.class);
+    SendChecks good = checks(Map.of("value.converter", ComparingConverter.class.getName()));
+    assertThat(record(good, 1, null, PAYLOAD)).isExactlyInstanceOf(SourceRecord.class);
 
     Map<String, String> bad = Map.of("value.converter", SchemaConverter.class.getName());
-    assertThatThrownBy(() -> records(bad)).hasMessageContaining("value.converter");
+    assertThatThrownBy(() -> checks(bad)).hasMessageContaining("value.converter");
   }
 
   @Test
   void onlyFirstRecordsAreChecked() {
-    RecordEncoder records = records(Map.of());
-    send(record(records, 1, KEY, PAYLOAD), BYTES, BYTES);
+    SendChecks checks = checks(Map.of());
+    send(record(checks, 1, KEY, PAYLOAD), BYTES, BYTES);
 
-    assertThat(record(records, 2, KEY, PAYLOAD)).isNotInstanceOf(CheckedRecord.class);
+    assertThat(record(checks, 2, KEY, PAYLOAD)).isExactlyInstanceOf(SourceRecord.class);
   }
 
   @Test
-  void namesAnEntryThatIsLargerThanTheProducerTakes() {
-    RecordEncoder records = records(Map.of("producer.override.max.request.size", "1000"));
-    send(record(records, 1, null, new byte[900]), BYTES, BYTES);
+  void aConnectorThatNamesItsConvertersGetsOrdinaryRecordsOfAnySize() {
+    SendChecks checks =
+        checks(Map.of("key.converter", "ByteArray", "value.converter", "ByteArray"));
+    SourceRecord large = unchecked(1, KEY, new byte[2 << 20]);
 
-    assertThatThrownBy(() -> send(record(records, 2, null, new byte[1000]), BYTES, BYTES))
+    assertThat(checks.beforeSending(List.of(large))).singleElement().isSameAs(large);
+  }
+
+  @Test
+  void withoutInspectionRecordsAreOrdinaryAndGoodConvertersPass() {
+    SendChecks checks = checks(NO_INSPECTION);
+    SourceRecord record = unchecked(1, KEY, PAYLOAD);
+
+    assertThat(checks.beforeSending(List.of(record))).singleElement().isSameAs(record);
+    store(checks, record, BYTES, BYTES);
+    store(checks, record(checks, 2, null, PAYLOAD), json(true), BYTES);
+    checks.acknowledged(record, null);
+    checks.throwFailure();
+  }
+
+  @ParameterizedTest
+  @MethodSource("badConverters")
+  void withoutInspectionTheFirstDamagedRecordFailsTheNextPoll(Converter converter) {
+    SendChecks values = checks(NO_INSPECTION);
+    store(values, record(values, 7, KEY, PAYLOAD), BYTES, converter);
+    store(values, record(values, 8, KEY, PAYLOAD), BYTES, converter);
+    SendChecks keys = checks(NO_INSPECTION);
+    store(keys, record(keys, 7, KEY, PAYLOAD), converter, BYTES);
+
+    assertThatThrownBy(values::throwFailure)
+        .hasMessageContainingAll("Entry 7 is damaged", "value.converter", "rewrite the topic");
+    assertThatThrownBy(keys::throwFailure).hasMessageContainingAll("Entry 7", "key.converter");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void sendsTheEntriesBeforeOneThatIsTooLargeAndThenNamesIt(String inspection) {
+    SendChecks checks = checks(Map.of(MAX_REQUEST_SIZE, "1000", INSPECTION, inspection));
+    byte[] fits = new byte[900];
+    List<SourceRecord> batch =
+        List.of(
+            unchecked(1, null, fits), unchecked(2, null, new byte[1000]), unchecked(3, null, fits));
+
+    assertThat(checks.beforeSending(batch))
+        .extracting(record -> OffsetFormat.sequence(record.sourceOffset()))
+        .containsExactly(1L);
+    assertThatThrownBy(checks::throwFailure)
         .isInstanceOf(ConnectException.class)
-        .hasMessageContainingAll(
-            "Entry 2", "producer.override.max.request.size is 1000", "max.message.bytes");
+        .hasMessageContainingAll("Entry 2", MAX_REQUEST_SIZE + " is 1000", "max.message.bytes");
+  }
+
+  @Test
+  void aTransformationMayChangeTheSizeOfARecord() {
+    SendChecks checks =
+        checks(Map.of(MAX_REQUEST_SIZE, "1000", INSPECTION, "false", "transforms", "compress"));
+    SourceRecord record = record(checks, 1, null, new byte[2000]);
+
+    checks.acknowledged(record, new RecordMetadata(new TopicPartition("log", 0), 0, 0, 0, -1, 20));
+    checks.throwFailure();
+    assertThat(record.value()).isEqualTo(new byte[2000]);
   }
 
   @Test
   void sendsALargeEntryWhoseLimitIsUnknown() {
     byte[] payload = new byte[2 << 20];
 
-    assertThat(send(record(records(Map.of()), 1, null, payload), BYTES, BYTES)).isSameAs(payload);
+    assertThat(send(record(checks(Map.of()), 1, null, payload), BYTES, BYTES)).isSameAs(payload);
   }
 
   private static byte[] send(SourceRecord record, Converter key, Converter value) {
     return new FakeWorkerSourceTask(key, value).convert(record).value();
   }
 
-  private static RecordEncoder records(Map<String, String> extra) {
-    Map<String, String> settings = new HashMap<>(extra);
-    settings.putAll(Map.of("topic", "log", "rsm.id", "a", "file.path", "unused"));
-    return new RecordEncoder(FileSourceConnector.SETTINGS.parse(settings), "a", 0);
+  /** Sends a record, and acknowledges it with the sizes that the converters have produced. */
+  private static void store(
+      SendChecks checks, SourceRecord record, Converter key, Converter value) {
+    ProducerRecord<byte[], byte[]> sent = new FakeWorkerSourceTask(key, value).convert(record);
+    int keyBytes = sent.key() == null ? -1 : sent.key().length;
+    TopicPartition partition = new TopicPartition("log", 0);
+    checks.acknowledged(
+        record, new RecordMetadata(partition, 0, 0, 0, keyBytes, sent.value().length));
   }
 
-  private static SourceRecord record(
-      RecordEncoder records, long sequence, byte[] key, byte[] payload) {
-    return records.encode(
-        new Entry(sequence, key, payload, List.of()), OffsetFormat.offset(sequence));
+  private static AbstractConfig config(Map<String, String> extra) {
+    Map<String, String> settings = new HashMap<>(extra);
+    settings.putAll(Map.of("topic", "log", "rsm.id", "a", "file.path", "unused"));
+    return FileSourceConnector.SETTINGS.parse(settings);
+  }
+
+  private static SendChecks checks(Map<String, String> extra) {
+    return new SendChecks(config(extra));
+  }
+
+  private static SourceRecord unchecked(long sequence, byte[] key, byte[] payload) {
+    return new RecordEncoder(config(Map.of()), "a", 0, RecordEncoder.PACKED_BYTES)
+        .encode(new Entry(sequence, key, payload, List.of()), OffsetFormat.offset(sequence));
+  }
+
+  private static SourceRecord record(SendChecks checks, long sequence, byte[] key, byte[] payload) {
+    return checks.beforeSending(List.of(unchecked(sequence, key, payload))).get(0);
   }
 
   private static Converter json(boolean schemas) {

@@ -18,6 +18,7 @@ public final class RecordSettings {
   public static final String MAX_BYTES = "poll.max.bytes";
   public static final String MAX_RECORDS = "poll.max.records";
   public static final String PACKED = "records.packed";
+  public static final String WORKER_INSPECTION = "picsou.worker.inspection";
   public static final String LINK_ID = "topic.link.id";
 
   /** The record header that carries {@link #LINK_ID}. */
@@ -65,7 +66,17 @@ public final class RecordSettings {
                 Importance.MEDIUM,
                 "Packs small entries into records of up to 512 kB, which raises their"
                     + " throughput several times. Only Picsou's sinks can read the topic, and"
-                    + " only in releases that have this setting.");
+                    + " only in releases that have this setting.")
+            .define(
+                WORKER_INSPECTION,
+                ConfigDef.Type.BOOLEAN,
+                true,
+                Importance.LOW,
+                "Whether a task may read the stack of its worker's thread, and interrupt that"
+                    + " thread. It does so to reject a default converter that would damage"
+                    + " records, and to fail when its producer is permanently blocked. If false,"
+                    + " name the converters in the connector's configuration, and monitor the"
+                    + " stall metric.");
     return new SettingsGroup(GROUP, defineLinkId(def), RecordSettings::checkOutput);
   }
 
@@ -148,7 +159,8 @@ public final class RecordSettings {
     };
   }
 
-  static String text(AbstractConfig config, String key) {
+  /** Returns the text of one of Connect's own settings, which is empty if it is not set. */
+  public static String text(AbstractConfig config, String key) {
     Object value = config.originals().get(key);
     return value == null ? "" : value.toString();
   }

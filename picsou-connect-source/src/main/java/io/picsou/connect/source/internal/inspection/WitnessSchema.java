@@ -11,16 +11,16 @@ import org.apache.kafka.connect.data.Schema;
  * <p>A converter that passes bytes through only checks the type. StringConverter ignores the
  * schema, and converters for JSON, Avro and Protobuf read further properties.
  */
-public final class WitnessSchema extends ConnectSchema {
+final class WitnessSchema extends ConnectSchema {
   private boolean typeChecked;
   private boolean propertiesRead;
 
-  public WitnessSchema() {
+  WitnessSchema() {
     super(Schema.Type.BYTES, true, null, null, null, null);
   }
 
   /** Returns true if the calls so far are those of a converter that passes bytes through. */
-  public boolean indicatesPassThrough() {
+  boolean indicatesPassThrough() {
     return typeChecked && !propertiesRead;
   }
 

@@ -1,8 +1,6 @@
 package io.picsou.connect.source.internal.monitor;
 
 import java.lang.management.ManagementFactory;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import javax.management.JMException;
 import javax.management.MBeanServer;
@@ -10,7 +8,7 @@ import javax.management.ObjectName;
 
 /**
  * Observes the producer that the worker has created for a task. Connect's API gives no access to
- * it, so this class reads its JMX metrics and the stack of the task's thread.
+ * it, so this class reads its JMX metrics.
  */
 final class ProducerProbe {
   /**
@@ -18,18 +16,11 @@ final class ProducerProbe {
    *
    * @param metadataAge seconds since a broker last sent metadata; NaN if the metrics are not in JMX
    * @param splits how often a broker has rejected a batch as too large
-   * @param blocked whether the task's thread is in a method of the producer
-   * @param awaitsMetadata whether it waits there for the topic or the partition to appear
+   * @param empty whether its buffer holds no records
    */
-  record State(
-      boolean connected,
-      double metadataAge,
-      long splits,
-      boolean blocked,
-      boolean awaitsMetadata) {}
+  record State(boolean connected, double metadataAge, long splits, boolean empty) {}
 
   private static final String BEANS = "kafka.producer:type=producer-metrics,client-id=*";
-  private static final String PRODUCER = "org.apache.kafka.clients.producer.KafkaProducer";
 
   private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
   private final String clientId;
@@ -42,18 +33,12 @@ final class ProducerProbe {
     clientId = settings.getOrDefault("producer.override.client.id", defaultId);
   }
 
-  State observe(Thread worker) {
-    List<String> methods =
-        Arrays.stream(worker.getStackTrace())
-            .filter(frame -> frame.getClassName().equals(PRODUCER))
-            .map(StackTraceElement::getMethodName)
-            .toList();
+  State observe() {
     return new State(
         metric("connection-count") > 0,
         metric("metadata-age"),
         (long) metric("batch-split-total"),
-        !methods.isEmpty(),
-        methods.contains("waitOnMetadata"));
+        metric("buffer-available-bytes") == metric("buffer-total-bytes"));
   }
 
   private double metric(String name) {

@@ -1,6 +1,7 @@
 package io.picsou.connect.source.internal.monitor;
 
 import io.picsou.connect.config.RecordSettings;
+import io.picsou.connect.source.internal.inspection.WorkerThread;
 import io.picsou.connect.source.internal.monitor.ProducerProbe.State;
 import io.picsou.transport.internal.StallMetrics;
 import java.time.Duration;
@@ -9,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports why Kafka does not acknowledge a task's records, and fails the task if only an operator
  * can fix that. Connect configures its producers to block and retry for ever, so the task would
- * stay RUNNING. A blocked thread does not poll, so it is interrupted instead. Thread-safe.
+ * stay RUNNING. A blocked thread does not poll, so {@link WorkerThread} interrupts it if worker
+ * inspection is enabled. Thread-safe.
  */
 public final class ProducerWatchdog implements AutoCloseable {
   /** The task is stalled if records are pending and none is acknowledged for this long. */
@@ -38,30 +40,25 @@ public final class ProducerWatchdog implements AutoCloseable {
 
   private enum Cause {
     MISSING_PARTITION(
-        true,
         "Kafka answers, but has no such partition. Create the topic with one partition for each"
             + " replica, or add partitions to it."),
     BATCH_TOO_LARGE(
-        true,
         "the broker rejects its batches as too large. Raise max.message.bytes of the topic, or"
             + " lower producer.override.batch.size (producer.batch.size of the worker) below it."),
-    NO_CONNECTION(false, "the worker's producer has no connection to Kafka. Check the brokers."),
+    NO_CONNECTION("the worker's producer has no connection to Kafka. Check the brokers."),
     NOT_ACKNOWLEDGED(
-        false,
         "Kafka does not acknowledge them. Check that the topic was not deleted, and that the"
             + " partition has a leader and"
             + " min.insync.replicas replicas in sync.");
 
-    private final boolean permanent;
     private final String text;
 
-    Cause(boolean permanent, String text) {
-      this.permanent = permanent;
+    Cause(String text) {
       this.text = text;
     }
   }
 
-  /** Returns the next records of a task, or null. */
+  /** Returns the next records of a task. */
   public interface Poll {
     List<SourceRecord> next() throws InterruptedException;
   }
@@ -69,11 +66,11 @@ public final class ProducerWatchdog implements AutoCloseable {
   private final String where;
   private final long stallNanos;
   private final StallMetrics metrics;
-  private final Function<Thread, State> probe;
+  private final Supplier<State> probe;
+  private final WorkerThread worker;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicLong polled = new AtomicLong();
   private final AtomicLong acknowledged = new AtomicLong();
-  private volatile Thread worker;
   private volatile String failure;
   private long seenAcknowledged = -1;
   private long progressNanos;
@@ -87,11 +84,13 @@ public final class ProducerWatchdog implements AutoCloseable {
       SourceTaskContext context,
       Map<String, String> settings,
       int partition,
-      Function<Thread, State> probe) {
+      boolean inspection,
+      Supplier<State> probe) {
     this.where =
         "partition %d of topic %s".formatted(partition, settings.get(RecordSettings.TOPIC));
     this.metrics = new StallMetrics(settings, partition, SourceTaskContext.class, context);
     this.probe = probe;
+    this.worker = new WorkerThread(inspection);
     this.stallNanos = STALL_THRESHOLD.plus(transactionInterval(settings)).toNanos();
   }
 
@@ -106,15 +105,13 @@ public final class ProducerWatchdog implements AutoCloseable {
 
   /** Starts monitoring a task. The task's number is also its partition. */
   public static ProducerWatchdog start(
-      SourceTaskContext context, Map<String, String> settings, int task) {
+      SourceTaskContext context, Map<String, String> settings, int task, boolean inspection) {
     ProducerWatchdog watchdog =
-        new ProducerWatchdog(context, settings, task, new ProducerProbe(settings, task)::observe);
-    // Without a Connect worker there is no producer, and pending records only mean a slow sink.
-    if (context.getClass().getName().startsWith("org.apache.kafka.connect.runtime.")) {
-      Thread thread = new Thread(watchdog::run, "picsou-producer-watchdog");
-      thread.setDaemon(true);
-      thread.start();
-    }
+        new ProducerWatchdog(
+            context, settings, task, inspection, new ProducerProbe(settings, task)::observe);
+    Thread thread = new Thread(watchdog::run, "picsou-producer-watchdog");
+    thread.setDaemon(true);
+    thread.start();
     return watchdog;
   }
 
@@ -134,11 +131,11 @@ public final class ProducerWatchdog implements AutoCloseable {
    * @throws ConnectException with the remedy, if the producer is permanently stuck
    */
   public List<SourceRecord> poll(Poll task) throws InterruptedException {
-    worker = Thread.currentThread();
+    worker.register();
     throwFailure();
     try {
       List<SourceRecord> records = task.next();
-      polled.addAndGet(records == null ? 0 : records.size());
+      polled.addAndGet(records.size());
       return records;
     } catch (InterruptedException e) {
       throwFailure(); // the worker would treat an InterruptedException as a normal stop
@@ -162,12 +159,13 @@ public final class ProducerWatchdog implements AutoCloseable {
       return;
     }
     long count = acknowledged.get();
-    if (failure == null && (count != seenAcknowledged || count >= polled.get())) {
+    if (failure != null && !interrupted) {
+      interrupted = worker.interruptIfInProducer();
+    }
+    if (count != seenAcknowledged || count >= polled.get()) {
       progress(count, nowNanos);
-    } else if (failure != null) {
-      interruptIfBlocked();
     } else if (nowNanos - progressNanos >= stallNanos) {
-      stalled(diagnose(probe.apply(worker)), nowNanos);
+      stalled(diagnose(probe.get()), nowNanos);
     }
   }
 
@@ -187,7 +185,11 @@ public final class ProducerWatchdog implements AutoCloseable {
     splits = producer.splits();
     if (rejected) {
       return Cause.BATCH_TOO_LARGE;
-    } else if (producer.awaitsMetadata() && producer.metadataAge() < FRESH_METADATA_SECONDS) {
+    }
+    // A producer accepts no record for a partition that it does not know. Its buffer is then empty,
+    // unless the topic was deleted during a write.
+    if (producer.metadataAge() < FRESH_METADATA_SECONDS
+        && (producer.empty() || worker.awaitsMetadata())) {
       return Cause.MISSING_PARTITION;
     }
     boolean known = !Double.isNaN(producer.metadataAge());
@@ -203,7 +205,7 @@ public final class ProducerWatchdog implements AutoCloseable {
       causeNanos = nowNanos;
     }
     metrics.update(reason, waited);
-    if (current.permanent && nowNanos - causeNanos >= CONFIRMATION.toNanos()) {
+    if (failure == null && nowNanos - causeNanos >= CONFIRMATION.toNanos() && isFatal(current)) {
       failure = "For %d s, %s Then restart the task.".formatted(waited.toSeconds(), reason);
       LOG.error("{}", failure);
     } else if (shouldWarn) {
@@ -212,11 +214,13 @@ public final class ProducerWatchdog implements AutoCloseable {
     }
   }
 
-  private void interruptIfBlocked() {
-    if (!interrupted && probe.apply(worker).blocked()) {
-      interrupted = true;
-      worker.interrupt();
-    }
+  /**
+   * A missing partition is fatal only if the interrupt can fail the task at once. Otherwise the
+   * next poll would fail it just when the partition has appeared.
+   */
+  private boolean isFatal(Cause current) {
+    return current == Cause.BATCH_TOO_LARGE
+        || (current == Cause.MISSING_PARTITION && worker.awaitsMetadata());
   }
 
   /** Once this has returned, the worker's thread is never interrupted. Other tasks may reuse it. */

@@ -1,10 +1,6 @@
 package io.picsou.connect.source.internal.records;
 
-import io.picsou.connect.config.ConverterSettings;
 import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.source.internal.checks.CheckedRecord;
-import io.picsou.connect.source.internal.checks.MessageLimit;
-import io.picsou.connect.source.internal.checks.SendChecks;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.EntryHeaders;
@@ -26,7 +22,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  */
 public final class RecordEncoder {
   /** The maximum size of a packed record. It is well below Kafka's default limit of 1 MiB. */
-  static final int PACKED_BYTES = 512_000;
+  public static final int PACKED_BYTES = 512_000;
 
   private static final int NOT_PACKED = 0;
 
@@ -54,22 +50,17 @@ public final class RecordEncoder {
   private final Map<String, String> rsmHeaders;
   private final String linkHeader;
   private final Map<String, String> sourcePartition;
-  private final SendChecks checks;
 
-  public RecordEncoder(AbstractConfig config, String rsm, int replica) {
-    MessageLimit limit = MessageLimit.of(config);
+  /**
+   * @param maxPackedBytes the size limit for a packed record, if the configuration enables packing
+   */
+  public RecordEncoder(AbstractConfig config, String rsm, int replica, int maxPackedBytes) {
     this.topic = config.getString(RecordSettings.TOPIC);
     this.partition = replica;
     this.rsmHeaders = EntryHeaders.rsm(rsm);
     this.linkHeader = RecordSettings.linkHeader(config.getString(RecordSettings.LINK_ID));
     this.sourcePartition = OffsetFormat.partition(rsm, replica);
-    this.packedBytes =
-        config.getBoolean(RecordSettings.PACKED) ? limit.capValueBytes(PACKED_BYTES) : NOT_PACKED;
-    this.checks =
-        new SendChecks(
-            ConverterSettings.keepsBytes(config, ConverterSettings.KEY),
-            ConverterSettings.keepsBytes(config, ConverterSettings.VALUE),
-            limit);
+    this.packedBytes = config.getBoolean(RecordSettings.PACKED) ? maxPackedBytes : NOT_PACKED;
   }
 
   /**
@@ -137,20 +128,16 @@ public final class RecordEncoder {
 
   private SourceRecord record(
       byte[] key, byte[] value, ConnectHeaders headers, Map<String, ?> sourceOffset) {
-    SourceRecord record =
-        new SourceRecord(
-            sourcePartition,
-            sourceOffset,
-            topic,
-            partition,
-            Schema.OPTIONAL_BYTES_SCHEMA,
-            key,
-            Schema.OPTIONAL_BYTES_SCHEMA,
-            value,
-            null,
-            headers);
-    return checks.needsCheck(key, value)
-        ? new CheckedRecord(record, OffsetFormat.sequence(sourceOffset), checks)
-        : record;
+    return new SourceRecord(
+        sourcePartition,
+        sourceOffset,
+        topic,
+        partition,
+        Schema.OPTIONAL_BYTES_SCHEMA,
+        key,
+        Schema.OPTIONAL_BYTES_SCHEMA,
+        value,
+        null,
+        headers);
   }
 }

@@ -1,6 +1,7 @@
 package io.picsou.connect.source.internal.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.connect.source.internal.monitor.ProducerProbe.State;
@@ -9,27 +10,69 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProducerWatchdogTest {
   private static final SourceRecord RECORD = new SourceRecord(null, null, "t", null, null);
-  private static final State MISSING_PARTITION = new State(true, 0.1, 0, true, true);
+  private static final State MISSING_PARTITION = new State(true, 0.1, 0, true);
 
   private final String name = "watched-" + System.identityHashCode(this);
   private State producer;
   private int second;
-  private final ProducerWatchdog watchdog =
-      new ProducerWatchdog(null, Map.of("name", name, "topic", "t"), 2, thread -> producer);
+  private ProducerWatchdog watchdog;
+
+  /** A worker's thread that polls once. It has a given stack, and counts what is done to it. */
+  private final class Worker extends Thread {
+    private final StackTraceElement[] stack;
+    int inspections;
+    int interrupts;
+
+    Worker(String... producerMethods) {
+      stack =
+          Stream.of(producerMethods)
+              .map(method -> new StackTraceElement(KafkaProducer.class.getName(), method, null, 0))
+              .toArray(StackTraceElement[]::new);
+    }
+
+    @Override
+    public void run() {
+      assertThatCode(ProducerWatchdogTest.this::poll).doesNotThrowAnyException();
+    }
+
+    @Override
+    public StackTraceElement[] getStackTrace() {
+      inspections++;
+      return stack.clone();
+    }
+
+    @Override
+    public void interrupt() {
+      interrupts++;
+    }
+  }
+
+  /** Starts a task with one pending record, whose worker is in these methods of the producer. */
+  private Worker start(boolean inspection, String... producerMethods) throws InterruptedException {
+    Map<String, String> settings = Map.of("name", name, "topic", "t");
+    watchdog = new ProducerWatchdog(null, settings, 2, inspection, () -> producer);
+    Worker worker = new Worker(producerMethods);
+    worker.start();
+    worker.join();
+    return worker;
+  }
 
   @AfterEach
   void close() {
     watchdog.close();
-    Thread.interrupted();
   }
 
   private void advance(int seconds, IntFunction<State> state) {
@@ -50,57 +93,94 @@ class ProducerWatchdogTest {
     return server.isRegistered(bean) ? (String) server.getAttribute(bean, "Reason") : null;
   }
 
-  @Test
-  void aMissingPartitionFailsTheTaskAndInterruptsItsBlockedThread() throws Exception {
-    poll();
-    advance(15, now -> MISSING_PARTITION);
+  /** The buffer is not empty if the topic was deleted during a write. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMissingPartitionFailsTheTaskAndInterruptsItsBlockedThread(boolean empty) throws Exception {
+    Worker worker = start(true, "waitOnMetadata", "send");
+    advance(15, now -> new State(true, 0.1, 0, empty));
     assertThat(reason()).contains("partition 2 of topic t", "no such partition");
-    assertThat(Thread.interrupted()).isFalse();
+    assertThat(worker.interrupts).isZero();
 
-    advance(10, now -> MISSING_PARTITION);
-    assertThat(Thread.interrupted()).isTrue();
+    advance(10, now -> new State(true, 0.1, 0, empty));
+    assertThat(worker.interrupts).isOne();
     assertThatThrownBy(this::poll).hasMessageContaining("add partitions");
   }
 
   @Test
-  void rejectedBatchesFailTheNextPoll() throws Exception {
-    poll();
-    advance(25, now -> new State(true, 100, now, false, false));
-
-    assertThat(Thread.interrupted()).isFalse();
-    assertThatThrownBy(this::poll).hasMessageContaining("max.message.bytes");
-  }
-
-  @Test
-  void anOutageOfKafkaIsReportedAndWaitedFor() throws Exception {
-    poll();
-    advance(600, now -> new State(false, now, 7, true, true));
-    assertThat(reason()).contains("no connection to Kafka");
-    assertThat(Thread.interrupted()).isFalse();
+  void withoutInspectionAMissingPartitionIsReportedAndWaitedFor() throws Exception {
+    Worker worker = start(false, "waitOnMetadata", "send");
+    advance(600, now -> MISSING_PARTITION);
+    assertThat(reason()).contains("partition 2 of topic t", "no such partition");
 
     watchdog.acknowledged();
     advance(1, now -> null);
     assertThat(reason()).isNull();
     poll();
+    assertThat(worker.inspections).isZero();
+    assertThat(worker.interrupts).isZero();
   }
 
   @Test
-  void anIdleTaskIsNotStalled() throws Exception {
+  void rejectedBatchesFailTheNextPollOfAThreadThatIsNotBlocked() throws Exception {
+    Worker worker = start(true);
+    advance(25, now -> new State(true, 100, now, false));
+
+    assertThat(worker.interrupts).isZero();
+    assertThatThrownBy(this::poll).hasMessageContaining("max.message.bytes");
+  }
+
+  @Test
+  void rejectedBatchesInterruptAThreadThatCommitsATransaction() throws Exception {
+    Worker worker = start(true, "commitTransaction");
+    advance(25, now -> new State(true, 100, now, false));
+
+    assertThat(worker.interrupts).isOne();
+  }
+
+  @Test
+  void withoutInspectionRejectedBatchesAreReportedUntilTheNextPollFails() throws Exception {
+    Worker worker = start(false, "commitTransaction");
+    advance(600, now -> new State(true, 0.1, now, false));
+
+    assertThat(reason()).contains("max.message.bytes");
+    assertThatThrownBy(this::poll).hasMessageContaining("max.message.bytes");
+    assertThat(worker.inspections).isZero();
+    assertThat(worker.interrupts).isZero();
+  }
+
+  @Test
+  void anOutageOfKafkaIsReportedAndWaitedFor() throws Exception {
+    Worker worker = start(true, "waitOnMetadata", "send");
+    advance(600, now -> new State(false, now, 7, true));
+    assertThat(reason()).contains("no connection to Kafka");
+
+    watchdog.acknowledged();
+    advance(1, now -> null);
+    assertThat(reason()).isNull();
     poll();
+    assertThat(worker.inspections).isZero();
+    assertThat(worker.interrupts).isZero();
+  }
+
+  @Test
+  void anIdleTaskIsNeitherStalledNorInspected() throws Exception {
+    Worker worker = start(true);
     watchdog.acknowledged();
     advance(600, now -> MISSING_PARTITION);
 
     assertThat(reason()).isNull();
+    assertThat(worker.inspections).isZero();
   }
 
   @Test
   void aStoppedTaskIsLeftAlone() throws Exception {
-    poll();
+    Worker worker = start(true, "waitOnMetadata", "send");
     advance(15, now -> MISSING_PARTITION);
     watchdog.close();
     advance(60, now -> MISSING_PARTITION);
 
-    assertThat(Thread.interrupted()).isFalse();
+    assertThat(worker.interrupts).isZero();
     assertThat(reason()).isNull();
   }
 }
