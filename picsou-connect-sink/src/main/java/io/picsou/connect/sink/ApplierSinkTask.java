@@ -3,6 +3,7 @@ package io.picsou.connect.sink;
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.RsmSettings;
+import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
 import io.picsou.connect.sink.internal.apply.ResumeOffsetSearch;
 import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
@@ -189,15 +190,15 @@ abstract class ApplierSinkTask extends SinkTask {
       setPaused(hasPendingEntries());
     } catch (RsmException e) {
       if (!e.retriable()) {
-        throw SinkErrors.of(e);
+        throw TaskErrors.of(e, e.retriable());
       }
       taskMetrics.failed(e.getMessage());
       setPaused(hasPendingEntries());
       if (throttle.shouldReport(nanoTime.getAsLong())) {
-        throw SinkErrors.of(e);
+        throw TaskErrors.of(e, e.retriable());
       }
     } catch (InterruptedException e) {
-      throw SinkErrors.interrupted(e);
+      throw TaskErrors.interrupted(e);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.PluginVersion;
+import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
 import io.picsou.connect.sink.internal.link.IdlePartitionRewinder;
 import io.picsou.connect.sink.internal.link.Sender;
@@ -22,6 +23,7 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
 import org.apache.kafka.connect.sink.SinkTaskContext;
@@ -141,10 +143,10 @@ public final class PicsouSinkTask extends SinkTask {
       }
     } catch (IllegalStateException e) {
       if (!stopped) {
-        throw SinkErrors.endpoint(link.link().id(), e.getCause() == null ? e : e.getCause());
+        throw endpointFailure(e.getCause() == null ? e : e.getCause());
       }
     } catch (InterruptedException e) {
-      throw SinkErrors.interrupted(e);
+      throw TaskErrors.interrupted(e);
     }
   }
 
@@ -223,7 +225,7 @@ public final class PicsouSinkTask extends SinkTask {
   private void supervise(Sender current) throws InterruptedException {
     Throwable cause = current.failure();
     if (cause != null) {
-      throw SinkErrors.endpoint(link.link().id(), cause);
+      throw endpointFailure(cause);
     }
     long now = nanoTime.getAsLong();
     taskMetrics.acknowledged(current.quacked(), log.last());
@@ -231,6 +233,10 @@ public final class PicsouSinkTask extends SinkTask {
     String reason = stall.reason(current, now);
     taskMetrics.setStallReason(reason == null ? dropped.problem() : reason);
     replay.startIfRequested(now);
+  }
+
+  private ConnectException endpointFailure(Throwable cause) {
+    return TaskErrors.endpoint("sending", "picsou.send.window.bytes", link.link().id(), cause);
   }
 
   @Override

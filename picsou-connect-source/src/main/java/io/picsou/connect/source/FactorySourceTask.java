@@ -1,6 +1,7 @@
 package io.picsou.connect.source;
 
 import io.picsou.connect.config.ConnectorSettings;
+import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
@@ -45,8 +46,7 @@ abstract class FactorySourceTask extends LogSourceTask {
     } catch (IOException e) {
       throw new ConnectException("The log cannot be opened: " + e, e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ConnectException("The task was interrupted", e);
+      throw TaskErrors.interrupted(e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.picsou.connect.source;
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.RsmSettings;
+import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.source.internal.monitor.SourceTaskMetrics;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
@@ -70,7 +71,7 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     try {
       reader = open(config, offset);
     } catch (RsmException e) {
-      throw SourceErrors.of(e);
+      throw TaskErrors.of(e, e.retriable());
     }
     startWriting(config, props, rsm, replica);
     taskMetrics.start(context, props, replica, last, metrics());
@@ -121,7 +122,7 @@ abstract class LogSourceTask extends ReplicaSourceTask {
       }
       return frame;
     } catch (RsmException e) {
-      throw SourceErrors.of(e);
+      throw TaskErrors.of(e, e.retriable());
     }
   }
 

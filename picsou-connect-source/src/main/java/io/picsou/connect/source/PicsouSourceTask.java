@@ -1,6 +1,7 @@
 package io.picsou.connect.source;
 
 import io.picsou.connect.config.ReplicaTasks;
+import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.source.internal.link.DurablePrefix;
 import io.picsou.connect.source.internal.link.Receiver;
 import io.picsou.connect.source.internal.records.OffsetFormat;
@@ -93,8 +94,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
       if (stopped.getCount() == 0) {
         return List.of();
       }
-      throw SourceErrors.endpoint(
-          link.link().id(), current.failure() == null ? e : current.failure());
+      Throwable cause = current.failure() == null ? e : current.failure();
+      throw TaskErrors.endpoint(
+          "receiving", "picsou.receive.window.bytes", link.link().id(), cause);
     }
   }
 

@@ -1,5 +1,6 @@
 /**
- * The settings that the source and sink connectors share, and their validation.
+ * The settings that the source and sink connectors share, their validation, and the errors of their
+ * tasks.
  *
  * <p>A connector combines {@link SettingsGroup}s into its {@link ConnectorSettings}, which parses
  * and validates a configuration. It is stricter than Connect: {@link UnknownSettings} rejects
