@@ -30,7 +30,9 @@ abstract class FactorySourceTask extends LogSourceTask {
   abstract LogReaderFactory factory(AbstractConfig config);
 
   /** Returns the settings to pass to the factory. */
-  abstract Map<String, String> settings(AbstractConfig config);
+  Map<String, String> settings(AbstractConfig config) {
+    return config.originalsStrings();
+  }
 
   @Override
   final CommittedLogReader open(AbstractConfig config, Map<String, Object> offset) {

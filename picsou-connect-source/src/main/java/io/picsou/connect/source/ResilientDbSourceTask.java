@@ -2,7 +2,6 @@ package io.picsou.connect.source;
 
 import io.picsou.rsm.LogReaderFactory;
 import io.picsou.rsm.resilientdb.ResilientDbLog;
-import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
@@ -18,10 +17,5 @@ public final class ResilientDbSourceTask extends FactorySourceTask {
   @Override
   LogReaderFactory factory(AbstractConfig config) {
     return new ResilientDbLog();
-  }
-
-  @Override
-  Map<String, String> settings(AbstractConfig config) {
-    return config.originalsStrings();
   }
 }

@@ -113,7 +113,8 @@ public final class RecordSettings {
     return TOPIC_NAME.matcher(name).matches();
   }
 
-  private static void checkTopic(String key, Object value) {
+  /** Rejects a setting whose value is not a topic name. */
+  public static void checkTopic(String key, Object value) {
     if (value == null || !isTopicName((String) value)) {
       throw new ConfigException(
           key, value, "a topic name has 1 to 249 of the characters a-z, A-Z, 0-9, '.', '_', '-'");

@@ -59,7 +59,7 @@ public final class CaptureConfig {
                 RecordSettings.TOPIC,
                 ConfigDef.Type.STRING,
                 ConfigDef.NO_DEFAULT_VALUE,
-                LambdaValidator.with(CaptureConfig::checkTopic, () -> "a topic name"),
+                LambdaValidator.with(RecordSettings::checkTopic, () -> "a topic name"),
                 HIGH,
                 "The topic for the change events. It may have any number of partitions.")
             .define(
@@ -118,13 +118,6 @@ public final class CaptureConfig {
             "Minimum time between two heartbeats of a prefix. With 0, none are written.");
   }
 
-  private static void checkTopic(String key, Object value) {
-    if (value == null || !RecordSettings.isTopicName((String) value)) {
-      throw new ConfigException(
-          key, value, "a topic name has 1 to 249 of the characters a-z, A-Z, 0-9, '.', '_', '-'");
-    }
-  }
-
   private void check() {
     for (ByteString prefix : prefixes()) {
       if (excluded().stream().anyMatch(prefix::startsWith)) {
@@ -137,7 +130,7 @@ public final class CaptureConfig {
     String heartbeats = config.getString(HEARTBEAT_TOPIC);
     boolean filters = !list(EtcdConfig.INCLUDE).isEmpty() || !excluded().isEmpty();
     if (!heartbeats.isEmpty()) {
-      checkTopic(HEARTBEAT_TOPIC, heartbeats);
+      RecordSettings.checkTopic(HEARTBEAT_TOPIC, heartbeats);
       if (heartbeats.equals(topic())) {
         throw new ConfigException(
             HEARTBEAT_TOPIC, heartbeats, "heartbeats must not be mixed with the change events");

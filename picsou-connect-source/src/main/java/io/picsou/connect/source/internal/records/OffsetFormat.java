@@ -1,6 +1,8 @@
 package io.picsou.connect.source.internal.records;
 
+import io.picsou.connect.config.RsmSettings;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,11 +13,15 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 /**
  * The format of a connector's source offsets. The partition is {@code {"rsm": id}}, and the offset
  * is {@code {"seq": last entry read, …}}. Users can read and alter them through the REST API, as
- * docs/configuration.md describes.
+ * docs/records.md describes.
  */
-public final class OffsetFormat {
+public final class OffsetFormat implements OffsetValidator {
   public static final String RSM = "rsm";
   public static final String SEQUENCE = "seq";
+
+  /** The settings that identify the source state machine. Each connector has one of them. */
+  private static final List<String> RSM_ID_SETTINGS =
+      List.of(RsmSettings.ID, "picsou.sending.cluster");
 
   private static final String REMEDY =
       "; correct it with PATCH, or reset it with DELETE, on /connectors/NAME/offsets";
@@ -81,25 +87,21 @@ public final class OffsetFormat {
     return ((Number) offset.get(SEQUENCE)).longValue();
   }
 
-  /**
-   * Checks offsets that a user wants to set.
-   *
-   * @throws ConnectException naming what is wrong
-   */
-  public void check(Map<Map<String, ?>, Map<String, ?>> altered) {
-    altered.forEach(
-        (partition, offset) -> {
-          if (offset != null) {
-            checkPartition(partition);
-            checkOffset(offset);
-          }
-        });
-  }
-
-  private static void checkPartition(Map<String, ?> partition) {
-    if (!partition.keySet().equals(Set.of(RSM)) || !(partition.get(RSM) instanceof String)) {
+  @Override
+  public void check(Map<String, String> settings, Map<String, ?> partition, Map<String, ?> offset) {
+    if (!partition.keySet().equals(Set.of(RSM)) || !(partition.get(RSM) instanceof String named)) {
       throw new ConnectException(
           "Source partition " + partition + " must be {\"rsm\": \"id of the log's owner\"}");
+    }
+    checkOffset(offset);
+    String withoutReplica = named.replaceFirst("/[0-9]+$", "");
+    for (String key : RSM_ID_SETTINGS) {
+      String rsm = settings.get(key);
+      if (rsm != null && !rsm.trim().equals(withoutReplica) && !rsm.trim().equals(named)) {
+        throw new ConnectException(
+            "Source partition %s is not this connector's: its %s is '%s'. Correct one of them."
+                .formatted(partition, key, rsm));
+      }
     }
   }
 
@@ -108,9 +110,9 @@ public final class OffsetFormat {
       throw new ConnectException(
           "Source offset " + offset + " must have \"seq\", a whole number from 0" + REMEDY);
     }
-    Set<String> others = new TreeSet<>(offset.keySet());
-    others.remove(SEQUENCE);
-    for (String key : others) {
+    Set<String> names = new TreeSet<>(offset.keySet());
+    names.remove(SEQUENCE);
+    for (String key : names) {
       if (!fields.getOrDefault(key, otherFields).test(offset.get(key))) {
         throw new ConnectException(
             "Source offset " + offset + " has an unknown or wrong \"" + key + "\"" + REMEDY);
