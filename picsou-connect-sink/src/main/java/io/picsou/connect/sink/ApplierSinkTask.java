@@ -1,15 +1,11 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
 import io.picsou.connect.sink.internal.apply.ResumeOffsetSearch;
-import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
-import io.picsou.connect.sink.internal.topic.DroppedRecordDetector;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
-import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
@@ -30,7 +26,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
-import org.apache.kafka.connect.sink.SinkTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>While the target is unreachable, the task holds one batch and pauses the partition. No call
  * blocks the worker for long. An outage does not change the {@link State}.
  */
-abstract class ApplierSinkTask extends SinkTask {
+abstract class ApplierSinkTask extends ReplicaSinkTask {
   /**
    * How the queued entries relate to those in the target. Only {@link #APPLYING} passes entries to
    * the target and commits offsets. Revoking the partition leads from any state to the first one.
@@ -89,20 +84,13 @@ abstract class ApplierSinkTask extends SinkTask {
   private static final int FRAME_BYTES = 1 << 20;
 
   private final ConnectorSettings settings;
-  private final LongSupplier nanoTime;
   private final FailureThrottle throttle = new FailureThrottle();
-  private final SinkTaskMetrics taskMetrics;
   private AbstractConfig config;
-  private RecordDecoder decoder;
-  private RecordFilter filter;
-  private DroppedRecordDetector dropped;
-  private TopicLog log;
   private ResumeOffsetSearch search;
 
   /** The consumer's position as reported before any record arrived, or 0 if it is unknown. */
   private long idlePosition;
 
-  private boolean paused;
   private volatile State state = State.AWAITING_RECORD;
 
   /** The target is opened on demand, in any state. */
@@ -113,9 +101,8 @@ abstract class ApplierSinkTask extends SinkTask {
   }
 
   ApplierSinkTask(ConnectorSettings settings, LongSupplier nanoTime) {
+    super(nanoTime);
     this.settings = settings;
-    this.nanoTime = nanoTime;
-    this.taskMetrics = new SinkTaskMetrics(nanoTime);
   }
 
   /**
@@ -132,49 +119,28 @@ abstract class ApplierSinkTask extends SinkTask {
   }
 
   @Override
-  public final String version() {
-    return PluginVersion.current();
+  public final void start(Map<String, String> props) {
+    config = settings.parse(props);
+    taskMetrics.setTaskMetrics(metrics());
+    startReading(props, config.getString(RsmSettings.ID));
+    context.timeout(POLL_TIMEOUT.toMillis());
   }
 
   @Override
-  public final void start(Map<String, String> props) {
-    config = settings.parse(props);
-    decoder = new RecordDecoder(config.getString(RsmSettings.ID));
-    dropped = new DroppedRecordDetector(context, props, nanoTime);
-    context = dropped.context();
-    filter = new RecordFilter(context, props);
-    context.timeout(POLL_TIMEOUT.toMillis());
-    reset();
-    taskMetrics.setTaskMetrics(metrics());
-    taskMetrics.start(context, props);
-  }
-
-  private void reset() {
-    dropped.reset();
+  final void reset() {
     log = new TopicLog(FRAME_BYTES);
     search = new ResumeOffsetSearch();
     idlePosition = 0;
     state = State.AWAITING_RECORD;
   }
 
-  /** Requests a commit, because {@link #preCommit} reveals the position even on an idle topic. */
   @Override
-  public final void open(Collection<TopicPartition> partitions) {
-    log.assign(partitions);
-    partitions.forEach(taskMetrics::open);
-    setPaused(false);
-    context.requestCommit();
-  }
-
-  @Override
-  public final void put(Collection<SinkRecord> batch) {
-    dropped.onPut(batch);
-    Collection<SinkRecord> records = filter.apply(batch);
+  final void process(Collection<SinkRecord> records) throws InterruptedException {
     context.timeout(POLL_TIMEOUT.toMillis());
     try {
       enqueue(records);
       taskMetrics.recordsRead(records, log.next() - 1, log.last());
-      advance(search.isAtEnd(paused || !records.isEmpty(), nanoTime.getAsLong()));
+      advance(search.isAtEnd(isPaused() || !records.isEmpty(), nanoTime.getAsLong()));
       opened.ifPresentOrElse(
           target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
       throttle.reset();
@@ -182,7 +148,7 @@ abstract class ApplierSinkTask extends SinkTask {
       setPaused(false);
     } catch (SetBackException e) {
       LOG.warn("{}. The task does that automatically", e.getMessage());
-      closeTarget();
+      closeDestination();
       context.timeout(1);
     } catch (UnansweredException e) {
       LOG.debug("{}", e.getMessage());
@@ -197,8 +163,6 @@ abstract class ApplierSinkTask extends SinkTask {
       if (throttle.shouldReport(nanoTime.getAsLong())) {
         throw TaskErrors.of(e, e.retriable());
       }
-    } catch (InterruptedException e) {
-      throw TaskErrors.interrupted(e);
     }
   }
 
@@ -251,7 +215,7 @@ abstract class ApplierSinkTask extends SinkTask {
     if (current.isPresent()) {
       return current.get().applier();
     }
-    closeTarget();
+    closeDestination();
     EntryApplier applier = open(config, rsm);
     opened = Optional.of(new Target(applier, rsm));
     return applier;
@@ -289,7 +253,7 @@ abstract class ApplierSinkTask extends SinkTask {
       return State.ALIGNING;
     }
     if (atEnd) {
-      closeTarget();
+      closeDestination();
       throw new ConnectException(search.describeGap(log.partition().topic()));
     }
     return State.SKIPPING_TO_SNAPSHOT;
@@ -338,22 +302,6 @@ abstract class ApplierSinkTask extends SinkTask {
     };
   }
 
-  private void seek(long offset) {
-    context.offset(log.partition(), Math.max(offset, filter.linkStartOffset()));
-  }
-
-  private void setPaused(boolean pause) {
-    if (pause == paused) {
-      return;
-    }
-    paused = pause;
-    if (pause) {
-      context.pause(log.partition());
-    } else {
-      context.resume(log.partition());
-    }
-  }
-
   @Override
   public final Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
@@ -367,22 +315,8 @@ abstract class ApplierSinkTask extends SinkTask {
         .orElse(Map.of());
   }
 
-  /** The partition is revoked. If it is assigned again, reading starts at the committed offset. */
   @Override
-  public final void close(Collection<TopicPartition> partitions) {
-    taskMetrics.close();
-    closeTarget();
-    reset();
-  }
-
-  /** Any thread may call this method. */
-  @Override
-  public final void stop() {
-    taskMetrics.close();
-    closeTarget();
-  }
-
-  private void closeTarget() {
+  final void closeDestination() {
     Optional<Target> closing = opened;
     opened = Optional.empty();
     if (state == State.APPLYING) {

@@ -1,16 +1,11 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
 import io.picsou.connect.sink.internal.link.IdlePartitionRewinder;
 import io.picsou.connect.sink.internal.link.Sender;
 import io.picsou.connect.sink.internal.link.SnapshotStartSearch;
 import io.picsou.connect.sink.internal.link.StallMonitor;
-import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
-import io.picsou.connect.sink.internal.topic.DroppedRecordDetector;
-import io.picsou.connect.sink.internal.topic.RecordDecoder;
-import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.transport.LinkConfig;
@@ -25,7 +20,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
-import org.apache.kafka.connect.sink.SinkTask;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>The sender is opened when the first record arrives, because it needs that record's sequence
  * number.
  */
-public final class PicsouSinkTask extends SinkTask {
+public final class PicsouSinkTask extends ReplicaSinkTask {
   /** How long one {@link #put} waits for space in the send window. */
   static final Duration OFFER_WAIT = Duration.ofMillis(500);
 
@@ -51,19 +45,12 @@ public final class PicsouSinkTask extends SinkTask {
   private static final Logger LOG = LoggerFactory.getLogger(PicsouSinkTask.class);
 
   private final Sender.Opener opener;
-  private final LongSupplier nanoTime;
   private final Duration offerWait;
-  private final SinkTaskMetrics taskMetrics;
   private LinkConfig link;
   private Duration stallTimeout;
-  private RecordDecoder decoder;
-  private RecordFilter filter;
-  private DroppedRecordDetector dropped;
-  private TopicLog log;
   private HistoryReplay replay;
   private StallMonitor stall;
   private IdlePartitionRewinder rewinder;
-  private boolean paused;
   private volatile Shown linkMetrics = Shown.NOTHING;
   private volatile Sender sender;
   private volatile boolean stopped;
@@ -82,15 +69,9 @@ public final class PicsouSinkTask extends SinkTask {
   }
 
   private PicsouSinkTask(Sender.Opener opener, LongSupplier nanoTime, Duration offerWait) {
+    super(nanoTime);
     this.offerWait = offerWait;
     this.opener = opener;
-    this.nanoTime = nanoTime;
-    this.taskMetrics = new SinkTaskMetrics(nanoTime);
-  }
-
-  @Override
-  public String version() {
-    return PluginVersion.current();
   }
 
   @Override
@@ -98,35 +79,19 @@ public final class PicsouSinkTask extends SinkTask {
     AbstractConfig config = PicsouSinkConnector.SETTINGS.parse(props);
     link = PicsouSinkConnector.link(config);
     stallTimeout = PicsouSinkConnector.stallTimeout(config);
-    decoder = new RecordDecoder(link.link().sending().id());
-    dropped = new DroppedRecordDetector(context, props, nanoTime);
-    context = dropped.context();
-    filter = new RecordFilter(context, props);
-    reset();
-    taskMetrics.start(context, props);
+    startReading(props, link.link().sending().id());
   }
 
-  private void reset() {
-    dropped.reset();
+  @Override
+  void reset() {
     log = new TopicLog(link.options().batching().batchBytes());
     stall = new StallMonitor(link.link().id(), stallTimeout);
     rewinder = new IdlePartitionRewinder();
     replay = null;
   }
 
-  /** Resumes the partition, because the worker keeps a pause across a rebalance. */
   @Override
-  public void open(Collection<TopicPartition> partitions) {
-    log.assign(partitions);
-    setPaused(false);
-    partitions.forEach(taskMetrics::open);
-    context.requestCommit();
-  }
-
-  @Override
-  public void put(Collection<SinkRecord> batch) {
-    dropped.onPut(batch);
-    Collection<SinkRecord> records = filter.apply(batch);
+  void process(Collection<SinkRecord> records) throws InterruptedException {
     try {
       if (replay != null && replay.ownsBatch()) {
         replay(records);
@@ -145,8 +110,6 @@ public final class PicsouSinkTask extends SinkTask {
       if (!stopped) {
         throw endpointFailure(e.getCause() == null ? e : e.getCause());
       }
-    } catch (InterruptedException e) {
-      throw TaskErrors.interrupted(e);
     }
   }
 
@@ -168,16 +131,16 @@ public final class PicsouSinkTask extends SinkTask {
     Sender opened = opener.open(link, after);
     boolean byzantineSenders = link.link().sending().thresholds().r() > 0;
     SnapshotStartSearch snapshots = new SnapshotStartSearch(byzantineSenders);
-    replay = new HistoryReplay(opened, log, snapshots, this::seek, nanoTime.getAsLong());
+    replay = new HistoryReplay(opened, log, snapshots, this::replayFrom, nanoTime.getAsLong());
     linkMetrics = WorkerMetrics.show(SinkTaskContext.class, context, opened.figures());
     sender = opened;
     if (stopped) {
-      disconnect();
+      closeDestination();
     }
   }
 
-  private void seek(long offset) {
-    context.offset(log.partition(), Math.max(offset, filter.linkStartOffset()));
+  private void replayFrom(long offset) {
+    seek(offset);
     setPaused(false);
   }
 
@@ -209,17 +172,6 @@ public final class PicsouSinkTask extends SinkTask {
     boolean replaySoon = replay.isBusy(nanoTime.getAsLong());
     Duration pollTimeout = replaySoon ? HistoryReplay.MIN_BACKOFF : POLL_TIMEOUT;
     context.timeout(frame == null ? pollTimeout.toMillis() : 1);
-  }
-
-  private void setPaused(boolean pause) {
-    if (pause != paused) {
-      paused = pause;
-      if (pause) {
-        context.pause(log.partition());
-      } else {
-        context.resume(log.partition());
-      }
-    }
   }
 
   private void supervise(Sender current) throws InterruptedException {
@@ -255,23 +207,14 @@ public final class PicsouSinkTask extends SinkTask {
         : rewinder.withoutCommitted(log.offsetsToCommit(current.quacked()));
   }
 
-  /** The partition is revoked. If it is assigned again, reading starts at the committed offset. */
-  @Override
-  public void close(Collection<TopicPartition> partitions) {
-    taskMetrics.close();
-    disconnect();
-    reset();
-  }
-
-  /** Any thread may call this method. */
   @Override
   public void stop() {
     stopped = true;
-    taskMetrics.close();
-    disconnect();
+    super.stop();
   }
 
-  private void disconnect() {
+  @Override
+  void closeDestination() {
     Sender current = sender;
     sender = null;
     if (current != null) {

@@ -3,9 +3,10 @@
  * link, or into an etcd cluster, a log file or a user's state machine. Offsets are committed only
  * for entries that are durable at the destination.
  *
- * <p>Partition i of the topic is replica i's complete copy of the log. {@link PicsouSinkTask} and
- * the subclasses of {@link ApplierSinkTask} each handle one partition. {@link PicsouSinkTasks} and
- * {@link EtcdSinkTasks} run one such task for every partition that the worker assigns.
+ * <p>Partition i of the topic is replica i's complete copy of the log. A {@link ReplicaSinkTask}
+ * handles one partition: {@link PicsouSinkTask} sends it, and {@link ApplierSinkTask} applies it.
+ * {@link PicsouSinkTasks} and {@link EtcdSinkTasks} run one such task for every partition that the
+ * worker assigns.
  *
  * <p>Connect clusters store the names of the connector and task classes, so these must not change.
  * The helpers are in the packages below {@code internal}.
