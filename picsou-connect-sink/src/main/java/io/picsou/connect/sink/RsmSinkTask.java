@@ -16,7 +16,7 @@ public final class RsmSinkTask extends ApplierSinkTask {
   EntryApplier open(AbstractConfig config, String rsm) throws InterruptedException {
     try {
       return RsmSinkConnector.APPLIER
-          .make(config)
+          .newInstance(config)
           .open(RsmSinkConnector.APPLIER.settings(config), rsm);
     } catch (IOException e) {
       throw new ConnectException("The state machine cannot be opened: " + e, e);

@@ -53,14 +53,14 @@ abstract class FactorySourceTask extends LogSourceTask {
   }
 
   private static LogPosition position(Map<String, Object> offset) {
-    Map<String, String> marks = new HashMap<>();
+    Map<String, String> metadata = new HashMap<>();
     offset.forEach(
         (name, value) -> {
           if (!name.equals(OffsetFormat.SEQUENCE)) {
-            marks.put(name, (String) value);
+            metadata.put(name, (String) value);
           }
         });
-    return new LogPosition(OffsetFormat.sequence(offset), marks);
+    return new LogPosition(OffsetFormat.sequence(offset), metadata);
   }
 
   /**

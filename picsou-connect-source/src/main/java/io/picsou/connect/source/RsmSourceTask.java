@@ -13,7 +13,7 @@ public final class RsmSourceTask extends FactorySourceTask {
 
   @Override
   LogReaderFactory factory(AbstractConfig config) {
-    return RsmSourceConnector.READER.make(config);
+    return RsmSourceConnector.READER.newInstance(config);
   }
 
   @Override

@@ -15,9 +15,9 @@ import org.apache.kafka.common.config.ConfigException;
  *
  * @param key the setting's name, {@link #READER} or {@link #APPLIER}
  * @param type the interface that the class must implement
- * @param task what the class does, for the setting's description
+ * @param purpose what the class does, for the setting's description
  */
-public record OwnClass<T>(String key, Class<T> type, String task) {
+public record OwnClass<T>(String key, Class<T> type, String purpose) {
   public static final String READER = "reader.class";
   public static final String APPLIER = "applier.class";
 
@@ -36,7 +36,7 @@ public record OwnClass<T>(String key, Class<T> type, String task) {
                 Importance.HIGH,
                 ("Your class that %s: a %s. It gets all settings that begin with %s. Put its jar"
                         + " into this plugin's directory.")
-                    .formatted(task, type.getName(), prefix())));
+                    .formatted(purpose, type.getName(), prefix())));
   }
 
   private void check(String name, Object value) {
@@ -63,7 +63,7 @@ public record OwnClass<T>(String key, Class<T> type, String task) {
   }
 
   /** Creates an instance of the user's class. */
-  public T make(AbstractConfig config) {
+  public T newInstance(AbstractConfig config) {
     return config.getConfiguredInstance(key, type);
   }
 

@@ -17,7 +17,7 @@ public interface Sender extends AutoCloseable {
     Sender open(LinkConfig config, long after);
   }
 
-  boolean offer(Frame run, Duration timeout) throws InterruptedException;
+  boolean offer(Frame frame, Duration timeout) throws InterruptedException;
 
   long taken();
 
@@ -28,7 +28,7 @@ public interface Sender extends AutoCloseable {
   /** Waits until a receiver needs old entries; returns 0 if none does in time. */
   long awaitHistoryWanted(Duration timeout) throws InterruptedException;
 
-  void history(Frame run) throws InterruptedException;
+  void history(Frame frame) throws InterruptedException;
 
   void historyGone(long sequence, long... starts) throws InterruptedException;
 
@@ -59,8 +59,8 @@ public interface Sender extends AutoCloseable {
         });
     return new Sender() {
       @Override
-      public boolean offer(Frame run, Duration timeout) throws InterruptedException {
-        return endpoint.offer(run, timeout);
+      public boolean offer(Frame frame, Duration timeout) throws InterruptedException {
+        return endpoint.offer(frame, timeout);
       }
 
       @Override
@@ -90,8 +90,8 @@ public interface Sender extends AutoCloseable {
       }
 
       @Override
-      public void history(Frame run) throws InterruptedException {
-        endpoint.history(run);
+      public void history(Frame frame) throws InterruptedException {
+        endpoint.history(frame);
       }
 
       @Override

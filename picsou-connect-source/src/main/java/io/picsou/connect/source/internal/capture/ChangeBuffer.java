@@ -75,8 +75,8 @@ public final class ChangeBuffer {
       throw failure;
     }
     List<Batch> taken = new ArrayList<>();
-    long rest = Math.max(0, bytes - TAKE_BYTES);
-    while (bytes > rest) {
+    long remaining = Math.max(0, bytes - TAKE_BYTES);
+    while (bytes > remaining) {
       Batch batch = batches.remove();
       taken.add(batch);
       bytes -= batch.bytes();
