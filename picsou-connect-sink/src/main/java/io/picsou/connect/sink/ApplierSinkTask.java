@@ -14,13 +14,11 @@ import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -113,15 +111,9 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
    */
   abstract EntryApplier open(AbstractConfig parsed, String rsm) throws InterruptedException;
 
-  /** Returns additional metrics of this kind of sink. Any thread may call the suppliers. */
-  List<Supplier<? extends Record>> metrics() {
-    return List.of();
-  }
-
   @Override
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
-    taskMetrics.setTaskMetrics(metrics());
     startReading(props, config.getString(RsmSettings.ID));
     context.timeout(POLL_TIMEOUT.toMillis());
   }

@@ -8,8 +8,10 @@ import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
@@ -38,6 +40,11 @@ abstract class ReplicaSinkTask extends SinkTask {
   /** Closes the link or the target if it is open. Any thread may call this method. */
   abstract void closeDestination();
 
+  /** Returns additional metrics of this kind of sink. Any thread may call the suppliers. */
+  List<Supplier<? extends Record>> metrics() {
+    return List.of();
+  }
+
   /**
    * Prepares the reading of records. A subclass calls it when it starts.
    *
@@ -49,7 +56,7 @@ abstract class ReplicaSinkTask extends SinkTask {
     context = dropped.context();
     filter = new RecordFilter(context, props);
     reset();
-    taskMetrics.start(context, props);
+    taskMetrics.start(context, props, metrics());
   }
 
   @Override

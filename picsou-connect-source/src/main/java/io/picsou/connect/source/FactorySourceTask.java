@@ -11,6 +11,7 @@ import io.picsou.rsm.RsmException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -19,15 +20,17 @@ import org.apache.kafka.connect.errors.ConnectException;
  * reader's own metadata, from {@link CommittedLogReader#marks}.
  */
 abstract class FactorySourceTask extends LogSourceTask {
+  private final Function<AbstractConfig, LogReaderFactory> factories;
   private CommittedLogReader reader;
   private long next;
 
-  FactorySourceTask(ConnectorSettings settings, OffsetFormat offsets) {
+  FactorySourceTask(
+      ConnectorSettings settings,
+      OffsetFormat offsets,
+      Function<AbstractConfig, LogReaderFactory> factories) {
     super(settings, offsets);
+    this.factories = factories;
   }
-
-  /** Returns the factory that the configuration selects. */
-  abstract LogReaderFactory factory(AbstractConfig config);
 
   /** Returns the settings to pass to the factory. */
   Map<String, String> settings(AbstractConfig config) {
@@ -39,7 +42,7 @@ abstract class FactorySourceTask extends LogSourceTask {
     LogPosition after = position(offset);
     next = after.sequence() + 1;
     try {
-      LogReaderFactory factory = factory(config);
+      LogReaderFactory factory = factories.apply(config);
       reader = factory.open(settings(config), after);
       if (reader == null) {
         throw new ConnectException(factory.getClass().getName() + " opened no log");

@@ -4,25 +4,38 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.TaskErrors;
-import io.picsou.connect.source.internal.monitor.SourceTaskMetrics;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
+import io.picsou.transport.metrics.Shown;
+import io.picsou.transport.metrics.TaskMetrics;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTaskContext;
 
 /** Reads a committed log, starting after the stored offset, and converts its entries to records. */
 abstract class LogSourceTask extends ReplicaSourceTask {
+  /**
+   * The metrics of a source. The component names are the published metric names.
+   *
+   * @param lastEntry the last entry that was read
+   * @param secondsSinceSuccess the time since the last successful read, even if it had no entries
+   */
+  private record Source(long lastEntry, double secondsSinceSuccess) {}
+
   private final ConnectorSettings settings;
   private final OffsetFormat offsets;
-  private final SourceTaskMetrics taskMetrics = new SourceTaskMetrics();
   private volatile CommittedLogReader reader;
   private Frame remainder;
   private int replica;
+  private Shown registration = Shown.NOTHING;
+  private volatile long lastRead;
+  private volatile long successNanos = System.nanoTime();
 
   /** The sequence of the last entry that became a record. */
   private long last;
@@ -74,7 +87,11 @@ abstract class LogSourceTask extends ReplicaSourceTask {
       throw TaskErrors.of(e, e.retriable());
     }
     startWriting(config, props, rsm, replica);
-    taskMetrics.start(context, props, replica, last, metrics());
+    lastRead = last;
+    List<Supplier<? extends Record>> all = new ArrayList<>(metrics());
+    all.add(0, () -> new Source(lastRead, (System.nanoTime() - successNanos) / 1e9));
+    registration =
+        TaskMetrics.show("source", props, replica, SourceTaskContext.class, context, all);
   }
 
   @Override
@@ -116,9 +133,10 @@ abstract class LogSourceTask extends ReplicaSourceTask {
       Frame frame = current.read(maxBytes, POLL_WAIT);
       if (frame != null) {
         onRead(frame);
-        taskMetrics.succeeded(frame.last());
-      } else if (current.outage() == null) {
-        taskMetrics.succeeded(taskMetrics.last());
+        lastRead = frame.last();
+      }
+      if (frame != null || current.outage() == null) {
+        successNanos = System.nanoTime();
       }
       return frame;
     } catch (RsmException e) {
@@ -131,7 +149,7 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     CommittedLogReader current = reader;
     reader = null;
     super.stop();
-    taskMetrics.close();
+    registration.close();
     if (current != null) {
       current.close();
     }

@@ -188,11 +188,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
 
   private ConnectException bindFailure(UncheckedIOException e) throws InterruptedException {
     String message =
-        "Replica "
-            + link.replica()
-            + " cannot listen: "
-            + e.getMessage()
-            + ". Free the address, or change it in picsou.receiving.replicas or picsou.listen.";
+        ("Replica %d cannot listen: %s. Free the address, or change it in"
+                + " picsou.receiving.replicas or picsou.listen.")
+            .formatted(link.replica(), e.getMessage());
     if (nanoTime.getAsLong() - startedNanos > BIND_TIMEOUT.toNanos()) {
       return new ConnectException(message, e);
     }

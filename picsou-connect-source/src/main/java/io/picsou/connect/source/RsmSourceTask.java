@@ -1,6 +1,5 @@
 package io.picsou.connect.source;
 
-import io.picsou.rsm.LogReaderFactory;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 
@@ -8,12 +7,10 @@ import org.apache.kafka.common.config.AbstractConfig;
 public final class RsmSourceTask extends FactorySourceTask {
   /** Called by the worker. */
   public RsmSourceTask() {
-    super(RsmSourceConnector.SETTINGS, RsmSourceConnector.OFFSETS);
-  }
-
-  @Override
-  LogReaderFactory factory(AbstractConfig config) {
-    return RsmSourceConnector.READER.newInstance(config);
+    super(
+        RsmSourceConnector.SETTINGS,
+        RsmSourceConnector.OFFSETS,
+        RsmSourceConnector.READER::newInstance);
   }
 
   @Override

@@ -1,12 +1,16 @@
 package io.picsou.connect.config;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -30,6 +34,9 @@ final class RuleErrors {
           "file.path", "log",
           "rsm.id", "rsm",
           "topic", "topic");
+
+  /** The wording of ConfigException's standard message. */
+  private static final Pattern STANDARD = Pattern.compile("for configuration ([\\w.]+\\w)");
 
   private final SettingsGroup group;
   private final ConfigDef definition;
@@ -64,7 +71,7 @@ final class RuleErrors {
     ConfigException error = firstError();
     while (error != null) {
       String message = error.getMessage();
-      String key = InvalidSettingFinder.of(message, definition.names(), given);
+      String key = keyOf(message);
       if (replaced.stream().noneMatch(message::contains)) {
         found.put(key, message);
       }
@@ -73,6 +80,22 @@ final class RuleErrors {
       }
       error = firstError();
     }
+  }
+
+  /**
+   * Returns the key that a ConfigException names, which it does only in its message. Without the
+   * standard wording, that is the first key that is mentioned, or else the first that is defined.
+   */
+  private String keyOf(String message) {
+    Matcher standard = STANDARD.matcher(message);
+    if (standard.find()) {
+      return standard.group(1);
+    }
+    Comparator<String> order = Comparator.comparingInt(message::indexOf);
+    return Stream.concat(definition.names().stream(), given.stream())
+        .filter(message::contains)
+        .min(order.thenComparing(Comparator.comparingInt(String::length).reversed()))
+        .orElseGet(() -> definition.names().iterator().next());
   }
 
   private ConfigException firstError() {

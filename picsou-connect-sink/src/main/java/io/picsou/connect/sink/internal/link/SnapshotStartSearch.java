@@ -14,15 +14,13 @@ public final class SnapshotStartSearch {
   /** The maximum number of bytes that one replay reads. */
   static final long BUDGET_BYTES = 64L << 20;
 
-  private static final long NONE = 0;
-
   private final boolean findAll;
   private final List<Long> starts = new ArrayList<>();
 
   /** The missing entries, from missingFrom (inclusive) to missingUntil (exclusive). */
-  private long missingFrom = NONE;
+  private long missingFrom;
 
-  private long missingUntil = NONE;
+  private long missingUntil;
 
   private boolean done;
 

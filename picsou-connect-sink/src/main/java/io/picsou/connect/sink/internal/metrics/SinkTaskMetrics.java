@@ -40,7 +40,7 @@ public final class SinkTaskMetrics {
   private SinkTaskContext context;
   private Map<String, String> settings;
   private ConsumerLag consumerLag;
-  private List<Supplier<? extends Record>> taskMetrics = List.of();
+  private List<Supplier<? extends Record>> taskMetrics;
   private volatile Shown registration = Shown.NOTHING;
   private volatile StallMetrics stall;
   private volatile Backlog backlog;
@@ -51,12 +51,10 @@ public final class SinkTaskMetrics {
     this.nanoTime = nanoTime;
   }
 
-  /** Sets additional metrics to publish with the common ones. Call it before {@link #open}. */
-  public void setTaskMetrics(List<Supplier<? extends Record>> metrics) {
-    taskMetrics = metrics;
-  }
-
-  public void start(SinkTaskContext worker, Map<String, String> props) {
+  /** Prepares the common metrics, and additional ones of this kind of sink. */
+  public void start(
+      SinkTaskContext worker, Map<String, String> props, List<Supplier<? extends Record>> more) {
+    taskMetrics = more;
     context = worker;
     settings = props;
   }

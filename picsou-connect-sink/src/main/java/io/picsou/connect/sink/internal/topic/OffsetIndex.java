@@ -82,9 +82,8 @@ public final class OffsetIndex {
       return below.getValue();
     }
     Map.Entry<Long, Long> lowest = points.firstEntry();
-    long entries =
-        lowest.getKey()
-            - sequence; // across a gap, this can be large enough to overflow the product
+    // Across a gap, this can be large enough to overflow the product.
+    long entries = lowest.getKey() - sequence;
     return entries > lowest.getValue() / offsetsPerEntry
         ? 0
         : lowest.getValue() - offsetsPerEntry * entries;

@@ -149,11 +149,7 @@ public final class RecordDecoder {
       buffer.duplicate().get(copy);
       return copy;
     }
-    throw notBytes(record, part, value);
-  }
-
-  private static ConnectException notBytes(SinkRecord record, String part, Object value) {
-    return invalid(
+    throw invalid(
         record,
         "has a %s of type %s instead of bytes. Set %s.converter to"
                 .formatted(part, value.getClass().getSimpleName(), part)

@@ -27,7 +27,7 @@ class SinkTaskMetricsTest {
 
   @BeforeEach
   void start() {
-    metrics.start(new FakeWorker(), Map.of("name", NAME));
+    metrics.start(new FakeWorker(), Map.of("name", NAME), List.of());
     metrics.open(new TopicPartition("log", 2));
   }
 
