@@ -19,6 +19,7 @@
 
   <modules>
     <module>lib/picsou-common</module>
+    <module>tools/picsou-testkit</module>
     <module>lib/picsou-core</module>
     <module>lib/picsou-strategies</module>
     <module>lib/picsou-transport</module>
@@ -234,6 +235,11 @@
       <dependency>
         <groupId>io.picsou</groupId>
         <artifactId>picsou-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.picsou</groupId>
+        <artifactId>picsou-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

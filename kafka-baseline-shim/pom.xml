@@ -21,6 +21,10 @@
       <artifactId>picsou-log</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-testkit</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

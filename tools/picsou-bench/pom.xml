@@ -42,6 +42,10 @@
       <artifactId>picsou-transport</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-testkit</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>

@@ -1,9 +1,11 @@
 package io.picsou.it;
 
-import io.picsou.local.LocalPorts;
 import io.picsou.testcontainers.ConnectRest;
+import io.picsou.testkit.ConnectWorkers;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.Unchecked;
+import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -14,11 +16,8 @@ import java.util.Properties;
  * thread-safe.
  */
 final class ConnectProcess implements AutoCloseable {
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(240);
-
-  private final int port = LocalPorts.next();
-  private final ConnectRest rest = new ConnectRest("http://localhost:" + port);
-  private final JavaProcess process;
+  private final ConnectWorkers worker;
+  private final ConnectRest rest;
 
   private ConnectProcess(
       Path directory,
@@ -27,18 +26,11 @@ final class ConnectProcess implements AutoCloseable {
       Path pluginPath,
       Map<String, String> overrides,
       JavaProcess.Jvm jvm) {
-    String name = "worker-" + side;
-    Path config = directory.resolve(name + ".properties");
     Properties properties = properties(side, bootstrap, pluginPath);
     properties.putAll(overrides);
-    TestFiles.write(config, properties);
-    process =
-        new JavaProcess(
-            "org.apache.kafka.connect.cli.ConnectDistributed",
-            directory.resolve(name + ".log"),
-            "512m",
-            jvm,
-            List.of(config.toString()));
+    List<Host> hosts = List.of(new Host("worker-" + side, "localhost", List.of()));
+    worker = new ConnectWorkers(directory, hosts, jvm.withHeap("512m"), properties);
+    rest = new ConnectRest(worker.urls().get(0));
   }
 
   /**
@@ -78,7 +70,7 @@ final class ConnectProcess implements AutoCloseable {
 
   /** Returns the address of its REST API, as host:port. */
   String address() {
-    return "localhost:" + port;
+    return URI.create(worker.urls().get(0)).getAuthority();
   }
 
   ConnectRest rest() {
@@ -86,22 +78,22 @@ final class ConnectProcess implements AutoCloseable {
   }
 
   void kill() {
-    process.kill();
+    worker.close();
   }
 
   void restart() {
-    process.start(START_TIMEOUT, rest::isReady);
+    Unchecked.run(worker::start);
+    Unchecked.run(worker::awaitReady);
   }
 
   @Override
   public void close() {
-    process.close();
+    worker.close();
   }
 
-  private Properties properties(String side, String bootstrap, Path pluginPath) {
+  private static Properties properties(String side, String bootstrap, Path pluginPath) {
     Properties properties = TestFiles.exampleWorker(side);
     properties.put("bootstrap.servers", bootstrap);
-    properties.put("listeners", "http://localhost:" + port);
     properties.put("rest.advertised.host.name", "localhost");
     properties.put("plugin.path", pluginPath.toString());
     shortenSessionTimeouts(properties);

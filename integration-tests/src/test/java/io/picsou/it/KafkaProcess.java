@@ -1,11 +1,12 @@
 package io.picsou.it;
 
-import io.picsou.local.LocalPorts;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.KafkaBrokers;
+import io.picsou.testkit.Unchecked;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -13,7 +14,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 
 /**
  * One Kafka process on loopback that is both the broker and the KRaft controller. Restarts keep
@@ -23,19 +23,22 @@ final class KafkaProcess implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(240);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-  private final int port = LocalPorts.next();
-  private final int controllerPort = LocalPorts.next();
-  private final JavaProcess process;
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "offsets.topic.num.partitions", "5",
+          "transaction.state.log.replication.factor", "1",
+          "transaction.state.log.min.isr", "1",
+          "transaction.state.log.num.partitions", "5",
+          "group.initial.rebalance.delay.ms", "0",
+          "message.max.bytes", "" + 16 * 1024 * 1024);
+
+  private final KafkaBrokers broker;
 
   private KafkaProcess(Path directory) {
-    Path config = directory.resolve("kafka.properties");
-    TestFiles.write(config, properties(directory));
-    List<String> format = List.of("format", "-t", Uuid.randomUuid().toString(), "-c", "" + config);
-    new JavaProcess("kafka.tools.StorageTool", directory.resolve("format.log"), "128m", format)
-        .run();
-    process =
-        new JavaProcess(
-            "kafka.Kafka", directory.resolve("kafka.log"), "512m", List.of("" + config));
+    List<Host> hosts = List.of(new Host("broker", "localhost", List.of()));
+    broker = new KafkaBrokers(directory, hosts, JavaProcess.Jvm.USUAL.withHeap("512m"));
+    Unchecked.run(() -> broker.configure(SETTINGS));
+    Unchecked.run(broker::format);
   }
 
   /** Starts a broker with its data and log in {@code directory} and waits until it answers. */
@@ -46,7 +49,7 @@ final class KafkaProcess implements AutoCloseable {
   }
 
   String bootstrap() {
-    return "localhost:" + port;
+    return broker.bootstrap();
   }
 
   void createTopic(String name, int partitions) {
@@ -80,16 +83,17 @@ final class KafkaProcess implements AutoCloseable {
   }
 
   void kill() {
-    process.kill();
+    broker.close();
   }
 
   void restart() {
-    process.start(START_TIMEOUT, this::answers);
+    Unchecked.run(broker::start);
+    Unchecked.run(() -> broker.await(0, START_TIMEOUT, this::answers));
   }
 
   @Override
   public void close() {
-    process.close();
+    broker.close();
   }
 
   private boolean answers() throws InterruptedException {
@@ -110,27 +114,5 @@ final class KafkaProcess implements AutoCloseable {
             "bootstrap.servers", bootstrap(),
             "default.api.timeout.ms", "" + REQUEST_TIMEOUT.toMillis(),
             "request.timeout.ms", "" + REQUEST_TIMEOUT.toMillis() / 2));
-  }
-
-  private Properties properties(Path directory) {
-    Properties properties = new Properties();
-    properties.put("process.roles", "broker,controller");
-    properties.put("node.id", "1");
-    properties.put("controller.quorum.voters", "1@localhost:" + controllerPort);
-    properties.put("controller.listener.names", "CONTROLLER");
-    properties.put(
-        "listeners", "PLAINTEXT://localhost:" + port + ",CONTROLLER://localhost:" + controllerPort);
-    properties.put("advertised.listeners", "PLAINTEXT://localhost:" + port);
-    properties.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
-    properties.put("log.dirs", directory.resolve("data").toString());
-    properties.put("offsets.topic.replication.factor", "1");
-    properties.put("offsets.topic.num.partitions", "5");
-    properties.put("transaction.state.log.replication.factor", "1");
-    properties.put("transaction.state.log.min.isr", "1");
-    properties.put("transaction.state.log.num.partitions", "5");
-    properties.put("group.initial.rebalance.delay.ms", "0");
-    properties.put("message.max.bytes", "" + 16 * 1024 * 1024);
-    properties.put("auto.create.topics.enable", "false");
-    return properties;
   }
 }

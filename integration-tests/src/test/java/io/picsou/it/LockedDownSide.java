@@ -1,11 +1,13 @@
 package io.picsou.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.local.LocalPorts;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.testkit.ConnectWorkers;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,15 +38,16 @@ final class LockedDownSide implements AutoCloseable {
 
   private static final Path MANUAL = Path.of("..", "docs", "connect-clusters.md");
   private static final int MEMBERS = Integer.getInteger("picsou.replicas", 1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final Host HOST = new Host("worker", "localhost", List.of());
 
   private final String name;
   private final Path directory;
   private final SecuredKafka kafka;
   private final Path secrets;
-  private final int restPort = LocalPorts.next();
   private final EtcdCluster etcd;
-  private final RestGateway gateway;
-  private JavaProcess worker;
+  private ConnectWorkers worker;
+  private RestGateway gateway;
 
   LockedDownSide(String name, Path work, SecuredKafka kafka) throws IOException {
     this.name = name;
@@ -57,7 +60,6 @@ final class LockedDownSide implements AutoCloseable {
                 "etcd=" + password("etcd"),
                 "rest=" + password("rest"),
                 "kafka=" + password("kafka")));
-    gateway = new RestGateway("http://localhost:" + restPort, "operator", password("rest"));
     etcd = EtcdCluster.start(directory.resolve("etcd"), MEMBERS);
   }
 
@@ -78,27 +80,29 @@ final class LockedDownSide implements AutoCloseable {
     for (String topic : List.of("config", "offset", "status")) {
       kafka.createTopic("worker-" + name + "-" + topic, 1, Map.of("cleanup.policy", "compact"));
     }
-    Path config = directory.resolve("worker.properties");
-    TestFiles.write(config, workerProperties(plugins));
-    JavaProcess.Jvm jvm = new JavaProcess.Jvm(libs, List.of());
-    String main = "org.apache.kafka.connect.cli.ConnectDistributed";
-    worker = new JavaProcess(main, log(), "512m", jvm, List.of(config.toString()));
+    worker =
+        new ConnectWorkers(
+            directory,
+            List.of(HOST),
+            new JavaProcess.Jvm(libs, List.of()).withHeap("512m"),
+            workerProperties(plugins));
+    gateway = new RestGateway(worker.urls().get(0), "operator", password("rest"));
     worker.start();
   }
 
-  void awaitWorker() {
-    await()
-        .atMost(Duration.ofMinutes(4))
-        .failFast("see " + log(), () -> !worker.isAlive())
-        .until(
-            () -> Files.readString(log()),
-            log ->
-                log.contains("Finished starting connectors")
-                    && log.contains("REST resources initialized"));
+  void awaitWorker() throws IOException, InterruptedException {
+    worker.await(
+        0,
+        TIMEOUT,
+        () -> {
+          String log = Files.readString(log());
+          return log.contains("Finished starting connectors")
+              && log.contains("REST resources initialized");
+        });
   }
 
   Path log() {
-    return directory.resolve("worker.log");
+    return worker.process(0).log();
   }
 
   void createTopics() throws ExecutionException, InterruptedException {
@@ -131,7 +135,6 @@ final class LockedDownSide implements AutoCloseable {
 
   private Properties workerProperties(Path plugins) {
     Properties all = TestFiles.exampleWorker(name);
-    all.put("listeners", "http://localhost:" + restPort);
     all.put("rest.advertised.host.name", "localhost");
     all.put("plugin.path", plugins.toString());
     all.put("key.converter", "org.apache.kafka.connect.json.JsonConverter");
@@ -189,20 +192,17 @@ final class LockedDownSide implements AutoCloseable {
         new ArrayList<>(
             List.of("" + EtcdCluster.program("etcdctl"), "--endpoints", etcd.endpoint(0)));
     command.addAll(List.of(arguments));
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("etcdctl.log").toFile())
-            .start();
-    assertThat(process.waitFor()).as("%s", command).isZero();
+    new ServerProcess("etcdctl", HOST, directory.resolve("etcdctl.log")).run(command, TIMEOUT);
   }
 
   @Override
   public void close() {
     if (worker != null) {
-      worker.kill();
+      worker.close();
     }
-    gateway.close();
+    if (gateway != null) {
+      gateway.close();
+    }
     etcd.close();
   }
 }

@@ -1,12 +1,12 @@
 package io.picsou.it;
 
-import static org.awaitility.Awaitility.await;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.picsou.local.BoundProcess;
 import io.picsou.local.LocalPorts;
-import io.picsou.rsm.InstalledProgram;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.InstalledProgram;
+import io.picsou.testkit.ServerProcess;
+import io.picsou.testkit.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -30,7 +30,7 @@ final class PrometheusProcess implements AutoCloseable {
 
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(REQUEST_TIMEOUT).build();
   private final String address = "127.0.0.1:" + LocalPorts.next();
-  private final Process process;
+  private final ServerProcess process;
 
   /**
    * Starts the server, and waits until it answers.
@@ -49,14 +49,15 @@ final class PrometheusProcess implements AutoCloseable {
     Files.writeString(home.resolve("alerts.yml"), alerts.replaceAll("for: \\w+", "for: 0s"));
     Files.copy(examples.resolve("standby-alerts.yml"), home.resolve("standby-alerts.yml"));
     process =
-        BoundProcess.start(
-            List.of(
-                InstalledProgram.find("prometheus", "prometheus").toString(),
-                "--config.file=" + home.resolve("prometheus.yml"),
-                "--storage.tsdb.path=" + home.resolve("data"),
-                "--web.listen-address=" + address),
-            directory.resolve("prometheus.log"));
-    await().atMost(START_TIMEOUT).failFast(() -> !process.isAlive()).until(this::isReady);
+        new ServerProcess(
+            "Prometheus", Host.loopback("prometheus"), directory.resolve("prometheus.log"));
+    process.start(
+        List.of(
+            InstalledProgram.find("prometheus", "prometheus").toString(),
+            "--config.file=" + home.resolve("prometheus.yml"),
+            "--storage.tsdb.path=" + home.resolve("data"),
+            "--web.listen-address=" + address));
+    Unchecked.run(() -> process.await(START_TIMEOUT, this::isReady));
   }
 
   private boolean isReady() {
@@ -100,6 +101,6 @@ final class PrometheusProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
+    process.close();
   }
 }

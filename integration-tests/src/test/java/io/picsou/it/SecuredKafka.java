@@ -1,16 +1,17 @@
 package io.picsou.it;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.picsou.local.LocalPorts;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.KafkaBrokers;
+import io.picsou.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -26,72 +27,65 @@ import org.apache.kafka.common.acl.AclBinding;
  */
 final class SecuredKafka implements AutoCloseable {
   private static final String STORE_PASSWORD = "store-password";
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final Host HOST = new Host("broker", "localhost", List.of());
 
   private final int clientPort = LocalPorts.next();
-  private final int adminPort = LocalPorts.next();
   private final Path keyStore;
-  private final JavaProcess process;
+  private final KafkaBrokers broker;
   private final Admin admin;
 
   SecuredKafka(Path directory, JavaProcess.Jvm jvm) throws IOException, InterruptedException {
     keyStore = Files.createDirectories(directory).resolve("kafka.p12");
     createKeyStore();
-    Path config = directory.resolve("kafka.properties");
-    TestFiles.write(config, properties(directory));
-    List<String> format = List.of("format", "-t", "" + Uuid.randomUuid(), "-c", "" + config);
-    new JavaProcess("kafka.tools.StorageTool", directory.resolve("format.log"), "128m", jvm, format)
-        .run();
-    Path log = directory.resolve("kafka.log");
-    process = new JavaProcess("kafka.Kafka", log, "512m", jvm, List.of("" + config));
-    process.start(
-        Duration.ofMinutes(4), () -> Files.readString(log).contains("Kafka Server started"));
-    admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + adminPort));
+    broker = new KafkaBrokers(directory, List.of(HOST), jvm.withHeap("512m"));
+    broker.configure(settings());
+    // Kafka's own tool also enables the default features of each release, as in production.
+    List<String> format =
+        List.of("format", "-t", "" + Uuid.randomUuid(), "-c", "" + broker.config(0));
+    run("format", jvm.withHeap("128m").command("kafka.tools.StorageTool", format));
+    broker.start();
+    Path log = broker.process(0).log();
+    broker.await(0, TIMEOUT, () -> Files.readString(log).contains("Kafka Server started"));
+    admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()));
   }
 
   private void createKeyStore() throws IOException, InterruptedException {
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=localhost",
-                "-ext",
-                "SAN=dns:localhost",
-                "-keystore",
-                keyStore.toString(),
-                "-storepass",
-                STORE_PASSWORD)
-            .redirectErrorStream(true)
-            .redirectOutput(keyStore.resolveSibling("keytool.log").toFile())
-            .start();
-    assertThat(keytool.waitFor()).as("keytool's exit code").isZero();
+    run(
+        "keytool",
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+            "-genkeypair",
+            "-keyalg",
+            "EC",
+            "-dname",
+            "CN=localhost",
+            "-ext",
+            "SAN=dns:localhost",
+            "-keystore",
+            keyStore.toString(),
+            "-storepass",
+            STORE_PASSWORD));
   }
 
-  private Properties properties(Path directory) {
-    int controller = LocalPorts.next();
-    String listeners =
-        "ADMIN://localhost:%d,CLIENT://localhost:%d".formatted(adminPort, clientPort);
-    Properties all = new Properties();
-    all.put("process.roles", "broker,controller");
-    all.put("node.id", "1");
-    all.put("controller.quorum.voters", "1@localhost:" + controller);
-    all.put("controller.listener.names", "CONTROLLER");
-    all.put("listeners", listeners + ",CONTROLLER://localhost:" + controller);
-    all.put("advertised.listeners", listeners);
-    all.put("inter.broker.listener.name", "ADMIN");
+  private void run(String tool, List<String> command) throws IOException, InterruptedException {
+    new ServerProcess(tool, HOST, keyStore.resolveSibling(tool + ".log")).run(command, TIMEOUT);
+  }
+
+  private Map<String, String> settings() {
+    String client = ",CLIENT://localhost:" + clientPort;
+    Map<String, String> all = new HashMap<>();
+    all.put("listeners", broker.listeners(0) + client);
+    all.put("advertised.listeners", "PLAINTEXT://" + broker.bootstrap() + client);
     all.put(
-        "listener.security.protocol.map", "ADMIN:PLAINTEXT,CLIENT:SASL_SSL,CONTROLLER:PLAINTEXT");
+        "listener.security.protocol.map",
+        "PLAINTEXT:PLAINTEXT,CLIENT:SASL_SSL,CONTROLLER:PLAINTEXT");
     all.put("sasl.enabled.mechanisms", "SCRAM-SHA-512");
     all.put("listener.name.client.scram-sha-512.sasl.jaas.config", login(""));
     all.put("ssl.keystore.location", keyStore.toString());
     all.put("ssl.keystore.password", STORE_PASSWORD);
     all.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
     all.put("super.users", "User:ANONYMOUS");
-    all.put("auto.create.topics.enable", "false");
-    all.put("log.dirs", directory.resolve("data").toString());
-    all.put("offsets.topic.replication.factor", "1");
     all.put("offsets.topic.num.partitions", "1");
     all.put("group.initial.rebalance.delay.ms", "0");
     return all;
@@ -139,6 +133,6 @@ final class SecuredKafka implements AutoCloseable {
   @Override
   public void close() {
     admin.close(Duration.ZERO);
-    process.kill();
+    broker.close();
   }
 }

@@ -3,6 +3,7 @@ package io.picsou.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.picsou.testkit.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,10 +49,8 @@ public final class PicsouProcess implements AutoCloseable {
       throws IOException {
     Path output = Files.createTempFile(directory, "output", ".txt");
     List<String> command = new ArrayList<>(prefix);
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", classPath, Picsou.class.getName()));
-    command.addAll(arguments);
+    List<String> options = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    command.addAll(new Jvm(classPath, options).command(Picsou.class.getName(), arguments));
     Process process =
         new ProcessBuilder(command)
             .directory(directory.toFile())

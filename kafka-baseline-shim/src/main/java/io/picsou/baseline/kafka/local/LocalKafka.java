@@ -1,13 +1,17 @@
 package io.picsou.baseline.kafka.local;
 
-import io.picsou.local.LocalPorts;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.Jvm;
+import io.picsou.testkit.KafkaBrokers;
+import io.picsou.testkit.ServerProcess;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.Uuid;
+import java.util.Map;
 
 /**
  * A new Kafka cluster on this machine. Each broker is a separate process in KRaft mode, and is also
@@ -17,25 +21,25 @@ import org.apache.kafka.common.Uuid;
 public final class LocalKafka implements AutoCloseable {
   private static final List<String> SMALL_JVM =
       List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-  private static final long PAUSE_MILLIS = 200;
+
+  /** Enough for the largest entry that the shims carry by default. */
+  private static final int MESSAGE_BYTES = 16 << 20;
+
+  /** Retention deletes whole segments, so a topic can exceed its size limit by a few of them. */
+  private static final int SEGMENT_BYTES = 256 << 20;
 
   private final LocalKafkaOptions options;
-  private final List<Broker> brokers = new ArrayList<>();
+  private final KafkaBrokers brokers;
 
-  private LocalKafka(LocalKafkaOptions options) throws IOException {
+  private LocalKafka(LocalKafkaOptions options) {
     this.options = options;
-    List<Broker.Address> addresses = addresses();
-    String voters =
-        addresses.stream()
-            .map(each -> "%d@%s:%d".formatted(each.id(), each.host(), each.controllerPort()))
-            .collect(Collectors.joining(","));
-    String clusterId = Uuid.randomUuid().toString();
-    for (Broker.Address each : addresses) {
-      Path own = options.directory().toAbsolutePath().resolve("broker-" + each.id());
-      Path config =
-          BrokerConfig.write(each, own, clusterId, voters, addresses.size(), options.broker());
-      brokers.add(new Broker(each, own, config, options));
+    List<Host> hosts = new ArrayList<>();
+    for (LocalKafkaOptions.Place place : options.places()) {
+      hosts.add(new Host("broker-" + (hosts.size() + 1), place.host(), place.command()));
     }
+    brokers =
+        new KafkaBrokers(
+            options.directory(), hosts, Jvm.withJars(options.libs(), withLogging(options.jvm())));
   }
 
   /**
@@ -53,9 +57,9 @@ public final class LocalKafka implements AutoCloseable {
     }
     LocalKafka cluster = new LocalKafka(options);
     try {
-      for (Broker each : cluster.brokers) {
-        each.start();
-      }
+      cluster.brokers.configure(cluster.settings());
+      cluster.brokers.format();
+      cluster.brokers.start();
       cluster.awaitReady();
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -66,46 +70,63 @@ public final class LocalKafka implements AutoCloseable {
 
   /** Returns the value for {@code bootstrap.servers}, which lists every broker. */
   public String bootstrap() {
-    return brokers.stream()
-        .map(each -> each.address().host() + ":" + each.address().port())
-        .collect(Collectors.joining(","));
+    return brokers.bootstrap();
   }
 
   /** Returns the process IDs of the running brokers, for measuring their memory and CPU use. */
   public List<Long> pids() {
-    return brokers.stream().filter(Broker::isAlive).map(Broker::pid).toList();
+    return brokers.pids();
   }
 
-  /** Kills all brokers with SIGKILL, which is faster if their data is no longer needed. */
+  /** Kills all brokers with SIGKILL. */
   public void kill() throws InterruptedException {
-    for (Broker each : brokers) {
-      each.kill();
-    }
+    brokers.close();
   }
 
   /** Kills one broker with SIGKILL. Brokers are numbered from 0. */
   public void kill(int broker) throws InterruptedException {
-    brokers.get(broker).kill();
+    brokers.process(broker).close();
   }
 
   /** Restarts a broker with its data, and waits until all brokers respond. */
   public void restart(int broker) throws IOException, InterruptedException {
-    brokers.get(broker).start();
+    brokers.start(broker);
     awaitReady();
   }
 
+  private Map<String, String> settings() {
+    Map<String, String> config = new HashMap<>();
+    config.put("default.replication.factor", "" + Math.min(3, brokers.size()));
+    config.put("min.insync.replicas", "" + Math.min(2, brokers.size()));
+    config.put("offsets.topic.num.partitions", "4");
+    config.put("message.max.bytes", "" + MESSAGE_BYTES);
+    config.put("replica.fetch.max.bytes", "" + MESSAGE_BYTES);
+    config.put("replica.fetch.response.max.bytes", "" + 4 * MESSAGE_BYTES);
+    config.put("log.segment.bytes", "" + SEGMENT_BYTES);
+    config.put("log.retention.check.interval.ms", "5000");
+    config.put("log.segment.delete.delay.ms", "1000");
+    // Benchmarks saturate all CPUs for seconds, which must not make a broker appear dead.
+    config.put("controller.quorum.fetch.timeout.ms", "6000");
+    config.put("controller.quorum.election.timeout.ms", "3000");
+    config.put("broker.session.timeout.ms", "18000");
+    // Use the operating system's auto-tuned buffers. Kafka's fixed defaults are smaller.
+    config.put("socket.send.buffer.bytes", "-1");
+    config.put("socket.receive.buffer.bytes", "-1");
+    config.put("replica.socket.receive.buffer.bytes", "-1");
+    config.putAll(options.broker());
+    return config;
+  }
+
+  private static List<String> withLogging(List<String> jvm) {
+    List<String> all = new ArrayList<>(jvm);
+    all.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
+    all.add("-Dorg.slf4j.simpleLogger.showDateTime=true");
+    return all;
+  }
+
   private void awaitReady() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + options.startTimeout().toNanos();
     try (Readiness cluster = readiness()) {
-      while (!cluster.reached()) {
-        checkAlive();
-        if (System.nanoTime() > deadline) {
-          throw new IOException(
-              "the brokers did not start within %d s: %s"
-                  .formatted(options.startTimeout().toSeconds(), brokers.get(0).lastOutput()));
-        }
-        Thread.sleep(PAUSE_MILLIS);
-      }
+      brokers.await(0, options.startTimeout(), cluster::reached);
     }
   }
 
@@ -113,42 +134,22 @@ public final class LocalKafka implements AutoCloseable {
    * A wrapper command may put the brokers in a network namespace that this process cannot reach.
    */
   private Readiness readiness() throws IOException {
-    LocalKafkaOptions.Place place = options.places().get(0);
-    if (place.command().isEmpty()) {
+    Host host = brokers.process(0).host();
+    if (host.commandPrefix().isEmpty()) {
       return new Readiness.Here(bootstrap(), brokers.size());
     }
-    List<String> command = Broker.java(options, place, SMALL_JVM);
-    command.addAll(List.of(ReadinessMain.class.getName(), bootstrap(), "" + brokers.size()));
-    Path output = options.directory().resolve("readiness");
-    return new Readiness.There(
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start());
-  }
-
-  private void checkAlive() throws IOException {
-    for (Broker each : brokers) {
-      if (!each.isAlive()) {
-        throw new IOException(
-            "broker %d has ended: %s".formatted(each.address().id(), each.lastOutput()));
-      }
-    }
-  }
-
-  private List<Broker.Address> addresses() {
-    List<Broker.Address> addresses = new ArrayList<>();
-    for (LocalKafkaOptions.Place place : options.places()) {
-      int id = addresses.size() + 1;
-      addresses.add(new Broker.Address(id, place.host(), LocalPorts.next(), LocalPorts.next()));
-    }
-    return addresses;
+    Path shim = Jvm.locationOf(ReadinessMain.class);
+    String classPath = options.libs() + File.separator + "*" + File.pathSeparator + shim;
+    List<String> command =
+        new Jvm(classPath, withLogging(SMALL_JVM))
+            .command(ReadinessMain.class.getName(), List.of(bootstrap(), "" + brokers.size()));
+    Path log = options.directory().resolve("readiness");
+    return new Readiness.There(new ServerProcess("the readiness check", host, log).start(command));
   }
 
   /** Stops all brokers, and waits. Their files stay. */
   @Override
   public void close() {
-    brokers.forEach(Broker::requestStop);
-    brokers.forEach(Broker::awaitStop);
+    brokers.close();
   }
 }

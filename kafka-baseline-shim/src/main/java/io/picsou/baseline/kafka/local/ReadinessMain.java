@@ -14,7 +14,6 @@ final class ReadinessMain {
    * @param args the bootstrap servers, and the number of brokers
    */
   public static void main(String[] args) throws IOException, InterruptedException {
-    ParentWatch.start();
     try (Readiness cluster = new Readiness.Here(args[0], Integer.parseInt(args[1]))) {
       while (!cluster.reached()) {
         Thread.sleep(PAUSE_MILLIS);

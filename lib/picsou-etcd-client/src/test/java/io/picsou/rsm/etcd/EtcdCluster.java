@@ -4,28 +4,27 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.picsou.local.BoundProcess;
 import io.picsou.local.LocalPorts;
-import io.picsou.rsm.InstalledProgram;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.picsou.testkit.EtcdMembers;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.InstalledProgram;
+import io.picsou.testkit.ServerProcess;
+import io.picsou.testkit.Unchecked;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * A real etcd cluster of local processes, with free ports and its own directory. {@code
+ * The {@link EtcdMembers} of a test, with clients and the faults that tests inject. {@code
  * scripts/install-etcd.sh} installs etcd. The output of member I is in {@code DIRECTORY/mI.log}.
  * The processes exit with this JVM at the latest. Not thread-safe.
  */
@@ -38,23 +37,21 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   private final Path directory;
-  private final List<String> flags;
   private final Map<String, String> clientSettings;
-  private final String token = UUID.randomUUID().toString();
-  private final List<Integer> clientPorts;
-  private final List<Integer> peerPorts;
-  private Process[] processes;
-  private final List<Process> proxies = new ArrayList<>();
+  private final EtcdMembers servers;
+  private final List<ServerProcess> proxies = new ArrayList<>();
 
   private EtcdCluster(
       Path directory, int members, Map<String, String> clientSettings, List<String> flags) {
     this.directory = directory;
-    this.flags = flags;
     this.clientSettings = clientSettings;
-    List<Integer> ports = LocalPorts.next(2 * members);
-    this.clientPorts = new ArrayList<>(ports.subList(0, members));
-    this.peerPorts = new ArrayList<>(ports.subList(members, 2 * members));
-    this.processes = new Process[members];
+    List<Host> hosts = IntStream.range(0, members).mapToObj(EtcdCluster::host).toList();
+    String scheme = clientSettings.containsKey(EtcdConfig.SSL_CA) ? "https" : "http";
+    this.servers = new EtcdMembers(program("etcd"), directory, hosts, scheme, flags);
+  }
+
+  private static Host host(int member) {
+    return Host.loopback("m" + member);
   }
 
   /**
@@ -74,18 +71,9 @@ public final class EtcdCluster implements AutoCloseable {
    */
   public static EtcdCluster start(
       Path directory, int members, Map<String, String> clientSettings, String... flags) {
-    return start(new EtcdCluster(directory, members, clientSettings, List.of(flags)));
-  }
-
-  private static EtcdCluster start(EtcdCluster cluster) {
-    int members = cluster.size();
+    EtcdCluster cluster = new EtcdCluster(directory, members, clientSettings, List.of(flags));
     try {
-      for (int i = 0; i < members; i++) {
-        cluster.launch(i);
-      }
-      for (int i = 0; i < members; i++) {
-        cluster.awaitReady(i);
-      }
+      cluster.restartAll(cluster.all());
       return cluster;
     } catch (RuntimeException | Error e) {
       cluster.close();
@@ -106,13 +94,16 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   public int size() {
-    return processes.length;
+    return servers.size();
+  }
+
+  private int[] all() {
+    return IntStream.range(0, size()).toArray();
   }
 
   /** The client URL of a member. */
   public String endpoint(int member) {
-    String scheme = clientSettings.containsKey(EtcdConfig.SSL_CA) ? "https" : "http";
-    return scheme + "://127.0.0.1:" + clientPorts.get(member);
+    return servers.member(member).clientUrl();
   }
 
   /** A client of a member, with an operator's rights. */
@@ -127,7 +118,7 @@ public final class EtcdCluster implements AutoCloseable {
 
   /** The client URLs of all members, separated by commas. */
   public String endpoints() {
-    return IntStream.range(0, size()).mapToObj(this::endpoint).collect(Collectors.joining(","));
+    return String.join(",", servers.endpoints());
   }
 
   /**
@@ -135,8 +126,8 @@ public final class EtcdCluster implements AutoCloseable {
    * runs until the cluster is closed.
    */
   public String startProxy() {
-    String address = "127.0.0.1:" + LocalPorts.next(1).get(0);
-    Path output = directory.resolve("proxy" + proxies.size() + ".log");
+    String address = "127.0.0.1:" + LocalPorts.next();
+    String name = "proxy" + proxies.size();
     List<String> command =
         List.of(
             program("etcd").toString(),
@@ -147,26 +138,22 @@ public final class EtcdCluster implements AutoCloseable {
             // Newer proxies connect to this address themselves, and exit if they cannot.
             "--advertise-client-url=" + address,
             "--data-dir=" + directory.resolve("proxy"));
-    try {
-      Process proxy = BoundProcess.start(command, output);
-      proxies.add(proxy);
-      awaitReady("http://" + address, proxy, output);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    ServerProcess proxy =
+        new ServerProcess(name, Host.loopback(name), directory.resolve(name + ".log"));
+    proxies.add(proxy);
+    Unchecked.run(() -> proxy.start(command));
+    awaitReady("http://" + address, proxy);
     return "http://" + address;
   }
 
   /** Adds a member to the running cluster, and waits until it serves. */
   public void addMember() {
     int member = size();
-    clientPorts.add(LocalPorts.next());
-    peerPorts.add(LocalPorts.next());
+    servers.add(host(member));
     changeMembers(
         member,
         true,
         () -> Etcdctl.ctl(this, "member", "add", "m" + member, "--peer-urls=" + peerUrl(member)));
-    processes = Arrays.copyOf(processes, member + 1);
     Etcdctl.delete(data(member));
     launch(member, "--initial-cluster-state", "existing");
     awaitReady(member);
@@ -180,10 +167,7 @@ public final class EtcdCluster implements AutoCloseable {
         member,
         false,
         () -> Etcdctl.ctl(this, "member", "remove", line.substring(0, line.indexOf(','))));
-    kill(member);
-    processes = Arrays.copyOf(processes, member);
-    clientPorts.remove(member);
-    peerPorts.remove(member);
+    servers.removeLast();
   }
 
   /** etcd refuses a change until its members have been connected for some seconds. */
@@ -211,7 +195,7 @@ public final class EtcdCluster implements AutoCloseable {
 
   /** Returns the client port of a member. */
   public int port(int member) {
-    return clientPorts.get(member);
+    return URI.create(endpoint(member)).getPort();
   }
 
   /** Suspends a member's process. Its connections stay open. */
@@ -225,7 +209,7 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   private void signal(int member, String signal) {
-    String pid = Long.toString(processes[member].pid());
+    String pid = Long.toString(servers.process(member).pid());
     Etcdctl.run(List.of("kill", "-" + signal, pid));
   }
 
@@ -236,43 +220,28 @@ public final class EtcdCluster implements AutoCloseable {
    * @param more further flags of {@code snapshot restore}
    */
   public void restore(Path backup, boolean sameId, String... more) {
-    killAll();
-    String newToken = sameId ? token : UUID.randomUUID().toString();
-    int[] members = IntStream.range(0, size()).toArray();
-    for (int member : members) {
-      kill(member);
+    servers.close();
+    String token = sameId ? servers.token() : UUID.randomUUID().toString();
+    for (int member : all()) {
       List<String> options = new ArrayList<>(List.of(more));
-      options.add("--name=m" + member);
-      options.add("--initial-cluster=" + initialCluster());
-      options.add("--initial-cluster-token=" + newToken);
-      options.add("--initial-advertise-peer-urls=" + peerUrl(member));
+      options.addAll(servers.identity(member, token));
       Etcdctl.restore(backup, data(member), options);
     }
-    restartAll(members);
+    restartAll(all());
   }
 
   /** Deletes the data of all members, and starts an empty cluster at the same addresses. */
   public void wipe() {
-    killAll();
-    int[] members = IntStream.range(0, size()).toArray();
-    for (int member : members) {
-      kill(member);
+    servers.close();
+    for (int member : all()) {
       Etcdctl.delete(data(member));
     }
-    restartAll(members);
+    restartAll(all());
   }
 
   /** Kills a member's process with SIGKILL and waits until it is gone. */
   public void kill(int member) {
-    processes[member].destroyForcibly();
-    try {
-      if (!processes[member].waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        throw new IllegalStateException("member " + member + " does not die");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while killing member " + member, e);
-    }
+    servers.process(member).close();
   }
 
   /** Starts a killed member again on its data, and waits until it serves. */
@@ -283,9 +252,6 @@ public final class EtcdCluster implements AutoCloseable {
   /** Restarts killed members together, because none of them becomes ready without a quorum. */
   public void restartAll(int... members) {
     for (int member : members) {
-      if (processes[member].isAlive()) {
-        throw new IllegalStateException("member " + member + " is running");
-      }
       launch(member);
     }
     for (int member : members) {
@@ -295,58 +261,25 @@ public final class EtcdCluster implements AutoCloseable {
 
   /** Starts a member's process, with flags that go before the cluster's own. */
   void launch(int member, String... more) {
-    List<String> command = new ArrayList<>(List.of(program("etcd").toString()));
-    Map<String, String> settings =
-        Map.of(
-            "--name", "m" + member,
-            "--data-dir", data(member).toString(),
-            "--listen-client-urls", endpoint(member),
-            "--advertise-client-urls", endpoint(member),
-            "--listen-peer-urls", peerUrl(member),
-            "--initial-advertise-peer-urls", peerUrl(member),
-            "--initial-cluster", initialCluster(),
-            "--initial-cluster-token", token);
-    settings.forEach((flag, value) -> command.addAll(List.of(flag, value)));
-    command.addAll(List.of(more));
-    command.addAll(flags);
-    try {
-      Files.createDirectories(directory);
-      processes[member] = BoundProcess.start(command, output(member));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(() -> servers.start(member, List.of(more)));
   }
 
   private Path data(int member) {
-    return directory.resolve("m" + member);
-  }
-
-  private Path output(int member) {
-    return directory.resolve("m" + member + ".log");
+    return servers.member(member).data();
   }
 
   String peerUrl(int member) {
-    return "http://127.0.0.1:" + peerPorts.get(member);
+    return servers.member(member).peerUrl();
   }
 
-  private String initialCluster() {
-    return IntStream.range(0, size())
-        .mapToObj(i -> "m" + i + "=" + peerUrl(i))
-        .collect(Collectors.joining(","));
-  }
-
-  /** Waits until the member's own process is alive and answers a linearizable read. */
   private void awaitReady(int member) {
-    awaitReady(endpoint(member), processes[member], output(member));
+    awaitReady(endpoint(member), servers.process(member));
   }
 
-  private void awaitReady(String endpoint, Process process, Path output) {
+  /** Waits for a linearizable read with an operator's settings. Other members may be down. */
+  private void awaitReady(String endpoint, ServerProcess process) {
     try (EtcdMember connection = connect(endpoint, clientSettings)) {
-      Awaitility.await("etcd at " + endpoint + ", see " + output)
-          .atMost(START_TIMEOUT)
-          .pollInterval(Duration.ofMillis(20))
-          .failFast("died, see " + output, () -> !process.isAlive())
-          .until(() -> serves(connection));
+      Unchecked.run(() -> process.await(START_TIMEOUT, () -> serves(connection)));
     }
   }
 
@@ -369,22 +302,9 @@ public final class EtcdCluster implements AutoCloseable {
     return new EtcdMember(config, config.endpoints().get(0));
   }
 
-  private void killAll() {
-    for (Process process : processes) {
-      if (process != null) {
-        process.destroyForcibly();
-      }
-    }
-  }
-
   @Override
   public void close() {
-    proxies.forEach(Process::destroyForcibly);
-    killAll();
-    for (int i = 0; i < size(); i++) {
-      if (processes[i] != null) {
-        kill(i);
-      }
-    }
+    proxies.forEach(ServerProcess::close);
+    servers.close();
   }
 }

@@ -2,12 +2,12 @@ package io.picsou.bench.compare;
 
 import io.picsou.bench.compare.CompareOptions.Source;
 import io.picsou.bench.compare.CompareOptions.Timing;
-import io.picsou.bench.etcd.EtcdBinary;
 import io.picsou.bench.net.ControlNamespace;
 import io.picsou.bench.net.NetworkMeasurement;
 import io.picsou.bench.net.NetworkMeter;
 import io.picsou.bench.net.ShapedNetwork;
 import io.picsou.cli.process.TemporaryFiles;
+import io.picsou.testkit.EtcdMembers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +116,7 @@ public final class Comparison {
     if (options.workload().source() != Source.ETCD) {
       return LogPair.factory(options.workload(), directory, FILE_BYTES);
     }
-    EtcdBinary.find();
+    EtcdMembers.program();
     return trialDirectory -> EtcdPair.start(options, sites, trialDirectory);
   }
 

@@ -6,15 +6,15 @@ import io.picsou.bench.compare.Deployment.Cost;
 import io.picsou.bench.etcd.EtcdClient;
 import io.picsou.bench.etcd.EtcdLoad;
 import io.picsou.bench.etcd.KeyScanner;
-import io.picsou.bench.etcd.LocalEtcd;
 import io.picsou.bench.etcd.UpdateGenerator;
-import io.picsou.bench.net.Host;
 import io.picsou.bench.replica.EtcdPlan;
 import io.picsou.bench.replica.EtcdPlan.Duty;
 import io.picsou.bench.replica.ProcessMeter;
 import io.picsou.bench.replica.SinkPlan;
 import io.picsou.bench.replica.SourcePlan;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.testkit.EtcdMembers;
+import io.picsou.testkit.Host;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,9 +35,21 @@ final class EtcdPair implements RsmPair {
   /** Entry k is revision k + 1, because a new cluster is empty at revision 1. */
   private static final long BASE_REVISION = 1;
 
+  /**
+   * The timeouts are long so that a member that waits for a CPU does not cause an election. The
+   * quota is large because the history is never compacted.
+   */
+  private static final List<String> FLAGS =
+      List.of(
+          "--heartbeat-interval=500",
+          "--election-timeout=5000",
+          "--quota-backend-bytes=" + (8L << 30),
+          "--logger=zap",
+          "--log-level=error");
+
   private final CompareOptions options;
   private final RsmPair logs;
-  private final List<LocalEtcd> clusters = new ArrayList<>();
+  private final List<EtcdMembers> clusters = new ArrayList<>();
   private EtcdLoad load;
 
   private EtcdPair(CompareOptions options, RsmPair logs) {
@@ -64,9 +76,11 @@ final class EtcdPair implements RsmPair {
             IntStream.range(0, options.clusters().size(i))
                 .mapToObj(id -> sites.replica(name, id))
                 .toList();
-        pair.clusters.add(LocalEtcd.start(directory.resolve("etcd-" + name), hosts));
+        Path files = directory.resolve("etcd-" + name);
+        pair.clusters.add(new EtcdMembers(EtcdMembers.program(), files, hosts, "http", FLAGS));
+        pair.clusters.get(i).start();
       }
-      for (LocalEtcd cluster : pair.clusters) {
+      for (EtcdMembers cluster : pair.clusters) {
         cluster.awaitReady();
       }
       pair.load = pair.load();
@@ -87,9 +101,11 @@ final class EtcdPair implements RsmPair {
         reconciling()
             ? UpdateGenerator.ofSharedKeys(workload.bytes())
             : UpdateGenerator.ofOwnKeys(workload.bytes());
-    List<LocalEtcd> written = clusters.subList(0, options.clusters().links());
+    List<EtcdMembers> written = clusters.subList(0, options.clusters().links());
     return new EtcdLoad(
-        written.stream().map(LocalEtcd::endpoints).toList(), updates, workload.entriesPerSecond());
+        written.stream().map(EtcdMembers::endpoints).toList(),
+        updates,
+        workload.entriesPerSecond());
   }
 
   @Override
@@ -193,6 +209,6 @@ final class EtcdPair implements RsmPair {
     if (load != null) {
       load.close();
     }
-    clusters.forEach(LocalEtcd::close);
+    clusters.forEach(EtcdMembers::close);
   }
 }

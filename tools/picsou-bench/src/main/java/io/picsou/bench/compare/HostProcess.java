@@ -6,11 +6,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.bench.replica.HostPlan;
 import io.picsou.bench.replica.ReplicaHost;
+import io.picsou.testkit.Jvm;
+import io.picsou.testkit.ServerProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,6 @@ final class HostProcess implements AutoCloseable {
   /** The process is killed if it has not exited after this time. */
   private static final long STOP_TIMEOUT_SECONDS = 10;
 
-  private static final int OUTPUT_LINES = 15;
   private static final String ENDED = "";
   private static final ObjectMapper JSON = JsonMapper.builder().build();
 
@@ -59,10 +59,7 @@ final class HostProcess implements AutoCloseable {
       String name, List<String> prefix, List<String> java, Class<?> main, Path directory)
       throws IOException {
     List<String> command = new ArrayList<>(prefix);
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(java);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    command.addAll(List.of("bench", "replica"));
+    command.addAll(Jvm.withOwnClassPath(java).command(main.getName(), List.of("bench", "replica")));
     Path output = directory.resolve("output-" + name);
     Process process = new ProcessBuilder(command).redirectError(output.toFile()).start();
     HostProcess host = new HostProcess(name, output, process);
@@ -103,19 +100,14 @@ final class HostProcess implements AutoCloseable {
       throw new IOException(name + " did not respond within " + RESPONSE_TIMEOUT_SECONDS + " s");
     }
     if (line.equals(ENDED)) {
-      throw new IOException(name + " has exited" + lastOutput());
+      String last = ServerProcess.lastLines(output);
+      throw new IOException(name + " has exited" + (last.isEmpty() ? "" : ": " + last));
     }
     JsonNode json = JSON.readTree(line);
     if (json.hasNonNull("error")) {
       throw new IOException(name + ": " + json.get("error").asText());
     }
     return JSON.convertValue(json, type);
-  }
-
-  private String lastOutput() throws IOException {
-    List<String> lines = Files.exists(output) ? Files.readAllLines(output) : List.of();
-    int from = Math.max(0, lines.size() - OUTPUT_LINES);
-    return lines.isEmpty() ? "" : ": " + String.join("\n", lines.subList(from, lines.size()));
   }
 
   /** Asks the process to exit, without waiting for it. {@link #close} waits. */

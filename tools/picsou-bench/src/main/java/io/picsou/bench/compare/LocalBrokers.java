@@ -66,17 +66,8 @@ record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements 
             pids.stream().mapToLong(ProcessMeter::peakBytes).sum()));
   }
 
-  /**
-   * Kills the brokers. Their data is no longer needed, so a clean shutdown would only cost time.
-   */
   @Override
   public void close() {
-    try {
-      kafka.kill();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      kafka.close();
-    }
+    kafka.close();
   }
 }

@@ -1,8 +1,8 @@
 package io.picsou.bench.compare;
 
-import io.picsou.bench.net.Host;
 import io.picsou.bench.net.Network;
 import io.picsou.bench.net.NetworkShape;
+import io.picsou.testkit.Host;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -4,11 +4,12 @@ import io.picsou.baseline.kafka.local.LocalKafka;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions.Place;
 import io.picsou.bench.connect.Replicator.Connector;
-import io.picsou.bench.net.Host;
 import io.picsou.bench.net.Network;
 import io.picsou.bench.net.WireBytes;
 import io.picsou.bench.replica.MachineCpu;
 import io.picsou.local.LocalPorts;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.Jvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,8 +97,8 @@ public final class ConnectBench implements AutoCloseable {
     String target = topology.sharesBroker() ? source : startBrokers(Topology.RECEIVING);
     sending = startWorkers(Topology.SENDING, source, plugins);
     receiving = startWorkers(Topology.RECEIVING, target, plugins);
-    sending.connect().awaitReady();
-    receiving.connect().awaitReady();
+    sending.connect().workers().awaitReady();
+    receiving.connect().workers().awaitReady();
   }
 
   /** Creates a plugin path with the connectors on this program's class path. */
@@ -137,10 +138,11 @@ public final class ConnectBench implements AutoCloseable {
   private Side startWorkers(String side, String bootstrap, Path plugins) throws IOException {
     List<String> jvm = new ArrayList<>(topology.isShaped() ? SHAPED_JVM : List.of("-Xmx1g"));
     jvm.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
-    jvm.addAll(List.of("-cp", LocalKafkaOptions.in(directory).libs() + File.separator + "*"));
+    Jvm kafka = Jvm.withJars(LocalKafkaOptions.in(directory).libs(), jvm);
     List<Host> hosts = topology.workerHosts(side).stream().map(network::host).toList();
-    ConnectCluster connect = ConnectCluster.start(side, hosts, bootstrap, jvm, plugins, directory);
-    cleanups.push(connect::close);
+    ConnectCluster connect = new ConnectCluster(side, hosts, bootstrap, kafka, plugins, directory);
+    cleanups.push(connect.workers()::close);
+    connect.workers().start();
     Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
     cleanups.push(() -> admin.close(Duration.ofSeconds(5)));
     return new Side(bootstrap, admin, connect);
@@ -155,7 +157,7 @@ public final class ConnectBench implements AutoCloseable {
   }
 
   private static long firstPid(Side side) {
-    return side.connect().workers().get(0).process().pid();
+    return side.connect().workers().process(0).pid();
   }
 
   /**
@@ -178,8 +180,8 @@ public final class ConnectBench implements AutoCloseable {
     int first = LocalPorts.range(topology.workers());
     String ports = ":" + first + "-" + (first + topology.workers() - 1);
     String places =
-        receiving.connect().workers().stream()
-            .map(worker -> worker.host().address() + ports)
+        topology.workerHosts(Topology.RECEIVING).stream()
+            .map(host -> network.host(host).address() + ports)
             .distinct()
             .collect(Collectors.joining(","));
     // Each host of a shaped network has its own address, and cannot be reached from outside.

@@ -2,24 +2,28 @@ package io.picsou.bench.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.picsou.bench.net.Host;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RestResponse;
 import io.picsou.cli.rest.RestSecurity;
-import io.picsou.cli.rest.UnreachableException;
+import io.picsou.cli.rest.WorkerAddress;
+import io.picsou.testkit.ConnectWorkers;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.Jvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The Connect workers of one side of a benchmark. Not thread-safe. */
-final class ConnectCluster implements AutoCloseable {
+/**
+ * The Connect workers of one side of a benchmark, and the requests that a round sends them. Not
+ * thread-safe.
+ */
+final class ConnectCluster {
   /** Longer than the 90 s after which a busy worker fails a request with its own explanation. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(100);
 
@@ -27,43 +31,15 @@ final class ConnectCluster implements AutoCloseable {
   private static final long POLL_MILLIS = 500;
   private static final RestSecurity NO_SECURITY = new RestSecurity(null, null, null, null);
 
-  private final List<ConnectWorker> workers;
+  private final ConnectWorkers workers;
   private final ConnectClient client;
 
-  private ConnectCluster(List<ConnectWorker> workers) {
-    this.workers = workers;
-    this.client = clientOf(workers);
-  }
-
-  private static ConnectClient clientOf(List<ConnectWorker> workers) {
-    return new ConnectClient(
-        workers.stream().map(ConnectWorker::address).toList(), NO_SECURITY, REQUEST_TIMEOUT);
-  }
-
-  /**
-   * Starts one worker on each host. Use {@link #awaitReady} to wait for them.
-   *
-   * @param jvm the options of each worker's JVM, including a class path with Kafka's jars
-   * @param plugins the workers' plugin path
-   */
-  static ConnectCluster start(
-      String name,
-      List<Host> hosts,
-      String bootstrap,
-      List<String> jvm,
-      Path plugins,
-      Path directory)
-      throws IOException {
-    List<ConnectWorker> workers = new ArrayList<>();
-    try {
-      for (Host host : hosts) {
-        workers.add(ConnectWorker.start(host, settings(name, bootstrap, plugins), jvm, directory));
-      }
-      return new ConnectCluster(workers);
-    } catch (IOException | RuntimeException e) {
-      workers.forEach(ConnectWorker::close);
-      throw e;
-    }
+  /** Describes one worker on each host. Use {@link #workers} to start them. */
+  ConnectCluster(
+      String name, List<Host> hosts, String bootstrap, Jvm jvm, Path plugins, Path directory) {
+    workers = new ConnectWorkers(directory, hosts, jvm, settings(name, bootstrap, plugins));
+    List<WorkerAddress> addresses = workers.urls().stream().map(WorkerAddress::parse).toList();
+    client = new ConnectClient(addresses, NO_SECURITY, REQUEST_TIMEOUT);
   }
 
   private static Map<String, String> settings(String name, String bootstrap, Path plugins) {
@@ -85,30 +61,7 @@ final class ConnectCluster implements AutoCloseable {
     return settings;
   }
 
-  /** Waits until every worker serves its REST API. */
-  void awaitReady() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    for (ConnectWorker worker : workers) {
-      ConnectClient direct = clientOf(List.of(worker));
-      while (!isReady(direct)) {
-        worker.checkAlive();
-        if (System.nanoTime() - deadline > 0) {
-          throw new IOException("a Connect worker did not start in time: " + worker.lastOutput());
-        }
-        Thread.sleep(POLL_MILLIS);
-      }
-    }
-  }
-
-  private static boolean isReady(ConnectClient worker) throws InterruptedException {
-    try {
-      return worker.send(Request.get("/connectors")).isSuccess();
-    } catch (UnreachableException notYet) {
-      return false;
-    }
-  }
-
-  List<ConnectWorker> workers() {
+  ConnectWorkers workers() {
     return workers;
   }
 
@@ -194,19 +147,12 @@ final class ConnectCluster implements AutoCloseable {
    * @throws IOException if a worker has exited, or the connector or one of its tasks has failed
    */
   JsonNode checkHealthy(String connector) throws IOException, InterruptedException {
-    for (ConnectWorker worker : workers) {
-      worker.checkAlive();
-    }
+    workers.requireAlive();
     JsonNode status =
         client.send(Request.get(ConnectClient.connectorPath(connector) + "/status")).json();
     if (status.findValuesAsText("state").contains("FAILED")) {
       throw new IOException("connector " + connector + " failed: " + status);
     }
     return status;
-  }
-
-  @Override
-  public void close() {
-    workers.forEach(ConnectWorker::close);
   }
 }

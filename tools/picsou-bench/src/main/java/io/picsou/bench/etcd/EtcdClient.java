@@ -14,7 +14,6 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,7 +28,6 @@ public final class EtcdClient implements AutoCloseable {
   private static final long DEADLINE_SECONDS = 60;
 
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
-  private static final long PROBE_MILLIS = 1_000;
   private static final ByteString ANY_KEY = ByteString.copyFromUtf8("?");
 
   private final ManagedChannel channel;
@@ -42,19 +40,6 @@ public final class EtcdClient implements AutoCloseable {
                 InsecureChannelCredentials.create())
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .build();
-  }
-
-  /** Returns true if the member serves linearizable reads, which requires a quorum. */
-  boolean serves() {
-    try {
-      KVGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(PROBE_MILLIS, TimeUnit.MILLISECONDS)
-          .range(RangeRequest.newBuilder().setKey(ANY_KEY).build());
-      return true;
-    } catch (StatusRuntimeException e) {
-      channel.resetConnectBackoff();
-      return false;
-    }
   }
 
   /**

@@ -1,9 +1,9 @@
 package io.picsou.bench.net;
 
 import io.picsou.local.BoundProcess;
+import io.picsou.testkit.Jvm;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -71,13 +71,12 @@ public final class ControlNamespace {
    * them after a crash.
    */
   private static List<String> command(Namespace namespace, Class<?> main, List<String> arguments) {
-    List<String> command = new ArrayList<>();
-    command.addAll(List.of("nsenter", "--net=/var/run/netns/" + namespace.name()));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.add("-D" + PROPERTY + "=" + namespace.name());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    command.addAll(arguments);
+    List<String> options =
+        new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    options.add("-D" + PROPERTY + "=" + namespace.name());
+    List<String> command =
+        new ArrayList<>(List.of("nsenter", "--net=/var/run/netns/" + namespace.name()));
+    command.addAll(Jvm.withOwnClassPath(options).command(main.getName(), arguments));
     return command;
   }
 

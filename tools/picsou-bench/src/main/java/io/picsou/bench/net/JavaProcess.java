@@ -1,8 +1,7 @@
 package io.picsou.bench.net;
 
+import io.picsou.testkit.Jvm;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Starts the helper programs of this package in small JVMs. */
@@ -13,16 +12,13 @@ final class JavaProcess {
 
   /** Returns the command line for a main class that needs the given amount of direct memory. */
   static List<String> command(Class<?> main, long directBytes) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
+    List<String> options =
         List.of(
             "-Xmx" + HEAP_MEGABYTES + "m",
             "-XX:MaxDirectMemorySize=" + (directBytes + (HEAP_MEGABYTES << 20)),
             "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    return command;
+            "-XX:TieredStopAtLevel=1");
+    return Jvm.withOwnClassPath(options).command(main.getName(), List.of());
   }
 
   /**

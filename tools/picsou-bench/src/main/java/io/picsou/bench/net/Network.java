@@ -1,7 +1,7 @@
 package io.picsou.bench.net;
 
+import io.picsou.testkit.Host;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /** The network that the processes of a benchmark run on. */
@@ -11,7 +11,7 @@ public interface Network {
       new Network() {
         @Override
         public Host host(String name) {
-          return new Host(name, 0, "127.0.0.1", List.of());
+          return Host.loopback(name);
         }
 
         @Override

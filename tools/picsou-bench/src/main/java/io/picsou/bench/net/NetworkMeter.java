@@ -40,13 +40,11 @@ public final class NetworkMeter implements AutoCloseable {
   }
 
   private void start() throws IOException {
-    for (int region = 0; region < network.shape().regions().size(); region++) {
-      regions.add(new ArrayList<>());
-    }
-    for (Host host : network.hosts()) {
-      List<ProbeProcess> probes = regions.get(host.region());
-      if (probes.size() < MAX_MEASURED_PER_REGION) {
-        probes.add(ProbeProcess.start(host));
+    for (List<String> hosts : network.shape().regions()) {
+      List<ProbeProcess> probes = new ArrayList<>();
+      regions.add(probes);
+      for (String host : hosts.subList(0, Math.min(hosts.size(), MAX_MEASURED_PER_REGION))) {
+        probes.add(ProbeProcess.start(network.host(host)));
       }
     }
     for (List<ProbeProcess> probes : regions) {

@@ -1,12 +1,12 @@
 package io.picsou.bench.net;
 
+import io.picsou.testkit.Host;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,9 +32,8 @@ final class ProbeProcess implements AutoCloseable {
 
   /** Starts a probe. Use {@link #awaitReady} to wait for it. */
   static ProbeProcess start(Host host) throws IOException {
-    List<String> command = new ArrayList<>(host.commandPrefix());
-    command.addAll(JavaProcess.command(Probe.class, 0));
-    return new ProbeProcess(host, JavaProcess.start(command));
+    return new ProbeProcess(
+        host, JavaProcess.start(host.command(JavaProcess.command(Probe.class, 0))));
   }
 
   Host host() {

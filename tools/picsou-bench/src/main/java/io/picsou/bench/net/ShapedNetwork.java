@@ -1,9 +1,12 @@
 package io.picsou.bench.net;
 
+import io.picsou.testkit.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -26,12 +29,13 @@ public final class ShapedNetwork implements Network, AutoCloseable {
    */
   private static final String ADDRESS = "10.77.%d.%d";
 
+  private record Node(Host host, int region, Namespace namespace) {}
+
   private final NetworkShape shape;
   private final NetworkTools tools;
   private final int run = RUNS.incrementAndGet();
   private final List<Namespace> namespaces = new ArrayList<>();
-  private final List<Host> hosts = new ArrayList<>();
-  private final List<Namespace> hostNamespaces = new ArrayList<>();
+  private final Map<String, Node> hosts = new LinkedHashMap<>();
   private final Thread hook = new Thread(this::closeAtExit, "shaped-network");
   private Delay delay = Delay.NONE;
   private boolean linksLimited = true;
@@ -110,8 +114,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     TrafficLimits limits = new TrafficLimits(shape);
     host.tc(limits.sender("eth0", farAddresses(region)));
     bridges.tc(limits.nic(port));
-    hosts.add(new Host(name, region, address, host.commandPrefix()));
-    hostNamespaces.add(host);
+    hosts.put(name, new Node(new Host(name, address, host.commandPrefix()), region, host));
   }
 
   @Override
@@ -123,14 +126,11 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     if (shape.lineMbit() > 0) {
       RegionLink.limit(namespaces.get(0), shape, limited);
     }
-    TrafficLimits limits = new TrafficLimits(shape);
-    for (int i = 0; shape.pairMbit() > 0 && i < hosts.size(); i++) {
-      hostNamespaces
-          .get(i)
-          .tc(
-              limited
-                  ? limits.sender("eth0", farAddresses(hosts.get(i).region()))
-                  : List.of("qdisc del dev eth0 root"));
+    if (shape.pairMbit() > 0) {
+      for (Node node : hosts.values()) {
+        List<String> limits = new TrafficLimits(shape).sender("eth0", farAddresses(node.region()));
+        node.namespace().tc(limited ? limits : List.of("qdisc del dev eth0 root"));
+      }
     }
   }
 
@@ -160,17 +160,12 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     return delay;
   }
 
-  /** Returns all hosts, region by region, in the order of the shape. */
-  public synchronized List<Host> hosts() {
-    return List.copyOf(hosts);
-  }
-
   @Override
-  public Host host(String name) {
-    return hosts().stream()
-        .filter(host -> host.name().equals(name))
-        .findAny()
-        .orElseThrow(() -> new IllegalArgumentException("the network has no host " + name));
+  public synchronized Host host(String name) {
+    if (!hosts.containsKey(name)) {
+      throw new IllegalArgumentException("the network has no host " + name);
+    }
+    return hosts.get(name).host();
   }
 
   private void checkOpen() {

@@ -10,13 +10,13 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.bench.etcd.EtcdClient;
 import io.picsou.bench.etcd.KeyScanner;
-import io.picsou.bench.etcd.LocalEtcd;
-import io.picsou.bench.net.Network;
 import io.picsou.bench.replica.EtcdPlan.Duty;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdRevision;
+import io.picsou.testkit.EtcdMembers;
+import io.picsou.testkit.Host;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -31,12 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdSinkIT {
   @TempDir private static Path directory;
 
-  private static LocalEtcd etcd;
+  private static EtcdMembers etcd;
   private static EtcdClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    etcd = LocalEtcd.start(directory, List.of(Network.LOOPBACK.host("B0")));
+    List<Host> hosts = List.of(Host.loopback("B0"));
+    etcd = new EtcdMembers(EtcdMembers.program(), directory, hosts, "http", List.of());
+    etcd.start();
     etcd.awaitReady();
     client = new EtcdClient(etcd.endpoints().get(0));
   }

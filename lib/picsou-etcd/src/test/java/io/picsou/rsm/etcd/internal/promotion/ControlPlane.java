@@ -7,7 +7,7 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.picsou.local.BoundProcess;
 import io.picsou.local.LocalPorts;
-import io.picsou.rsm.InstalledProgram;
+import io.picsou.testkit.InstalledProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

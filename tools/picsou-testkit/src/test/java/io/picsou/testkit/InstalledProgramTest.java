@@ -1,4 +1,4 @@
-package io.picsou.bench.etcd;
+package io.picsou.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class EtcdBinaryTest {
+class InstalledProgramTest {
   @TempDir private Path root;
 
   private Path program(String directory) throws IOException {
@@ -24,18 +24,22 @@ class EtcdBinaryTest {
     Path below = Files.createDirectories(root.resolve("checkout/module/target"));
     Path installed = program("checkout/.picsou/etcd/usr/bin");
     String path = root.resolve("nothing") + ":" + root.resolve("bin");
-    assertThat(EtcdBinary.find(path, below)).isEqualTo(installed);
-    assertThat(EtcdBinary.find(null, below)).isEqualTo(installed);
+    assertThat(InstalledProgram.search("etcd", "etcd", path, below)).contains(installed);
+    assertThat(InstalledProgram.search("etcd", "etcd", null, below)).contains(installed);
     Path preferred = program("bin");
-    assertThat(EtcdBinary.find(path, below)).isEqualTo(preferred);
+    assertThat(InstalledProgram.search("etcd", "etcd", path, below)).contains(preferred);
   }
 
   @Test
-  void withoutItTheErrorSaysWhatToInstall() throws IOException {
+  void aDirectoryIsNotAProgram() throws IOException {
     Files.createDirectories(root.resolve("bin/etcd"));
-    assertThatThrownBy(() -> EtcdBinary.find(root.resolve("bin").toString(), root))
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining("scripts/install-etcd.sh")
-        .hasMessageContaining("etcd 3.4 or newer on PATH");
+
+    assertThat(InstalledProgram.search("etcd", "etcd", root.resolve("bin").toString())).isEmpty();
+  }
+
+  @Test
+  void withoutItTheErrorSaysWhatToInstall() {
+    assertThatThrownBy(() -> InstalledProgram.find("etcd", "no-such-program"))
+        .hasMessage("no no-such-program: run scripts/install-etcd.sh");
   }
 }

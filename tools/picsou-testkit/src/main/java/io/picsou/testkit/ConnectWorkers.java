@@ -1,0 +1,59 @@
+package io.picsou.testkit;
+
+import io.picsou.local.LocalPorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The workers of one Connect cluster in distributed mode. Each has the name of its host, and its
+ * log in {@code DIRECTORY/NAME.log}. Thread-safe.
+ */
+public final class ConnectWorkers extends Servers {
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+  private static final String MAIN = "org.apache.kafka.connect.cli.ConnectDistributed";
+
+  private final Jvm jvm;
+  private final Map<?, ?> settings;
+  private final List<String> urls = new ArrayList<>();
+
+  /**
+   * Allocates the REST port of one worker on each host.
+   *
+   * @param jvm must have Kafka's jars
+   * @param settings the configuration of every worker, in which {@code listeners} is replaced
+   */
+  public ConnectWorkers(Path directory, List<Host> hosts, Jvm jvm, Map<?, ?> settings) {
+    this.jvm = jvm;
+    this.settings = Map.copyOf(settings);
+    for (Host host : hosts) {
+      urls.add("http://" + host.address() + ":" + LocalPorts.next());
+      Path log = directory.toAbsolutePath().resolve(host.name() + ".log");
+      processes.add(new ServerProcess("Connect worker " + host.name(), host, log));
+    }
+  }
+
+  /** Returns the URL of each worker's REST API. */
+  public List<String> urls() {
+    return List.copyOf(urls);
+  }
+
+  @Override
+  public void start(int worker) throws IOException {
+    ServerProcess process = process(worker);
+    Map<Object, Object> config = new HashMap<>(settings);
+    config.put("listeners", urls.get(worker));
+    Path file = process.log().resolveSibling(process.host().name() + ".properties");
+    write(file, config);
+    process.start(jvm.command(MAIN, List.of(file.toString())));
+  }
+
+  /** Waits until every worker answers requests about connectors. */
+  public void awaitReady() throws IOException, InterruptedException {
+    awaitHttp(START_TIMEOUT, worker -> urls.get(worker) + "/connectors");
+  }
+}
