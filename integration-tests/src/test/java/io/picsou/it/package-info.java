@@ -4,7 +4,8 @@
  *
  * <p>Tests of faults and failover run the servers in containers, through {@link
  * io.picsou.testcontainers} and {@link io.picsou.it.ContainerFixture}. Tests that need several
- * workers per side, another Kafka version or special JVM options run them as processes: see {@link
- * io.picsou.it.KafkaProcess} and {@link io.picsou.it.ConnectProcess}.
+ * workers per side, another Kafka version or special JVM options run them as processes of {@link
+ * io.picsou.testkit}: see {@link io.picsou.it.KafkaProcess} and {@link
+ * io.picsou.it.ConnectProcess}.
  */
 package io.picsou.it;

@@ -1,5 +1,7 @@
 package io.picsou.bench;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.picsou.bench.compare.ClusterOptions;
 import io.picsou.bench.compare.ClusterOptions.Preset;
 import io.picsou.bench.compare.ClusterOptions.ThresholdOptions;
@@ -231,14 +233,14 @@ final class CompareArguments {
    * @throws IllegalArgumentException with the name of the invalid option
    */
   CompareOptions options() {
-    require(bytes == null || bytes >= 0, "--bytes must not be negative");
-    require(
+    checkArgument(bytes == null || bytes >= 0, "--bytes must not be negative");
+    checkArgument(
         bytes == null || source() != Source.HISTORY, "--bytes does not apply to --source history");
-    require(seconds > 0, "--seconds must be positive");
-    require(warmup == null || warmup >= 0, "--warmup must not be negative");
-    require(rounds >= 1, "--rounds must be at least 1");
-    require(load >= 0, "--load must not be negative");
-    require(!crash || byzantine == null, "--crash and --byzantine exclude each other");
+    checkArgument(seconds > 0, "--seconds must be positive");
+    checkArgument(warmup == null || warmup >= 0, "--warmup must not be negative");
+    checkArgument(rounds >= 1, "--rounds must be at least 1");
+    checkArgument(load >= 0, "--load must not be negative");
+    checkArgument(!crash || byzantine == null, "--crash and --byzantine exclude each other");
     Hosting hosting = hosting();
     double warm = warmup == null ? Hosting.defaultWarmupSeconds(hosting.limits()) : warmup;
     CompareOptions options =
@@ -285,11 +287,11 @@ final class CompareArguments {
     }
     List<String> names = systems.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList();
     for (String name : names) {
-      require(
+      checkArgument(
           Contenders.names().contains(name),
           "--strategies: there is no " + name + "; there are " + Contenders.names());
     }
-    require(
+    checkArgument(
         names.stream().distinct().count() == names.size(), "--strategies: each system only once");
     return names;
   }
@@ -316,12 +318,13 @@ final class CompareArguments {
       return FaultMode.CORRECT;
     }
     FaultMode faultMode = oneOf("--byzantine", byzantine, FaultMode.class);
-    require(faultMode.isByzantine(), "--byzantine must be ack-inf, ack-zero or ack-delay");
+    checkArgument(faultMode.isByzantine(), "--byzantine must be ack-inf, ack-zero or ack-delay");
     return faultMode;
   }
 
   private boolean durable() {
-    require(acks.equals("memory") || acks.equals("durable"), "--acks must be memory or durable");
+    checkArgument(
+        acks.equals("memory") || acks.equals("durable"), "--acks must be memory or durable");
     return acks.equals("durable");
   }
 
@@ -338,12 +341,6 @@ final class CompareArguments {
       return Enum.valueOf(type, text.toUpperCase(Locale.ROOT).replace('-', '_'));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(option + " cannot be " + text, e);
-    }
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
     }
   }
 }

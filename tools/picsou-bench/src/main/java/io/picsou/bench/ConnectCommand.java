@@ -1,5 +1,7 @@
 package io.picsou.bench;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.picsou.bench.connect.ConnectBench;
 import io.picsou.bench.connect.ConnectRound;
 import io.picsou.bench.connect.Load;
@@ -179,31 +181,26 @@ final class ConnectCommand implements Callable<Integer> {
   }
 
   private void checkArguments() {
-    require(
+    checkArgument(
         workers == null || (workers >= 1 && workers <= Topology.MAX_WORKERS),
         "--workers must be 1 to " + Topology.MAX_WORKERS);
     topology().shape(); // Checks the ranges of the limits.
-    require(
+    checkArgument(
         List.of("generator", "history").contains(source), "--source must be generator or history");
-    require(bytes == null || !payloads().history(), "--bytes does not apply to --source history");
-    require(lingerMillis >= 0, "--linger-ms must not be negative");
-    require(
+    checkArgument(
+        bytes == null || !payloads().history(), "--bytes does not apply to --source history");
+    checkArgument(lingerMillis >= 0, "--linger-ms must not be negative");
+    checkArgument(
         bytes == null || (bytes >= 1 && bytes <= MAX_ENTRY_BYTES),
         "--bytes must be 1 to " + MAX_ENTRY_BYTES);
-    require(load >= 0, "--load must not be negative");
-    require(rounds >= 1, "--rounds must be at least 1");
-    require(warmUp == null || warmUp >= 0, "--warm-up must not be negative");
-    require(
+    checkArgument(load >= 0, "--load must not be negative");
+    checkArgument(rounds >= 1, "--rounds must be at least 1");
+    checkArgument(warmUp == null || warmUp >= 0, "--warm-up must not be negative");
+    checkArgument(
         entryCount(Replicator.PICSOU) >= MIN_ENTRIES, "--entries must be at least " + MIN_ENTRIES);
-    require(
+    checkArgument(
         profile == null || !topology().isShaped(),
         "--profile cannot reach workers on a shaped network");
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
   }
 
   private Topology topology() {

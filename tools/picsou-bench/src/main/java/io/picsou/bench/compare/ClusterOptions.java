@@ -1,5 +1,7 @@
 package io.picsou.bench.compare;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.picsou.bench.replica.FaultMode;
 import io.picsou.core.cluster.Thresholds;
 import java.util.List;
@@ -57,12 +59,13 @@ public record ClusterOptions(
    */
   public void check() {
     for (int cluster = 0; cluster < NAMES.size(); cluster++) {
-      require(size(cluster) >= 1, "either cluster needs a replica");
-      require(stakes.size() <= size(cluster), "--stake lists more stakes than there are replicas");
+      checkArgument(size(cluster) >= 1, "either cluster needs a replica");
+      checkArgument(
+          stakes.size() <= size(cluster), "--stake lists more stakes than there are replicas");
       Thresholds tolerated = thresholds(cluster);
       long faulty = faultyStake(cluster);
       long maxFaulty = faults.isByzantine() ? tolerated.r() : tolerated.u();
-      require(
+      checkArgument(
           faulty <= maxFaulty,
           "faulty replicas of %s have a stake of %d, but only %d may be; see --u and --r"
               .formatted(NAMES.get(cluster), faulty, maxFaulty));
@@ -74,12 +77,6 @@ public record ClusterOptions(
         .filter(i -> faultMode(i, true) != FaultMode.CORRECT)
         .mapToLong(this::stake)
         .sum();
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
   }
 
   /** Returns the number of links. Link 0 leads from A to B, and in duplex link 1 from B to A. */

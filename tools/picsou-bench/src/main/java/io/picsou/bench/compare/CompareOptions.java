@@ -1,8 +1,11 @@
 package io.picsou.bench.compare;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.picsou.bench.etcd.UpdateGenerator;
 import io.picsou.bench.replica.FaultMode;
 import io.picsou.bench.workload.Payloads;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -26,7 +29,12 @@ public record CompareOptions(
    * @param warmupSeconds the minimum duration of the {@link WarmUp}
    * @param seconds the duration of each measurement
    */
-  public record Timing(double warmupSeconds, double seconds, int rounds) {}
+  public record Timing(double warmupSeconds, double seconds, int rounds) {
+    /** Returns how long one system runs in one round, including its warm-up. */
+    Duration trial() {
+      return Duration.ofMillis((long) ((warmupSeconds + seconds) * 1000));
+    }
+  }
 
   /**
    * The entries that are replicated.
@@ -175,18 +183,19 @@ public record CompareOptions(
   public void check() {
     clusters.check();
     for (String setting : settings.keySet()) {
-      require(
+      checkArgument(
           LinkContender.takes(setting) || KafkaContender.takes(setting),
           "--set: there is no setting " + setting);
     }
-    require(
+    checkArgument(
         clusters.faults() != FaultMode.CRASHED || !systems.contains(KafkaContender.NAME),
         "KAFKA does not tolerate crashed senders: nobody else publishes their share of the"
             + " log. Leave it out with --strategies");
     checkEtcd();
     if (hosting.limits().shaped()) {
-      require(hosting.each(), "a shaped network needs --processes each");
-      require(hosting.bootstrap() == null, "--bootstrap is not reachable from a shaped network");
+      checkArgument(hosting.each(), "a shaped network needs --processes each");
+      checkArgument(
+          hosting.bootstrap() == null, "--bootstrap is not reachable from a shaped network");
       Sites.shape(this);
     }
   }
@@ -202,22 +211,18 @@ public record CompareOptions(
   private void checkEtcd() {
     Target target = workload.target();
     boolean source = workload.source() == Source.ETCD;
-    require(source || !target.etcd(), "only what was read from etcd can go to etcd: --source etcd");
-    require(
+    checkArgument(
+        source || !target.etcd(), "only what was read from etcd can go to etcd: --source etcd");
+    checkArgument(
         workload.durable() || !target.etcd(),
         "what has come to etcd is durable: leave --acks memory out, or use --target log");
-    require(
+    checkArgument(
         target != Target.ETCD || !clusters.duplex(),
         "two clusters cannot be copies of each other; with --duplex use --target reconcile");
-    require(target != Target.RECONCILE || clusters.duplex(), "--target reconcile needs --duplex");
-    require(
+    checkArgument(
+        target != Target.RECONCILE || clusters.duplex(), "--target reconcile needs --duplex");
+    checkArgument(
         target != Target.RECONCILE || workload.bytes() >= UpdateGenerator.MIN_SHARED_BYTES,
         "--bytes: values to reconcile have %d or more".formatted(UpdateGenerator.MIN_SHARED_BYTES));
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
   }
 }

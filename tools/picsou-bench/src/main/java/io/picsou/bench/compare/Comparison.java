@@ -1,7 +1,6 @@
 package io.picsou.bench.compare;
 
 import io.picsou.bench.compare.CompareOptions.Source;
-import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.net.ControlNamespace;
 import io.picsou.bench.net.NetworkMeasurement;
 import io.picsou.bench.net.NetworkMeter;
@@ -66,12 +65,10 @@ public final class Comparison {
 
   /** Estimates the duration of a comparison. */
   public static Duration total(CompareOptions options) {
-    return trial(options).multipliedBy((1L + options.systems().size()) * options.timing().rounds());
-  }
-
-  private static Duration trial(CompareOptions options) {
-    Timing timing = options.timing();
-    return Duration.ofMillis((long) ((timing.warmupSeconds() + timing.seconds()) * 1000));
+    return options
+        .timing()
+        .trial()
+        .multipliedBy((1L + options.systems().size()) * options.timing().rounds());
   }
 
   /**
@@ -123,7 +120,7 @@ public final class Comparison {
   private RoundResult run(Contender system, RsmPair.Factory factory, Sites sites, int round)
       throws IOException, InterruptedException {
     Path files = Files.createDirectory(directory.resolve(system.name() + "-" + round));
-    Duration before = trial(options).multipliedBy(trials);
+    Duration before = options.timing().trial().multipliedBy(trials);
     watch.running(system.name(), before);
     try (RsmPair rsms = system.guarantee() == Guarantee.NOTHING ? NO_RSMS : factory.create(files);
         Deployment deployment = system.deploy(options, sites, rsms, files);

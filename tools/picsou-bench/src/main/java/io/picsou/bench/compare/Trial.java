@@ -223,18 +223,13 @@ final class Trial {
         before = progress;
         since = System.nanoTime();
       }
-      watch.running(total());
+      watch.running(options.timing().trial());
       Thread.sleep(SAMPLE_INTERVAL_MILLIS / 4);
     }
   }
 
   private long arrived(FleetSample sample) {
     return IntStream.range(0, links()).mapToLong(link -> sample.progress(link, guarantee)).sum();
-  }
-
-  private Duration total() {
-    Timing timing = options.timing();
-    return Duration.ofMillis((long) ((timing.warmupSeconds() + timing.seconds()) * 1000));
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.picsou.bench.grid;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.CompareResult;
@@ -62,22 +64,18 @@ public record PointResult(
 
   /** Throws an {@link IllegalArgumentException} if a required field is missing. */
   void check() {
-    require(kind != null && point != null && timing != null, "kind, point or timing is missing");
-    require(point.system() != null && point.faults() != null, "the point is incomplete");
-    require(point.application() != null, "the point is incomplete");
+    checkArgument(
+        kind != null && point != null && timing != null, "kind, point or timing is missing");
+    checkArgument(point.system() != null && point.faults() != null, "the point is incomplete");
+    checkArgument(point.application() != null, "the point is incomplete");
     if (failure == null) {
-      require(summary != null && summary.entriesPerSecond() != null, "the throughput is missing");
-      require(summary.megabytesPerSecond() != null, "the throughput in MB/s is missing");
-      require(summary.entriesPerSecond().median() > 0, "the throughput is not positive");
-      require(
+      checkArgument(
+          summary != null && summary.entriesPerSecond() != null, "the throughput is missing");
+      checkArgument(summary.megabytesPerSecond() != null, "the throughput in MB/s is missing");
+      checkArgument(summary.entriesPerSecond().median() > 0, "the throughput is not positive");
+      checkArgument(
           kind == Kind.SIMULATED || (rounds != null && rounds.size() == timing.rounds()),
           "rounds are missing");
-    }
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
     }
   }
 }

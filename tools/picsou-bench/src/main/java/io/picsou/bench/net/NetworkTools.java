@@ -4,7 +4,6 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Finds and runs the commands {@code ip} and {@code tc} of the package iproute2. */
 final class NetworkTools {
@@ -104,16 +104,6 @@ final class NetworkTools {
 
   private static CompletableFuture<String> readAll(BufferedReader reader) {
     return CompletableFuture.supplyAsync(
-        () -> {
-          StringBuilder text = new StringBuilder();
-          try (reader) {
-            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-              text.append(line).append('\n');
-            }
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-          return text.toString();
-        });
+        () -> reader.lines().map(line -> line + "\n").collect(Collectors.joining()));
   }
 }

@@ -29,7 +29,7 @@ final class LinkReceiver implements Replica {
       LinkConfig config = LinkSettings.read(plan.settings(), Side.RECEIVING);
       return new CrashedReplica(
           ReceiverEndpoint.open(
-              config.link(), config.replica(), config.options(), new SilentReceiver()));
+              config.link(), config.replica(), config.options(), new SilentProtocol.Receiver()));
     }
     return open(plan, honest -> honest);
   }

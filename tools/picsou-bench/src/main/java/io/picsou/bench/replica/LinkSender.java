@@ -32,7 +32,7 @@ final class LinkSender implements Replica {
     if (plan.faultMode() == FaultMode.CRASHED) {
       return new CrashedReplica(
           SenderEndpoint.open(
-              config.link(), config.replica(), config.options(), new SilentSender()));
+              config.link(), config.replica(), config.options(), new SilentProtocol.Sender()));
     }
     return new LinkSender(
         plan, SenderEndpoint.open(config.link(), config.replica(), config.options(), 0));
