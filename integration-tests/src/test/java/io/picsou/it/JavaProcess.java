@@ -31,7 +31,7 @@ final class JavaProcess {
       return new Jvm(libs, all);
     }
 
-    /** Returns the kit's JVM. An option of this record overrides the heap size, such as 512m. */
+    /** Returns the kit's JVM with a maximum heap such as 512m, unless the options set another. */
     io.picsou.testkit.Jvm withHeap(String heap) {
       List<String> all = new ArrayList<>();
       all.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
