@@ -144,15 +144,15 @@ public final class Promotions {
       epoch = Math.max(epoch, state(each.target()).epoch());
     }
     String role = promoted ? "the primary in epoch " + epoch : "the primary already";
-    List<Site> others = otherStandbyRanges();
-    if (!others.isEmpty()) {
+    List<Site> otherRanges = otherStandbyRanges();
+    if (!otherRanges.isEmpty()) {
       operator.say(
           "%s is %s for %s. Clients may write these keys now, but not %s."
               .formatted(
                   target.name(),
                   role,
                   scopes(ranges.stream().map(Executor::target).toList()),
-                  scopes(others)));
+                  scopes(otherRanges)));
     } else if (promoted) {
       operator.say("%s is %s. Clients may write to %1$s now.".formatted(target.name(), role));
     } else {
@@ -162,17 +162,17 @@ public final class Promotions {
 
   /** Returns the further ranges of the cluster that are not ready for clients. */
   private List<Site> otherStandbyRanges() throws InterruptedException {
-    List<Site> others = new ArrayList<>();
+    List<Site> otherRanges = new ArrayList<>();
     Standbys cluster =
         new Standbys(target.name(), target.etcd(), target.config(), target.addresses());
     for (Site site : cluster.find(Scope.ALL)) {
       if (ranges.stream()
               .noneMatch(each -> each.target().checkpointKey().equals(site.checkpointKey()))
           && state(site).role() != Role.PRIMARY) {
-        others.add(site);
+        otherRanges.add(site);
       }
     }
-    return others;
+    return otherRanges;
   }
 
   private static ClusterState state(Site site) throws InterruptedException {

@@ -70,8 +70,8 @@ record Seeder(
     if (record.role() == Role.STANDBY || target.scope().contains(record.scope())) {
       return Requests.delete(stored.key());
     }
-    RoleRecord rest = record.withScope(record.scope().without(target.scope()));
-    return Requests.put(stored.key(), ByteString.copyFromUtf8(rest.toString()));
+    RoleRecord remaining = record.withScope(record.scope().without(target.scope()));
+    return Requests.put(stored.key(), ByteString.copyFromUtf8(remaining.toString()));
   }
 
   private void fenceOtherWriters(RoleRecord standby) throws InterruptedException {

@@ -37,12 +37,13 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
    */
   public List<Site> find(Scope wanted) throws InterruptedException {
     Map<ByteString, Site> standbys = new LinkedHashMap<>();
-    Map<ByteString, Site> others = new LinkedHashMap<>();
+    Map<ByteString, Site> primaries = new LinkedHashMap<>();
     Map<ByteString, StoredRecord> records = records();
     for (StoredRecord each : records.values()) {
       if (each.record().scope().overlaps(wanted)) {
         Site site = siteOfRecord(each.key(), each.record().scope());
-        (each.record().role() == Role.PRIMARY ? others : standbys).put(site.checkpointKey(), site);
+        (each.record().role() == Role.PRIMARY ? primaries : standbys)
+            .put(site.checkpointKey(), site);
       }
     }
     List<Scope> mirrored = new ArrayList<>();
@@ -65,7 +66,7 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
       }
     }
     standbys.values().removeIf(site -> !site.scope().overlaps(wanted));
-    return List.copyOf((standbys.isEmpty() ? others : standbys).values());
+    return List.copyOf((standbys.isEmpty() ? primaries : standbys).values());
   }
 
   /** Returns whether the keys of a range are only assumed, because its sink has no role record. */
@@ -95,15 +96,15 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
                 each.record().role() == Role.STANDBY
                     || each.writtenAt() > checkpoint.getCreateRevision())
         .forEach(each -> taken.add(each.record().scope()));
-    Scope rest = wanted;
+    Scope remaining = wanted;
     for (Scope each : taken) {
-      if (each.contains(rest)) {
+      if (each.contains(remaining)) {
         // Without a selection, every sink must be fenced.
-        return wanted.equals(Scope.ALL) ? rest : null;
+        return wanted.equals(Scope.ALL) ? remaining : null;
       }
-      rest = each.overlaps(rest) ? rest.without(each) : rest;
+      remaining = each.overlaps(remaining) ? remaining.without(each) : remaining;
     }
-    return rest;
+    return remaining;
   }
 
   /** Returns the checkpoints of all mirrors in a cluster, as far as the user may read them. */

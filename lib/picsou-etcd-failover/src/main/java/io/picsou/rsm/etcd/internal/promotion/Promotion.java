@@ -49,11 +49,11 @@ public final class Promotion {
   }
 
   private void check(Standby standby, PromotionPlan plan) throws InterruptedException {
-    plan.check(ofOthers(leaseBytes, standby));
+    plan.check(ofOtherRanges(leaseBytes, standby));
     leaseBytes.put(standby.checkpointKey(), plan.leaseGrowth());
   }
 
-  private static long ofOthers(Map<ByteString, Long> bytes, Standby standby) {
+  private static long ofOtherRanges(Map<ByteString, Long> bytes, Standby standby) {
     return bytes.values().stream().mapToLong(Long::longValue).sum()
         - bytes.getOrDefault(standby.checkpointKey(), 0L);
   }
@@ -70,7 +70,7 @@ public final class Promotion {
       out.accept(Readiness.gap(plan.revision(), compacts));
       out.accept(Readiness.leases(plan, "to restore"));
       PlainKeys plain = plan.readPlainKeys(0);
-      long reserved = ofOthers(leaseBytes, standby) + ofOthers(rewriteBytes, standby);
+      long reserved = ofOtherRanges(leaseBytes, standby) + ofOtherRanges(rewriteBytes, standby);
       String obstacle = plan.rewriteObstacle(plain, reserved);
       long rewritten = obstacle == null ? plain.outdated().size() : 0;
       long growth = obstacle == null ? plain.growth() : 0;
@@ -171,7 +171,7 @@ public final class Promotion {
 
   private String rewrite(Ownership owner, Standby standby, PromotionPlan plan, PlainKeys plain)
       throws InterruptedException {
-    String obstacle = plan.rewriteObstacle(plain, ofOthers(leaseBytes, standby));
+    String obstacle = plan.rewriteObstacle(plain, ofOtherRanges(leaseBytes, standby));
     if (obstacle == null && !KeyRewriter.run(owner, plan.limits(), plain.outdated())) {
       obstacle = KeyRewriter.DENIED;
     }

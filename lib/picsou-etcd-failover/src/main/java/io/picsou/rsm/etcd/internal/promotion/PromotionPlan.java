@@ -72,8 +72,8 @@ final class PromotionPlan {
     return without.contains(Skip.LEASES) ? recorded.withoutAttaching() : recorded;
   }
 
-  boolean skips(Skip part) {
-    return skipped.contains(part);
+  boolean skips(Skip skip) {
+    return skipped.contains(skip);
   }
 
   /** Returns how many keys get no lease, because the operator has chosen so. */
@@ -208,14 +208,14 @@ final class PromotionPlan {
             .formatted(
                 mebibytes(needed), mebibytes(storage.quotaBytes()), mebibytes(storage.room()));
     return SPACE_SAVERS.stream()
-        .filter(parts -> reserved + growthWithout(parts) <= storage.room())
+        .filter(moreSkips -> reserved + growthWithout(moreSkips) <= storage.room())
         .findFirst()
-        .map(parts -> text + " " + Skip.advice(parts))
+        .map(moreSkips -> text + " " + Skip.advice(moreSkips))
         .orElse(text);
   }
 
-  private long growthWithout(List<Skip> parts) {
-    Set<Skip> all = Sets.union(skipped, Set.copyOf(parts));
+  private long growthWithout(List<Skip> moreSkips) {
+    Set<Skip> all = Sets.union(skipped, Set.copyOf(moreSkips));
     RecordedLeases restored = leases(all);
     return leaseGrowth(restored, order(restored, all))
         + (all.contains(Skip.REVISION) ? 0 : revisionGrowth());

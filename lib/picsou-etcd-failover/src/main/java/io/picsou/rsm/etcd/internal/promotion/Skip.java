@@ -32,11 +32,11 @@ public enum Skip {
     return advice(List.of(this));
   }
 
-  static String advice(List<Skip> parts) {
+  static String advice(List<Skip> skips) {
     return "To promote anyway, add --skip %s. %s"
         .formatted(
-            parts.stream().map(Skip::toString).collect(Collectors.joining(",")),
-            parts.stream().map(each -> each.consequence).collect(Collectors.joining(" ")));
+            skips.stream().map(Skip::toString).collect(Collectors.joining(",")),
+            skips.stream().map(each -> each.consequence).collect(Collectors.joining(" ")));
   }
 
   @Override

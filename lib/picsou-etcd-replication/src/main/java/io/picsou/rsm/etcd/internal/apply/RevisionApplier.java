@@ -262,7 +262,9 @@ public final class RevisionApplier {
       throws InterruptedException, TooLargeException {
     String what = "a step of entry " + steps.sequence();
     Outcome outcome =
-        end == steps.size() ? complete(what, steps.sequence(), changes) : mark(what, changes, end);
+        end == steps.size()
+            ? complete(what, steps.sequence(), changes)
+            : writePartial(what, changes, end);
     if (outcome == Outcome.WRITTEN) {
       stepChanges.onWritten();
       phase = Phase.ORDINARY;
@@ -271,7 +273,7 @@ public final class RevisionApplier {
   }
 
   /** Writes changes together with the record that the entry is partial. */
-  private Outcome mark(String what, ChangeSet changes, int done)
+  private Outcome writePartial(String what, ChangeSet changes, int done)
       throws InterruptedException, TooLargeException {
     PartialEntry next =
         new PartialEntry(progress.sequence(), done, progress.digest(), progress.state());
@@ -296,7 +298,7 @@ public final class RevisionApplier {
       return Outcome.MOVED;
     }
     if (!progress.equals(stored.entry()) || !foreignKeys.saveOperations().isEmpty()) {
-      return mark(what, new ChangeSet(), progress.done());
+      return writePartial(what, new ChangeSet(), progress.done());
     }
     Outcome outcome = writer.writeAlone(what, change, foreignKeys.conditions(change));
     if (outcome == Outcome.WRITTEN) {

@@ -67,12 +67,12 @@ public record Ancestry(long untracked, List<Promotion> promotions, List<Promotio
     }
 
     static Promotion parse(String text) {
-      Matcher parts = FORMAT.matcher(text);
-      if (!parts.matches()) {
+      Matcher matcher = FORMAT.matcher(text);
+      if (!matcher.matches()) {
         throw new IllegalArgumentException("'" + text + "' is not a promotion");
       }
       return new Promotion(
-          Long.parseLong(parts.group(1)), parts.group(2), Long.parseLong(parts.group(3)));
+          Long.parseLong(matcher.group(1)), matcher.group(2), Long.parseLong(matcher.group(3)));
     }
 
     @Override

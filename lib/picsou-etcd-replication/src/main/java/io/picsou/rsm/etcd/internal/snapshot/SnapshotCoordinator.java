@@ -55,7 +55,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
   private final SnapshotMarkerStore store;
   private final KvClient requests;
   private final SnapshotChunkReader chunks;
-  private final SnapshotSelector rounds;
+  private final SnapshotSelector selector;
   private final long intervalMicros;
 
   /** The marker to write next, or null. */
@@ -123,7 +123,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
             config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT).toNanos() / 1_000);
     this.resumes = resumes;
     this.chunks = new SnapshotChunkReader(requests, rsmId, keys);
-    this.rounds = new SnapshotSelector(keysDigest, CHUNK_BYTES);
+    this.selector = new SnapshotSelector(keysDigest, CHUNK_BYTES);
     this.intervalMicros = config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL).toNanos() / 1_000;
   }
 
@@ -379,7 +379,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
     chunks.reset();
     SnapshotMarkerStore.State state = store.read();
     restoreGuard.checkMarker(state.markerValue());
-    SnapshotSelector.Step step = rounds.next(state.marker(), state.revision(), last, epochMicros());
+    SnapshotSelector.Step step =
+        selector.next(state.marker(), state.revision(), last, epochMicros());
     if (step.begin() != null) {
       store.failIfSinkWritesHere(state);
       if (!holdsName() || isWaitingForPeers(state)) {

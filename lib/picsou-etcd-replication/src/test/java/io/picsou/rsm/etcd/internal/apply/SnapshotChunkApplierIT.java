@@ -59,13 +59,13 @@ class SnapshotChunkApplierIT {
             .mapToObj(i -> EtcdClient.bytes("%s/%05d".formatted(log, i)))
             .map(key -> new Page.Item(key, ByteString.EMPTY, 0))
             .toList();
-    SnapshotChunk part =
+    SnapshotChunk chunk =
         new SnapshotChunk(
             KeyIntervals.ofPrefixes(List.of(EtcdClient.bytes(log + "/"))),
             new KeyInterval(ByteString.EMPTY, ByteString.EMPTY),
             items);
     List<Header> headers = start ? List.of(new Header(Entry.START, null)) : List.of();
-    return Frame.of(List.of(new Entry(sequence, null, part.encode(), headers)));
+    return Frame.of(List.of(new Entry(sequence, null, chunk.encode(), headers)));
   }
 
   private static KeyValue get(String key, long revision) {
