@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Header;
-import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -28,8 +27,18 @@ import java.util.List;
 public final class BackupAdoption {
   private static final String HEADER = "picsou.base.revision";
 
-  /** How long one call may scan the target before it throws a retriable exception. */
+  /** How long one call may scan the target before it returns {@link Result#UNFINISHED}. */
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** How a call of {@link #adoptKeys} has ended. */
+  public enum Result {
+    /** The target is a backup. Its checkpoint has changed, and must be read again. */
+    ADOPTED,
+    /** The target is not a backup, or already has a checkpoint. Nothing was written. */
+    NOTHING_TO_ADOPT,
+    /** The time for one call is up before the end of the scan. The caller repeats the call. */
+    UNFINISHED
+  }
 
   private final CheckpointedWriter writer;
   private final SinkKeys keys;
@@ -52,43 +61,16 @@ public final class BackupAdoption {
     return List.of(new Header(HEADER, Long.toString(baseRevision).getBytes(US_ASCII)));
   }
 
-  /**
-   * Adopts the target's keys if it is a backup of the source at the base revision.
-   *
-   * @return whether the checkpoint has changed, and must be read again
-   */
-  public boolean adoptKeys(Entry first) throws InterruptedException {
+  /** Adopts the target's keys if it is a backup of the source at the base revision. */
+  public Result adoptKeys(Entry first) throws InterruptedException {
     long base = baseRevision(first);
-    if (base == 0 || writer.checkpoint().getVersion() > 0 || !isBackupAt(base)) {
-      return false;
+    if (base == 0 || writer.checkpoint().getVersion() > 0) {
+      return Result.NOTHING_TO_ADOPT;
     }
-    writer.detectForeignWritesAfter(scanRevision);
-    writer.write(
-        "adopting the keys of a backup",
-        SinkCheckpoint.encode(0),
-        new ChangeSet(),
-        List.of(),
-        List.of(
-            Requests.put(keys.adopted(), SinkKeys.revision(base)),
-            Requests.put(keys.state(), SinkKeys.COMPLETE)));
-    return true;
-  }
-
-  private static long baseRevision(Entry entry) {
-    return entry.headers().stream()
-        .filter(header -> header.name().equals(HEADER) && header.value() != null)
-        .map(header -> ByteString.copyFrom(header.value()))
-        .filter(value -> ReservedKeys.isSequence(value) && value.size() < 19)
-        .mapToLong(value -> Long.parseLong(value.toStringUtf8()))
-        .findFirst()
-        .orElse(0);
-  }
-
-  private boolean isBackupAt(long base) throws InterruptedException {
     if (scan == null) {
       scanRevision = writer.revision();
       if (scanRevision <= base) {
-        return scanRevision == base;
+        return scanRevision == base ? adopt(base) : Result.NOTHING_TO_ADOPT;
       }
       // A restore with --bump-revision has a higher revision, but no newer key.
       scan = writer.pages().at(0, scope, true);
@@ -99,9 +81,32 @@ public final class BackupAdoption {
       boolean newer = page.items().stream().anyMatch(item -> item.revision() > base);
       if (newer || page.last()) {
         scan = null;
-        return !newer;
+        return newer ? Result.NOTHING_TO_ADOPT : adopt(base);
       }
     }
-    throw new UnansweredException("still checking whether the target is a backup of the source");
+    return Result.UNFINISHED;
+  }
+
+  private Result adopt(long base) throws InterruptedException {
+    writer.detectForeignWritesAfter(scanRevision);
+    writer.write(
+        "adopting the keys of a backup",
+        SinkCheckpoint.encode(0),
+        new ChangeSet(),
+        List.of(),
+        List.of(
+            Requests.put(keys.adopted(), SinkKeys.revision(base)),
+            Requests.put(keys.state(), SinkKeys.COMPLETE)));
+    return Result.ADOPTED;
+  }
+
+  private static long baseRevision(Entry entry) {
+    return entry.headers().stream()
+        .filter(header -> header.name().equals(HEADER) && header.value() != null)
+        .map(header -> ByteString.copyFrom(header.value()))
+        .filter(value -> ReservedKeys.isSequence(value) && value.size() < 19)
+        .mapToLong(value -> Long.parseLong(value.toStringUtf8()))
+        .findFirst()
+        .orElse(0);
   }
 }

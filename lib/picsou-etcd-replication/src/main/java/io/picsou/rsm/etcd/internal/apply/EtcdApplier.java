@@ -202,8 +202,14 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       applyChunk(entry);
       return;
     }
-    if (entry.sequence() == 1 && backup.adoptKeys(entry)) {
-      readCheckpoint();
+    if (entry.sequence() == 1) {
+      switch (backup.adoptKeys(entry)) {
+        case ADOPTED -> readCheckpoint();
+        case NOTHING_TO_ADOPT -> {}
+        case UNFINISHED ->
+            throw new UnansweredException(
+                "still checking whether the target is a backup of the source");
+      }
     }
     ChangeSet changes = changesOf(entry);
     if (!fits(changes)) {
@@ -259,10 +265,16 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     try {
       LeaseChanges metadata = new LeaseChanges();
       LeaseHeaders.addNotes(entry, metadata);
-      long stored =
+      SnapshotChunkApplier.Result result =
           chunks.apply(
               entry.sequence(), entry.isStart(), EntryDecoder.chunk(entry), metadata, applied);
-      updateApplied(stored, chunks.completed() ? entry.sequence() : applied);
+      switch (result) {
+        case APPLIED -> updateApplied(entry.sequence(), entry.sequence());
+        case CHECKPOINT_MOVED ->
+            updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), applied);
+        case UNFINISHED ->
+            throw new UnansweredException("still applying entry " + entry.sequence());
+      }
       idleTimer.wroteWithChanges();
     } catch (IllegalArgumentException e) {
       throw new RsmException("entry %d: %s".formatted(entry.sequence(), e.getMessage()), false, e);

@@ -239,7 +239,8 @@ public final class RevisionApplier {
     progress = null;
   }
 
-  private static String describe(long sequence, ChangeSet change) {
+  /** Names a single change in error messages. */
+  static String describe(long sequence, ChangeSet change) {
     return "the key %s of entry %d".formatted(KeyText.someOf(change.keys()), sequence);
   }
 

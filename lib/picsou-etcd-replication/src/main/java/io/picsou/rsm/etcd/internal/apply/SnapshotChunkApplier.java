@@ -3,7 +3,6 @@ package io.picsou.rsm.etcd.internal.apply;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
-import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
@@ -21,7 +20,6 @@ import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
 import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
-import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.time.Duration;
@@ -30,12 +28,27 @@ import java.util.List;
 
 /**
  * Applies snapshot chunks: it compares the chunk's key interval with the target, and writes the
- * differences. A chunk can take several transactions, and only the last one advances the checkpoint
- * to its sequence number. After a retriable exception, repeating the call resumes the work. Not
- * thread-safe.
+ * differences. A chunk can take several transactions. An <em>attempt</em> compares it with one
+ * revision of the target, and moves through these states, with one transaction in each step:
+ *
+ * <pre>
+ *   state             event                                  next state
+ *   COMPARE           the next differences are collected     WRITE_CHANGES
+ *   WRITE_CHANGES     written, and keys remain               COMPARE
+ *   WRITE_CHANGES     written up to the end of the chunk     FINISHED
+ *   WRITE_CHANGES     a single change is too large           WRITE_SINK_KEYS
+ *   WRITE_SINK_KEYS   written                                WRITE_VALUE
+ *   WRITE_VALUE       written                                WRITE_CHANGES
+ * </pre>
+ *
+ * <p>Only the transaction that leads to {@code FINISHED} advances the checkpoint to the chunk's
+ * sequence number. An attempt is discarded if a transaction is refused, if another applier has
+ * written, or if its revision is compacted. The next attempt compares the chunk from its first key,
+ * which is safe because keys that are already equal cause no change. A retriable exception keeps
+ * the attempt and its state, so repeating the call resumes the work. Not thread-safe.
  */
 public final class SnapshotChunkApplier {
-  /** How long one call may work before it throws a retriable exception. */
+  /** How long one call may work before it returns {@link Result#UNFINISHED}. */
   private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
 
   /**
@@ -44,6 +57,31 @@ public final class SnapshotChunkApplier {
    */
   private static final long FRESH_NANOS = Duration.ofMillis(250).toNanos();
 
+  /** How a call of {@link #apply} has ended. */
+  public enum Result {
+    /** This applier has finished the chunk, and the checkpoint has its sequence number. */
+    APPLIED,
+    /** The time for one call is up. The caller repeats the call. */
+    UNFINISHED,
+    /**
+     * The chunk is not due, as the writer's checkpoint shows: another applier has finished it, or
+     * the target was restored to an earlier entry.
+     */
+    CHECKPOINT_MOVED
+  }
+
+  private enum State {
+    /** The keys before {@code from} are written, and the next differences are being collected. */
+    COMPARE,
+    /** The pending changes are all that the keys from {@code from} to {@code end} still need. */
+    WRITE_CHANGES,
+    /** The one pending change leaves no room for the sink's own keys, so those go ahead of it. */
+    WRITE_SINK_KEYS,
+    /** The checkpoint exists, and the value is next. Its lease record stays pending. */
+    WRITE_VALUE,
+    FINISHED
+  }
+
   private final CheckpointedWriter writer;
   private final ForeignKeyGuard foreignKeys;
   private final SnapshotGuard guard;
@@ -51,9 +89,12 @@ public final class SnapshotChunkApplier {
   private final ByteString stateKey;
   private final int maxBytes;
   private final AdaptiveCount txnChanges = new AdaptiveCount();
+
+  /** The attempt in progress, or null if there is none. */
   private Attempt attempt;
-  private boolean completed;
-  private long completedNanos;
+
+  /** Until when the next attempt may begin without reading the checkpoint. */
+  private long freshUntilNanos = System.nanoTime();
 
   /**
    * The sequence number of the last chunk that had to be retried because of a foreign write, or 0.
@@ -83,26 +124,18 @@ public final class SnapshotChunkApplier {
     private final MergeCursor comparison;
     private final LeaseChanges metadata;
 
+    private State state = State.COMPARE;
+
     /** The first key that is not written yet. */
     private ByteString from = ByteString.EMPTY;
 
-    /**
-     * The exclusive end of the keys that the pending changes cover, or null at the end of the
-     * chunk.
-     */
-    private ByteString next = ByteString.EMPTY;
+    /** The exclusive end of the keys that the pending changes cover; empty for the chunk's end. */
+    private ByteString end = ByteString.EMPTY;
 
     private ChangeSet changes = new ChangeSet();
-    private boolean needsComparison = true;
 
     /** How many keys the comparison has put into the pending changes. */
     private int comparedChanges;
-
-    /** Whether the pending change leaves no room for the sink's own keys in its transaction. */
-    private boolean valueAlone;
-
-    /** Whether those keys have been written ahead of that change. */
-    private boolean prepared;
 
     /** Whether the target lacks entries before this chunk, which starts a snapshot. */
     private final boolean afterGap;
@@ -161,18 +194,10 @@ public final class SnapshotChunkApplier {
       return operations;
     }
 
-    /** Compares the next keys, and writes their differences in one transaction. */
+    /** Sends the next transaction. Any outcome other than {@code WRITTEN} ends the attempt. */
     Outcome step(long stored) throws InterruptedException {
-      if (needsComparison) {
-        foreignKeys.refresh();
-        LeaseLedger ledger = writer.leases();
-        next =
-            comparison.compare(
-                this::isFull,
-                this::addDifference,
-                () -> changes.reconcileLease(comparison.suffix(), comparison.sourceItem(), ledger));
-        needsComparison = false;
-        comparedChanges = changeCount();
+      if (state == State.COMPARE) {
+        compare();
       }
       if (foreignKeys.refresh()) {
         return Outcome.REFUSED;
@@ -181,10 +206,30 @@ public final class SnapshotChunkApplier {
         return Outcome.MOVED;
       }
       try {
-        return valueAlone ? writeValue(stored) : writeChanges(stored);
+        return switch (state) {
+          case WRITE_CHANGES -> writeChanges(stored);
+          case WRITE_SINK_KEYS -> writeSinkKeys(stored);
+          // The value's transaction has no room for foreign keys that were found in the meantime.
+          case WRITE_VALUE ->
+              foreignKeys.saveOperations().isEmpty() ? writeValue() : writeSinkKeys(stored);
+          case COMPARE, FINISHED -> throw new IllegalStateException("nothing to write in " + state);
+        };
       } catch (TooLargeException e) {
         return onTooLarge(e, stored);
       }
+    }
+
+    private void compare() throws InterruptedException {
+      foreignKeys.refresh();
+      LeaseLedger ledger = writer.leases();
+      ByteString next =
+          comparison.compare(
+              this::isFull,
+              this::addDifference,
+              () -> changes.reconcileLease(comparison.suffix(), comparison.sourceItem(), ledger));
+      end = next == null ? ByteString.EMPTY : next;
+      comparedChanges = changeCount();
+      state = State.WRITE_CHANGES;
     }
 
     private Outcome onTooLarge(TooLargeException refusal, long stored) throws InterruptedException {
@@ -192,59 +237,61 @@ public final class SnapshotChunkApplier {
         txnChanges.onRefused(comparedChanges);
         return Outcome.REFUSED;
       }
-      if (valueAlone || changes.size() == 0) {
+      if (state != State.WRITE_CHANGES || changes.size() == 0) {
         throw refusal.fatal();
       }
-      valueAlone = true;
+      state = State.WRITE_SINK_KEYS;
       return step(stored);
     }
 
-    /** Writes the sink's own keys if they are out of date, and otherwise the value alone. */
-    private Outcome writeValue(long stored) throws InterruptedException, TooLargeException {
-      String what = "the key %s of entry %d".formatted(KeyText.someOf(changes.keys()), sequence);
-      if (!prepared || !foreignKeys.saveOperations().isEmpty()) {
-        ByteString unfinished = SinkCheckpoint.encode(unfinishedSequence(stored));
-        Outcome outcome =
-            writer.tryWrite(what, unfinished, new ChangeSet(), List.of(), bookkeeping(false));
-        if (outcome == Outcome.WRITTEN) {
-          foreignKeys.onSaved();
-          prepared = true;
-        }
-        return outcome;
+    private Outcome writeSinkKeys(long stored) throws InterruptedException, TooLargeException {
+      Outcome outcome =
+          writer.tryWrite(
+              RevisionApplier.describe(sequence, changes),
+              SinkCheckpoint.encode(unfinishedSequence(stored)),
+              new ChangeSet(),
+              List.of(),
+              bookkeeping(false));
+      if (outcome == Outcome.WRITTEN) {
+        foreignKeys.onSaved();
+        state = State.WRITE_VALUE;
       }
+      return outcome;
+    }
+
+    private Outcome writeValue() throws InterruptedException {
       // The condition on the interval would fail on this write, so each key needs its own.
       contendedSequence = sequence;
+      String what = RevisionApplier.describe(sequence, changes);
       Outcome outcome = writer.writeAlone(what, changes, foreignKeys.conditions(changes));
       if (outcome == Outcome.WRITTEN) {
         changes = changes.withoutValues();
-        valueAlone = false;
-        prepared = false;
+        state = State.WRITE_CHANGES;
       }
       return outcome;
     }
 
     private Outcome writeChanges(long stored) throws InterruptedException, TooLargeException {
-      KeyIntervals compared =
-          keys.within(new KeyInterval(from, next == null ? ByteString.EMPTY : next));
+      boolean endsChunk = end.isEmpty();
+      KeyIntervals compared = keys.within(new KeyInterval(from, end));
       foreignKeys.adopt(compared);
       writer.sweepLeases(changes, compared);
-      if (next == null) {
+      if (endsChunk) {
         changes.leases().addAll(metadata);
       }
-      long checkpointSequence = next == null ? sequence : unfinishedSequence(stored);
       Outcome outcome =
           writer.tryWrite(
               "a snapshot chunk",
-              SinkCheckpoint.encode(checkpointSequence),
+              SinkCheckpoint.encode(endsChunk ? sequence : unfinishedSequence(stored)),
               changes,
               conditions(compared),
-              bookkeeping(next == null));
+              bookkeeping(endsChunk));
       if (outcome == Outcome.WRITTEN) {
         foreignKeys.onSaved();
         txnChanges.onWritten();
-        from = next;
+        from = end;
         changes = new ChangeSet();
-        needsComparison = true;
+        state = endsChunk ? State.FINISHED : State.COMPARE;
       } else if (outcome == Outcome.REFUSED) {
         contendedSequence = sequence;
       }
@@ -261,30 +308,29 @@ public final class SnapshotChunkApplier {
   }
 
   /**
-   * Applies a chunk.
+   * Works on a chunk for a limited time.
    *
    * @param sequence the sequence number of its entry
    * @param start whether it is the first chunk of a snapshot
    * @param metadata the entry's metadata about the source
    * @param applied the last sequence number that the caller knows to be applied
-   * @return the sequence number in the checkpoint. It is above {@code sequence} if another applier
-   *     is ahead, and below {@code applied} if the target was restored.
    * @throws io.picsou.rsm.RsmException if the chunk would overwrite foreign keys
    */
-  public long apply(
+  public Result apply(
       long sequence, boolean start, SnapshotChunk chunk, LeaseChanges metadata, long applied)
       throws InterruptedException {
     long deadline = System.nanoTime() + SLICE_NANOS;
-    while (true) {
+    do {
       try {
         if (attempt == null || attempt.sequence != sequence) {
           attempt = null;
-          boolean fresh = completed && !start && System.nanoTime() - completedNanos < FRESH_NANOS;
-          completed = false;
+          long now = System.nanoTime();
+          boolean fresh = !start && now - freshUntilNanos < 0;
+          freshUntilNanos = now;
           long stored =
               SinkCheckpoint.sequence(fresh ? writer.checkpoint() : writer.readCheckpoint());
           if (stored < applied || stored >= sequence) {
-            return stored;
+            return Result.CHECKPOINT_MOVED;
           }
           if (start && sequence > stored + 1) {
             guard.check(chunk.replicated().without(reserved.prefixes()));
@@ -295,11 +341,10 @@ public final class SnapshotChunkApplier {
         }
         long generation = writer.generation();
         Outcome outcome = attempt.step(SinkCheckpoint.sequence(writer.checkpoint()));
-        if (outcome == Outcome.WRITTEN && attempt.from == null) {
+        if (attempt.state == State.FINISHED) {
           attempt = null;
-          completed = true;
-          completedNanos = System.nanoTime();
-          return sequence;
+          freshUntilNanos = System.nanoTime() + FRESH_NANOS;
+          return Result.APPLIED;
         }
         // After a lost response, an unchanged sequence number does not show whose step it was.
         if (outcome != Outcome.WRITTEN || generation != writer.generation()) {
@@ -309,16 +354,7 @@ public final class SnapshotChunkApplier {
         // The target revision of this attempt was compacted. Start again at a newer one.
         attempt = null;
       }
-      if (System.nanoTime() - deadline > 0) {
-        throw new UnansweredException("still applying entry " + sequence);
-      }
-    }
-  }
-
-  /**
-   * Returns whether this applier completed the last chunk itself, as opposed to another applier.
-   */
-  public boolean completed() {
-    return completed;
+    } while (System.nanoTime() - deadline <= 0);
+    return Result.UNFINISHED;
   }
 }

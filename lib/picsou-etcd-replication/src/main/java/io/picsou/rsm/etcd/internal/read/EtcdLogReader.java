@@ -444,7 +444,8 @@ public final class EtcdLogReader implements CommittedLogReader {
     SnapshotMarker marker = snapshots.markerIn(revision);
     leases.advance(revision);
     if (marker != null) {
-      SnapshotChunk chunk = snapshots.readChunk(revision.revision(), marker, leases.isOn());
+      SnapshotChunk chunk =
+          marker.isEnd() ? null : snapshots.readChunk(revision.revision(), marker, leases.isOn());
       leases.publishTtls(revision.revision(), chunk);
       Entry entry = sequencer.next(revision, marker, chunk, leases.isOn());
       snapshots.onMarkerRead(revision.revision(), marker, chunk);

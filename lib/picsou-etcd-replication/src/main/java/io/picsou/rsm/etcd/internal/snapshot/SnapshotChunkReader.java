@@ -69,14 +69,12 @@ final class SnapshotChunkReader {
   /**
    * Reads the chunk of a marker. After a retriable exception, repeating the call resumes the read.
    *
-   * @return null for the marker that ends a snapshot
+   * @param marker any marker but the one that ends a snapshot, which has no chunk
    * @throws HistoryUnavailableException if the revision was compacted
    */
   SnapshotChunk read(long revision, SnapshotMarker marker, boolean withLeases)
       throws InterruptedException {
-    if (marker.isEnd()) {
-      return null;
-    }
+
     if (builder == null || builderRevision != revision) {
       pendingRequest = null;
       int leaseBytes = withLeases ? LeaseHeaders.BYTES_PER_KEY : 0;
@@ -97,7 +95,7 @@ final class SnapshotChunkReader {
       estimate = new ScanEstimate(now);
       loggedNanos = now;
     }
-    if (chunk == null || estimate == null) {
+    if (marker.isEnd() || estimate == null) {
       return;
     }
     estimate.done(chunk.items().size());

@@ -198,7 +198,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
 
   /** Records that a marker has become an entry, and prepares the next marker. */
   public void onMarkerRead(long revision, SnapshotMarker marker, SnapshotChunk chunk) {
-    nextMarker = chunk == null ? null : marker.next(revision, chunk);
+    nextMarker = marker.isEnd() ? null : marker.next(revision, chunk);
     chunks.recordProgress(marker, chunk);
     expectedMarkerRevision = revision;
     lastMarkerMicros = epochMicros();
