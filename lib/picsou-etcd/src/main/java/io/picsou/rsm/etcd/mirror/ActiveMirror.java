@@ -408,10 +408,7 @@ final class ActiveMirror implements AutoCloseable {
         boolean deleted = event.getType() == Event.EventType.DELETE;
         KeyLease lease = KeyLease.of(event.getKv());
         changes.set(
-            range.targetKey(range.suffix(key)),
-            deleted ? null : event.getKv().getValue(),
-            lease.id(),
-            lease.created());
+            range.targetKey(range.suffix(key)), deleted ? null : event.getKv().getValue(), lease);
         changes.setTtl(lease.id(), prefetcher.ttl(lease.id()));
       }
     }

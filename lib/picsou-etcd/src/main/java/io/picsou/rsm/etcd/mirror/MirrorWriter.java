@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.internal.history.MirrorHistory;
+import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -20,7 +21,6 @@ import io.picsou.rsm.etcd.keys.Page;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 
 /**
  * Writes the mirrored range of the target, which belongs to the mirror alone. It never overwrites
@@ -225,9 +225,9 @@ final class MirrorWriter implements AutoCloseable {
     return writer.sourceRevision();
   }
 
-  /** See {@link CheckpointedWriter#leaseReconciler}. */
-  BiConsumer<ByteString, Page.Item> leaseReconciler(ChangeSet changes) throws InterruptedException {
-    return writer.leaseReconciler(changes);
+  /** See {@link CheckpointedWriter#leases}. */
+  LeaseLedger leases() throws InterruptedException {
+    return writer.leases();
   }
 
   /** See {@link CheckpointedWriter#sweepLeases}. */

@@ -5,10 +5,11 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
+import io.picsou.rsm.etcd.internal.write.RangeDiff;
 import io.picsou.rsm.etcd.keys.Page;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,7 +19,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -98,7 +98,7 @@ final class RangeSynchronizer implements AutoCloseable {
    */
   final class Pass implements AutoCloseable {
     private final Page.Reader pages;
-    private final MergeCursor keys;
+    private final RangeDiff diff;
     private Future<SourcePage> prefetched;
 
     /** The TTLs of the leases in the page that is being compared. */
@@ -107,8 +107,11 @@ final class RangeSynchronizer implements AutoCloseable {
     Pass(MirrorCheckpoint checkpoint) {
       this.pages = sourceAt(checkpoint.revision().revision(), checkpoint.copied());
       this.prefetched = sourceThread.submit(() -> read(pages));
-      this.keys =
+      MergeCursor cursor =
           new MergeCursor(this::nextPage, target.pages(checkpoint.copied(), target.revision()));
+      this.diff =
+          new RangeDiff(
+              cursor, range.toPrefix(), extraKey -> false, id -> ttls.getOrDefault(id, 0L));
     }
 
     private Page nextPage() throws InterruptedException {
@@ -135,34 +138,11 @@ final class RangeSynchronizer implements AutoCloseable {
      * or null at the end of the range.
      */
     ByteString next(ChangeSet changes) throws InterruptedException {
-      BiConsumer<ByteString, Page.Item> reconcileLease = target.leaseReconciler(changes);
+      LeaseLedger ledger = target.leases();
       long batchBytes = target.fits(LARGE_BATCH_BYTES) ? LARGE_BATCH_BYTES : BATCH_BYTES;
-      ByteString end =
-          keys.compare(
-              () -> changes.bytes() >= batchBytes,
-              () -> {
-                KeyLease lease = lease(changes);
-                changes.set(
-                    range.targetKey(keys.suffix()),
-                    keys.sourceValue(),
-                    lease.id(),
-                    lease.created());
-              },
-              () -> {
-                lease(changes);
-                reconcileLease.accept(range.targetKey(keys.suffix()), keys.sourceItem());
-              });
-      context.recordCompared(keys.takeCount(), source.keysLeft());
+      ByteString end = diff.addNext(changes, ledger, () -> changes.bytes() >= batchBytes);
+      context.recordCompared(diff.cursor().takeCount(), source.keysLeft());
       return end;
-    }
-
-    /** Returns the lease of the current key, and adds its TTL to the changes. */
-    private KeyLease lease(ChangeSet changes) {
-      KeyLease lease = KeyLease.of(keys.sourceItem());
-      if (lease.exists()) {
-        changes.setTtl(lease.id(), ttls.getOrDefault(lease.id(), 0L));
-      }
-      return lease;
     }
 
     @Override

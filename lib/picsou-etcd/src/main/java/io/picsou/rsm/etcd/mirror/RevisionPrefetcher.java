@@ -9,7 +9,9 @@ import io.picsou.rsm.etcd.RevisionWatch;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.ReadAhead;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,15 +73,16 @@ final class RevisionPrefetcher implements AutoCloseable {
           last = joined;
         }
         if (revisions != null && !revisions.isEmpty()) {
-          if (!leasesIn(revisions).isEmpty()) {
-            revisions = withArrived(revisions);
+          Deque<RevisionEvents> batch = new ArrayDeque<>(revisions);
+          if (!leasesIn(batch).isEmpty()) {
+            ReadAhead.extend(batch, watch);
           }
-          Map<Long, Long> granted = ttls.of(leasesIn(revisions));
-          for (RevisionEvents each : revisions) {
+          Map<Long, Long> granted = ttls.of(leasesIn(batch));
+          for (RevisionEvents each : batch) {
             capacity.acquire(bytes(each));
             ready.add(new Item(each, granted));
           }
-          last = LastRevision.of(revisions.get(revisions.size() - 1));
+          last = LastRevision.of(batch.getLast());
         }
       }
     } catch (HistoryUnavailableException e) {
@@ -96,23 +99,7 @@ final class RevisionPrefetcher implements AutoCloseable {
     }
   }
 
-  /** Adds the revisions that are arriving, so that they share a request for TTLs. */
-  private List<RevisionEvents> withArrived(List<RevisionEvents> first) throws InterruptedException {
-    List<RevisionEvents> all = new ArrayList<>(first);
-    ReadAhead limit = new ReadAhead();
-    while (limit.hasRoom()) {
-      List<RevisionEvents> more =
-          watch.next(LastRevision.of(all.get(all.size() - 1)), ReadAhead.LINGER);
-      if (more == null) {
-        break;
-      }
-      all.addAll(more);
-      more.forEach(each -> limit.add(each.events()));
-    }
-    return all;
-  }
-
-  private Set<Long> leasesIn(List<RevisionEvents> revisions) {
+  private Set<Long> leasesIn(Collection<RevisionEvents> revisions) {
     return revisions.stream()
         .flatMap(each -> each.events().stream())
         .map(Event::getKv)

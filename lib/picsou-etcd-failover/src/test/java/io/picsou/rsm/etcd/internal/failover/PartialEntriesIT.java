@@ -13,6 +13,7 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.ReaderRun;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
@@ -107,7 +108,7 @@ class PartialEntriesIT {
           if (value == null) {
             entry.set(bytes(key), null);
           } else {
-            entry.set(bytes(key), bytes(value.text()), value.lease(), value.lease());
+            entry.set(bytes(key), bytes(value.text()), new KeyLease(value.lease(), value.lease()));
           }
           state.compute(key, (unused, old) -> value);
         });

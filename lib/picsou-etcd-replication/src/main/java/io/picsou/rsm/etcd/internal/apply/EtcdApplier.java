@@ -373,11 +373,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       foreignKeys.refresh();
       String what = "deleting stale lease records";
       try {
-        if (writer.tryWrite(
-                what, writer.checkpoint().getValue(), none, List.of(), foreignKeys.saveOperations())
-            == Outcome.WRITTEN) {
-          foreignKeys.onSaved();
-        } else {
+        if (foreignKeys.tryWrite(what, writer.checkpoint().getValue(), none, List.of(), List.of())
+            != Outcome.WRITTEN) {
           updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), applied);
         }
       } catch (TooLargeException e) {

@@ -174,19 +174,8 @@ public final class RevisionApplier {
     if (!foreignKeys.check(changes)) {
       return Outcome.MOVED;
     }
-    List<RequestOp> operations = new ArrayList<>(foreignKeys.saveOperations());
-    operations.addAll(records);
-    Outcome outcome =
-        writer.tryWrite(
-            what,
-            SinkCheckpoint.encode(sequence),
-            changes,
-            foreignKeys.conditions(changes),
-            operations);
-    if (outcome == Outcome.WRITTEN) {
-      foreignKeys.onSaved();
-    }
-    return outcome;
+    return foreignKeys.tryWrite(
+        what, SinkCheckpoint.encode(sequence), changes, foreignKeys.conditions(changes), records);
   }
 
   private Outcome writeStep(long sequence, ChangeSet all) throws InterruptedException {
@@ -298,7 +287,7 @@ public final class RevisionApplier {
     if (!foreignKeys.check(change)) {
       return Outcome.MOVED;
     }
-    if (!progress.equals(stored.entry()) || !foreignKeys.saveOperations().isEmpty()) {
+    if (!progress.equals(stored.entry()) || !foreignKeys.isSaved()) {
       return writePartial(what, new ChangeSet(), progress.done());
     }
     Outcome outcome = writer.writeAlone(what, change, foreignKeys.conditions(change));

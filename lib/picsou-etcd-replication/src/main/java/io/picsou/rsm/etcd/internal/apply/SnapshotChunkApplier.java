@@ -6,9 +6,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
-import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
-import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
@@ -17,13 +15,13 @@ import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.internal.write.RangeDiff;
 import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -121,7 +119,7 @@ public final class SnapshotChunkApplier {
     private final long sequence;
     private final KeyIntervals keys;
     private final long revision = writer.revision();
-    private final MergeCursor comparison;
+    private final RangeDiff diff;
     private final LeaseChanges metadata;
 
     private State state = State.COMPARE;
@@ -150,16 +148,10 @@ public final class SnapshotChunkApplier {
       this.keys = chunk.keys().without(reserved.prefixes());
       List<Page.Item> items =
           chunk.items().stream().filter(each -> keys.contains(each.suffix())).toList();
-      this.comparison =
+      MergeCursor cursor =
           new MergeCursor(() -> new Page(items, true), writer.pages().at(revision, keys, false));
-    }
-
-    private void addDifference() {
-      if (comparison.sourceValue() != null
-          || !foreignKeys.mustKeep(comparison.suffix(), comparison.targetRevision())) {
-        changes.set(
-            comparison.suffix(), comparison.sourceValue(), KeyLease.of(comparison.sourceItem()));
-      }
+      // A log carries the TTLs of leases in entries of their own.
+      this.diff = new RangeDiff(cursor, ByteString.EMPTY, foreignKeys::mustKeep, id -> 0);
     }
 
     private int changeCount() {
@@ -184,14 +176,11 @@ public final class SnapshotChunkApplier {
     }
 
     /** A promotion reads from the state key whether the target is a complete copy. */
-    private List<RequestOp> bookkeeping(boolean endsChunk) {
-      List<RequestOp> operations = new ArrayList<>(foreignKeys.saveOperations());
+    private List<RequestOp> stateOperations(boolean endsChunk) {
       if (lastChunk && endsChunk) {
-        operations.add(Requests.put(stateKey, SinkKeys.COMPLETE));
-      } else if (afterGap) {
-        operations.add(Requests.put(stateKey, SinkKeys.INCOMPLETE));
+        return List.of(Requests.put(stateKey, SinkKeys.COMPLETE));
       }
-      return operations;
+      return afterGap ? List.of(Requests.put(stateKey, SinkKeys.INCOMPLETE)) : List.of();
     }
 
     /** Sends the next transaction. Any outcome other than {@code WRITTEN} ends the attempt. */
@@ -210,8 +199,7 @@ public final class SnapshotChunkApplier {
           case WRITE_CHANGES -> writeChanges(stored);
           case WRITE_SINK_KEYS -> writeSinkKeys(stored);
           // The value's transaction has no room for foreign keys that were found in the meantime.
-          case WRITE_VALUE ->
-              foreignKeys.saveOperations().isEmpty() ? writeValue() : writeSinkKeys(stored);
+          case WRITE_VALUE -> foreignKeys.isSaved() ? writeValue() : writeSinkKeys(stored);
           case COMPARE, FINISHED -> throw new IllegalStateException("nothing to write in " + state);
         };
       } catch (TooLargeException e) {
@@ -221,12 +209,7 @@ public final class SnapshotChunkApplier {
 
     private void compare() throws InterruptedException {
       foreignKeys.refresh();
-      LeaseLedger ledger = writer.leases();
-      ByteString next =
-          comparison.compare(
-              this::isFull,
-              this::addDifference,
-              () -> changes.reconcileLease(comparison.suffix(), comparison.sourceItem(), ledger));
+      ByteString next = diff.addNext(changes, writer.leases(), this::isFull);
       end = next == null ? ByteString.EMPTY : next;
       comparedChanges = changeCount();
       state = State.WRITE_CHANGES;
@@ -246,14 +229,13 @@ public final class SnapshotChunkApplier {
 
     private Outcome writeSinkKeys(long stored) throws InterruptedException, TooLargeException {
       Outcome outcome =
-          writer.tryWrite(
+          foreignKeys.tryWrite(
               RevisionApplier.describe(sequence, changes),
               SinkCheckpoint.encode(unfinishedSequence(stored)),
               new ChangeSet(),
               List.of(),
-              bookkeeping(false));
+              stateOperations(false));
       if (outcome == Outcome.WRITTEN) {
-        foreignKeys.onSaved();
         state = State.WRITE_VALUE;
       }
       return outcome;
@@ -280,14 +262,13 @@ public final class SnapshotChunkApplier {
         changes.leases().addAll(metadata);
       }
       Outcome outcome =
-          writer.tryWrite(
+          foreignKeys.tryWrite(
               "a snapshot chunk",
               SinkCheckpoint.encode(endsChunk ? sequence : unfinishedSequence(stored)),
               changes,
               conditions(compared),
-              bookkeeping(endsChunk));
+              stateOperations(endsChunk));
       if (outcome == Outcome.WRITTEN) {
-        foreignKeys.onSaved();
         txnChanges.onWritten();
         from = end;
         changes = new ChangeSet();

@@ -15,6 +15,8 @@ import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
+import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
@@ -28,9 +30,8 @@ import java.util.Map;
  * the target.
  *
  * <p>The set of foreign keys is saved in the same transaction as the checkpoint, so it survives a
- * restart or a takeover. For each transaction, the caller calls {@link #check}, includes {@link
- * #conditions} and {@link #saveOperations} in the request, and calls {@link #onSaved} after the
- * commit.
+ * restart or a takeover. For each transaction, the caller calls {@link #check}, and then {@link
+ * #tryWrite} with the {@link #conditions}.
  *
  * <p>Nothing is refused with {@code etcd.foreign.keys=replace}, or in two-way replication, where
  * the clients of both clusters may change the same keys. After a retriable exception, the caller
@@ -169,10 +170,10 @@ public final class ForeignKeyGuard {
   /**
    * Returns whether a snapshot must keep a key that the source does not have. A key that is older
    * than the checkpoint key, and was not adopted from a backup, is added to the set.
-   *
-   * @param revision the key's mod revision in the target
    */
-  public boolean mustKeep(ByteString key, long revision) {
+  public boolean mustKeep(Page.Item targetKey) {
+    ByteString key = targetKey.suffix();
+    long revision = targetKey.revision();
     if (mayOverwrite() || foreignKeys == null) {
       return false;
     }
@@ -292,15 +293,27 @@ public final class ForeignKeyGuard {
     return mayOverwrite() ? List.of() : writer.noForeignWrite(changes);
   }
 
-  /** Returns the operation that stores the set, if the set has changed. */
-  public List<RequestOp> saveOperations() {
-    return dirty
-        ? List.of(Requests.put(setKey, ByteString.copyFromUtf8(foreignKeys.toString())))
-        : List.of();
+  /** Returns whether the stored set is up to date. */
+  public boolean isSaved() {
+    return !dirty;
   }
 
-  /** Records that the transaction with {@link #saveOperations} has committed. */
-  public void onSaved() {
-    dirty = false;
+  /** Calls {@link CheckpointedWriter#tryWrite}, and stores the set too if it has changed. */
+  public Outcome tryWrite(
+      String what,
+      ByteString checkpointValue,
+      ChangeSet changes,
+      List<Compare> conditions,
+      List<RequestOp> extraOperations)
+      throws InterruptedException, TooLargeException {
+    List<RequestOp> operations = new ArrayList<>(extraOperations);
+    if (dirty) {
+      operations.add(0, Requests.put(setKey, ByteString.copyFromUtf8(foreignKeys.toString())));
+    }
+    Outcome outcome = writer.tryWrite(what, checkpointValue, changes, conditions, operations);
+    if (outcome == Outcome.WRITTEN) {
+      dirty = false;
+    }
+    return outcome;
   }
 }

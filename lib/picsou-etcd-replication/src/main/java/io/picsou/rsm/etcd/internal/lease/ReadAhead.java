@@ -1,31 +1,41 @@
 package io.picsou.rsm.etcd.internal.lease;
 
 import io.etcd.jetcd.api.Event;
+import io.picsou.rsm.etcd.LastRevision;
+import io.picsou.rsm.etcd.RevisionEvents;
+import io.picsou.rsm.etcd.RevisionWatch;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.List;
 
 /**
- * Limits the time and bytes for which a reader collects revisions before it looks up the TTLs of
- * their leases. etcd delivers each new revision separately, and one lookup per revision could not
- * keep up with concurrent writers. An instance covers one batch. Not thread-safe.
+ * Collects revisions for a limited time and size before a reader looks up the TTLs of their leases.
+ * etcd delivers each new revision separately, and one lookup per revision could not keep up with
+ * concurrent writers. Stateless.
  */
 public final class ReadAhead {
   /** How long to wait for the next revision. */
-  public static final Duration LINGER = Duration.ofMillis(2);
+  private static final Duration LINGER = Duration.ofMillis(2);
 
   private static final long MAX_NANOS = Duration.ofMillis(100).toNanos();
   private static final long MAX_BYTES = 1 << 20;
 
-  private final long beginNanos = System.nanoTime();
-  private long bytes;
+  private ReadAhead() {}
 
-  /** Counts the events of a revision that was collected. */
-  public void add(List<Event> events) {
-    bytes += events.stream().mapToLong(Event::getSerializedSize).sum();
-  }
-
-  /** Returns whether the batch is still below both limits. */
-  public boolean hasRoom() {
-    return bytes < MAX_BYTES && System.nanoTime() - beginNanos < MAX_NANOS;
+  /** Appends the revisions that are arriving to a queue, which ends with the watch's last one. */
+  public static void extend(Deque<RevisionEvents> queue, RevisionWatch watch)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    long bytes = 0;
+    while (bytes < MAX_BYTES && System.nanoTime() - start < MAX_NANOS) {
+      List<RevisionEvents> more = watch.next(LastRevision.of(queue.getLast()), LINGER);
+      if (more == null) {
+        return;
+      }
+      queue.addAll(more);
+      for (RevisionEvents each : more) {
+        bytes += each.events().stream().mapToLong(Event::getSerializedSize).sum();
+      }
+    }
   }
 }

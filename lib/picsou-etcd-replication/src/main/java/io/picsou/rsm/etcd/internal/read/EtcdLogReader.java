@@ -289,8 +289,10 @@ public final class EtcdLogReader implements CommittedLogReader {
           return false;
         }
         unread.addAll(revisions);
-        readAhead(revisions);
         if (snapshotsEnabled) {
+          if (leases.isOn() && revisions.stream().anyMatch(LeaseReplicator::hasLease)) {
+            ReadAhead.extend(unread, watch);
+          }
           snapshots.registration().write();
         }
         recordRaftPosition();
@@ -338,24 +340,6 @@ public final class EtcdLogReader implements CommittedLogReader {
   private void recordRaftPosition() throws InterruptedException {
     if (startupChecked) {
       snapshots.raftRecorder().update(watch.verifiedStream());
-    }
-  }
-
-  /** Collects the revisions that are arriving, so that one write of TTLs covers all of them. */
-  private void readAhead(List<RevisionEvents> first) throws InterruptedException {
-    if (!snapshotsEnabled
-        || !leases.isOn()
-        || first.stream().noneMatch(LeaseReplicator::hasLease)) {
-      return;
-    }
-    ReadAhead limit = new ReadAhead();
-    while (limit.hasRoom()) {
-      List<RevisionEvents> more = watch.next(LastRevision.of(unread.getLast()), ReadAhead.LINGER);
-      if (more == null) {
-        return;
-      }
-      unread.addAll(more);
-      more.forEach(each -> limit.add(each.events()));
     }
   }
 

@@ -7,10 +7,8 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
-import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.request.Requests;
-import io.picsou.rsm.etcd.keys.Page;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,16 +77,6 @@ public final class ChangeSet {
     }
   }
 
-  /**
-   * Sets a key, and records the lease that it has at the source.
-   *
-   * @param lease its ID; 0 if the key has none
-   * @param created the key's create revision at the source
-   */
-  public void set(ByteString key, ByteString value, long lease, long created) {
-    set(key, value, new KeyLease(lease, created));
-  }
-
   /** Records the granted TTL of a lease at the source, in seconds. 0 means unknown. */
   public void setTtl(long lease, long seconds) {
     leases.setTtl(lease, seconds);
@@ -97,19 +85,6 @@ public final class ChangeSet {
   /** Records a revision that the source has reached. */
   public void setSourceRevision(long revision) {
     leases.setFact(SourceFact.REVISION, revision);
-  }
-
-  /** Makes the lease record of a key match the source, when its value already does. */
-  public void reconcileLease(ByteString key, Page.Item source, LeaseLedger ledger) {
-    if (source.leased()) {
-      // Write the record even if it exists. An older release may have put the key since then,
-      // which makes the record stale.
-      leases.set(key, KeyLease.of(source));
-    } else if (ledger.has(key)) {
-      // Putting the key again invalidates its record at once, even if the record is deleted only
-      // later.
-      set(key, source.value());
-    }
   }
 
   private static long bytes(ByteString key, ByteString value) {

@@ -23,7 +23,6 @@ import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
-import io.picsou.rsm.etcd.keys.Page;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /**
  * Writes replicated changes to a target cluster exactly once. Both sinks and mirrors use it.
@@ -204,16 +202,6 @@ public final class CheckpointedWriter implements AutoCloseable {
    */
   public void sweepLeases(ChangeSet changes, KeyIntervals compared) throws InterruptedException {
     leases().sweep(compared, changes.leases());
-  }
-
-  /**
-   * Returns a callback for keys whose value already equals the source's. It adds to the changes
-   * whatever is needed to make the key's lease record match the source too.
-   */
-  public BiConsumer<ByteString, Page.Item> leaseReconciler(ChangeSet changes)
-      throws InterruptedException {
-    LeaseLedger recorded = leases();
-    return (key, source) -> changes.reconcileLease(key, source, recorded);
   }
 
   /** Returns the lease records if they are loaded, and null otherwise. It sends no request. */

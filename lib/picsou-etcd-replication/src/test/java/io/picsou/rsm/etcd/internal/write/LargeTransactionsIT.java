@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.ReaderRun;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ class LargeTransactionsIT {
   private Outcome write(int keys, String value) throws InterruptedException {
     ChangeSet changes = new ChangeSet();
     for (int i = 0; i < keys; i++) {
-      changes.set(bytes("copy/" + i), bytes(value), 7, 1);
+      changes.set(bytes("copy/" + i), bytes(value), new KeyLease(7, 1));
     }
     ByteString checkpoint = bytes(Long.toString(writer.revision()));
     return writer.write("a test", checkpoint, changes, writer.noForeignWrite(changes), List.of());
