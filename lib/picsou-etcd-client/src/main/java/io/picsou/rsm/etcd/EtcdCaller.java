@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.picsou.rsm.etcd.internal.request.Requests;
 
 /**
  * Sends key-value requests to an etcd cluster. After a retriable exception, repeating the call
@@ -30,8 +31,7 @@ public interface EtcdCaller {
    */
   default KeyValue get(String what, ByteString key, long revision) throws InterruptedException {
     RangeRequest request = RangeRequest.newBuilder().setKey(key).setRevision(revision).build();
-    RangeResponse response = range(what, request);
-    return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
+    return Requests.firstKey(range(what, request));
   }
 
   /**

@@ -12,6 +12,7 @@ import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -133,8 +134,7 @@ public final class MirrorCheck implements AutoCloseable {
     RangeRequest key = RangeRequest.newBuilder().setKey(range.checkpointKey()).build();
     RangeResponse response = target.range("reading the checkpoint", key);
     targetRevision = response.getHeader().getRevision();
-    KeyValue stored =
-        response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
+    KeyValue stored = Requests.firstKey(response);
     MirrorCheckpoint checkpoint = MirrorWriter.parse(stored, range);
     List<KeyValue> sinks =
         Standbys.sinkCheckpoints(target, EtcdConfig.DEFAULT_APPLIED_PREFIX, targetRevision);

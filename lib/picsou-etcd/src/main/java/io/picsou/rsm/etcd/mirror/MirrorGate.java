@@ -2,6 +2,8 @@ package io.picsou.rsm.etcd.mirror;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -83,26 +85,22 @@ final class MirrorGate {
       return false;
     }
     for (ByteString prefix : ROLE_PREFIXES) {
-      try {
-        for (KeyValue each :
-            source
-                .range("reading role records", KeyInterval.ofPrefix(prefix).request().build())
-                .getKvsList()) {
-          RoleRecord record = roleRecord(each);
-          if (record == null || record.scope().overlaps(Scope.ofPrefix(range.prefix()))) {
-            return false;
-          }
-        }
-      } catch (RsmException e) {
-        if (!Requests.isDenied(e)) {
-          throw e;
-        }
-        if (prefix.equals(KeyRange.ROLES)) {
-          return false;
-        }
+      RangeRequest request = KeyInterval.ofPrefix(prefix).request().build();
+      RangeResponse found =
+          Requests.ifAllowed(() -> source.range("reading role records", request), null);
+      // Without permission to read the records of mirrors, nothing shows that one is gone.
+      if (found == null
+          ? prefix.equals(KeyRange.ROLES)
+          : found.getKvsList().stream().anyMatch(this::mayCoverRange)) {
+        return false;
       }
     }
     return true;
+  }
+
+  private boolean mayCoverRange(KeyValue stored) {
+    RoleRecord record = roleRecord(stored);
+    return record == null || record.scope().overlaps(Scope.ofPrefix(range.prefix()));
   }
 
   /** Returns null if the key is absent or unreadable. The planner reports the latter. */

@@ -15,11 +15,6 @@ import java.util.List;
 public final class NestedTransactions {
   private NestedTransactions() {}
 
-  private static RequestOp nested(List<RequestOp> operations) {
-    TxnRequest.Builder txn = TxnRequest.newBuilder().addAllSuccess(operations);
-    return RequestOp.newBuilder().setRequestTxn(txn).build();
-  }
-
   /**
    * Nests the operations so that no path exceeds the limit. Their order is preserved.
    *
@@ -46,7 +41,7 @@ public final class NestedTransactions {
     int groupSize = Math.max(1, (operations.size() + width - 1) / width);
     List<RequestOp> nested = new ArrayList<>(width);
     for (List<RequestOp> group : Lists.partition(operations, groupSize)) {
-      nested.add(nested(within(limit, group)));
+      nested.add(Requests.nested(TxnRequest.newBuilder().addAllSuccess(within(limit, group))));
     }
     return nested;
   }

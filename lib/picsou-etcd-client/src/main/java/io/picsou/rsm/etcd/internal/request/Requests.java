@@ -3,7 +3,9 @@ package io.picsou.rsm.etcd.internal.request;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
@@ -11,8 +13,13 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.util.List;
 
-/** Builds the parts of etcd transactions. Stateless. */
+/** Builds etcd requests and the parts of transactions, and interprets their results. Stateless. */
 public final class Requests {
+  /** Sends requests. */
+  public interface Call<T> {
+    T send() throws InterruptedException;
+  }
+
   private Requests() {}
 
   public static RequestOp put(PutRequest.Builder put) {
@@ -30,6 +37,11 @@ public final class Requests {
   /** Puts the key without a lease, or deletes it if the value is null. */
   public static RequestOp putOrDelete(ByteString key, ByteString value) {
     return value == null ? delete(key) : put(key, value);
+  }
+
+  /** Writes an existing key again, with the value and the lease that it has. */
+  public static RequestOp rewrite(ByteString key) {
+    return put(PutRequest.newBuilder().setKey(key).setIgnoreValue(true).setIgnoreLease(true));
   }
 
   public static RequestOp deletePrefix(ByteString prefix) {
@@ -51,6 +63,21 @@ public final class Requests {
     return writtenAt(key, 0).toBuilder().setResult(Compare.CompareResult.GREATER).build();
   }
 
+  /** Compares the value of a key. It never holds if the key is absent. */
+  public static Compare value(ByteString key, Compare.CompareResult result, ByteString value) {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(Compare.CompareTarget.VALUE)
+        .setResult(result)
+        .setValue(value)
+        .build();
+  }
+
+  /** Returns a transaction that puts a key if it has this mod revision; 0 if it must be absent. */
+  public static TxnRequest.Builder compareAndPut(ByteString key, long revision, ByteString value) {
+    return TxnRequest.newBuilder().addCompare(writtenAt(key, revision)).addSuccess(put(key, value));
+  }
+
   public static RequestOp nested(TxnRequest.Builder txn) {
     return RequestOp.newBuilder().setRequestTxn(txn).build();
   }
@@ -64,9 +91,8 @@ public final class Requests {
     return modRevision(Compare.CompareResult.LESS, revision + 1).setKey(key).build();
   }
 
-  /** Holds if no key with the prefix was written after the revision. */
-  public static Compare unchangedSince(ByteString prefix, long revision) {
-    KeyInterval keys = KeyInterval.ofPrefix(prefix);
+  /** Holds if no key in the interval was written after the revision. */
+  public static Compare unchangedSince(KeyInterval keys, long revision) {
     return modRevision(Compare.CompareResult.LESS, revision + 1)
         .setKey(keys.requestKey())
         .setRangeEnd(keys.requestEnd())
@@ -78,6 +104,23 @@ public final class Requests {
         .setTarget(Compare.CompareTarget.MOD)
         .setResult(result)
         .setModRevision(revision);
+  }
+
+  /** Returns the key of a response, or one with version 0 if the key does not exist. */
+  public static KeyValue firstKey(RangeResponse response) {
+    return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
+  }
+
+  /** Returns the result of a call, or the fallback if the etcd user lacks a permission. */
+  public static <T> T ifAllowed(Call<T> call, T fallback) throws InterruptedException {
+    try {
+      return call.send();
+    } catch (RsmException e) {
+      if (isDenied(e)) {
+        return fallback;
+      }
+      throw e;
+    }
   }
 
   /** Whether a request failed because the etcd user lacks a permission. */

@@ -30,11 +30,6 @@ import io.picsou.rsm.etcd.keys.ReservedKeys;
  * @param revision the revision of the site at which the checkpoint was read
  */
 record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) {
-  /**
-   * Sequence numbers from this value on are not revisions. After a source has lost history, its log
-   * is renumbered to start at the current time in microseconds.
-   */
-  private static final long RENUMBERED = 1_000_000_000_000_000L;
 
   Checkpoint read(KeyValue stored) throws InterruptedException {
     try {
@@ -103,14 +98,9 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
    * the source is unreachable or denies access.
    */
   private KeyValue readAtSource(ByteString key) throws InterruptedException {
-    try {
-      return peer == null ? null : peer.etcd().get("reading " + KeyText.of(key), key, 0);
-    } catch (RsmException e) {
-      if (Requests.isDenied(e)) {
-        return null;
-      }
-      throw e;
-    }
+    return peer == null
+        ? null
+        : Requests.ifAllowed(() -> peer.etcd().get("reading " + KeyText.of(key), key, 0), null);
   }
 
   /** Converts a sequence number into a source revision. Returns 0 if that is not possible. */
@@ -120,11 +110,12 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
       return 0;
     }
     if (marker != null && SnapshotMarker.isMarker(marker.getValue())) {
-      long translated = sequence - SnapshotMarker.parse(marker.getValue()).shift();
-      return translated > 0 && translated < RENUMBERED ? translated : 0;
+      return SourceFact.revisionOf(sequence, SnapshotMarker.parse(marker.getValue()).shift());
     }
     long base = baseRevision(keys, marker);
-    return base > 0 && sequence < RENUMBERED ? sequence + base : fromRecordedShift(keys, sequence);
+    return base > 0 && sequence < SourceFact.RENUMBERED
+        ? sequence + base
+        : fromRecordedShift(keys, sequence);
   }
 
   /** Uses the shift that a log with leases records in the standby. Returns 0 if there is none. */

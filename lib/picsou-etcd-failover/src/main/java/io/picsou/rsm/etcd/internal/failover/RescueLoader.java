@@ -91,13 +91,8 @@ public final class RescueLoader {
 
   private RequestOp operation(Entry entry) {
     List<Compare> conditions = overwrite ? List.of() : List.of(Requests.writtenAt(entry.key(), 0));
-    RequestOp change =
-        entry.value() == null
-            ? Requests.delete(entry.key())
-            : Requests.put(entry.key(), entry.value());
-    return RequestOp.newBuilder()
-        .setRequestTxn(TxnRequest.newBuilder().addAllCompare(conditions).addSuccess(change))
-        .build();
+    RequestOp change = Requests.putOrDelete(entry.key(), entry.value());
+    return Requests.nested(TxnRequest.newBuilder().addAllCompare(conditions).addSuccess(change));
   }
 
   private boolean hasSameValue(Entry entry) throws InterruptedException {

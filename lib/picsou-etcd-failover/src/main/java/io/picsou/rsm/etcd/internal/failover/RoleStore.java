@@ -239,20 +239,14 @@ final class RoleStore {
   /** Reads an interval of keys at a revision. Returns null if the etcd user may not read it. */
   static List<KeyValue> readIfAllowed(EtcdCaller etcd, KeyInterval keys, long revision)
       throws InterruptedException {
-    try {
-      return etcd.range(READING, keys.request().setRevision(revision).build()).getKvsList();
-    } catch (RsmException e) {
-      if (Requests.isDenied(e)) {
-        return null;
-      }
-      throw e;
-    }
+    RangeRequest request = keys.request().setRevision(revision).build();
+    return Requests.ifAllowed(() -> etcd.range(READING, request).getKvsList(), null);
   }
 
   /** Returns the conditions that hold until another command writes a role record. */
   List<Compare> unchanged() {
     return rolePrefixes.stream()
-        .map(each -> Requests.unchangedSince(each, observedRevision))
+        .map(each -> Requests.unchangedSince(KeyInterval.ofPrefix(each), observedRevision))
         .toList();
   }
 

@@ -1,6 +1,5 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
-import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
@@ -43,11 +42,10 @@ final class KeyRewriter {
   }
 
   private static RequestOp rewrite(Outdated key) {
-    PutRequest.Builder put =
-        PutRequest.newBuilder().setKey(key.key()).setIgnoreValue(true).setIgnoreLease(true);
+
     return Requests.nested(
         TxnRequest.newBuilder()
             .addCompare(Requests.exists(key.key()))
-            .addSuccess(Requests.put(put)));
+            .addSuccess(Requests.rewrite(key.key())));
   }
 }

@@ -23,11 +23,8 @@ record LeaseIds(ByteString salt) {
 
   static LeaseIds readOrCreate(KvClient etcd, Ownership owner, Standby standby)
       throws InterruptedException {
-    ByteString key = key(standby);
     TxnRequest.Builder create =
-        TxnRequest.newBuilder()
-            .addCompare(Requests.writtenAt(key, 0))
-            .addSuccess(Requests.put(key, ByteString.copyFromUtf8("v1 " + UUID.randomUUID())));
+        Requests.compareAndPut(key(standby), 0, ByteString.copyFromUtf8("v1 " + UUID.randomUUID()));
     owner.commit("beginning to restore leases", List.of(Requests.nested(create)));
     return read(etcd, standby);
   }

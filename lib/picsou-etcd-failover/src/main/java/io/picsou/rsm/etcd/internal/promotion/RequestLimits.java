@@ -2,7 +2,6 @@ package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
@@ -90,10 +89,8 @@ final class RequestLimits {
     TxnRequest.Builder probe = TxnRequest.newBuilder().addCompare(neverHolds(0));
     try {
       for (int i = 0; i < keys.size(); i += Math.max(1, keys.size() - 1)) {
-        PutRequest.Builder put =
-            PutRequest.newBuilder().setKey(keys.get(i)).setIgnoreValue(true).setIgnoreLease(true);
-        etcd.call(
-            "checking the permissions", probe.clearSuccess().addSuccess(Requests.put(put)).build());
+        probe.clearSuccess().addSuccess(Requests.rewrite(keys.get(i)));
+        etcd.call("checking the permissions", probe.build());
       }
       return true;
     } catch (RsmException e) {
@@ -122,12 +119,8 @@ final class RequestLimits {
 
   /** Comparing the value of a key that does not exist always fails. */
   private Compare neverHolds(int bytes) {
-    return Compare.newBuilder()
-        .setKey(absentKey)
-        .setTarget(Compare.CompareTarget.VALUE)
-        .setResult(Compare.CompareResult.EQUAL)
-        .setValue(ByteString.copyFrom(new byte[bytes]))
-        .build();
+    return Requests.value(
+        absentKey, Compare.CompareResult.EQUAL, ByteString.copyFrom(new byte[bytes]));
   }
 
   private boolean accepts(TxnRequest.Builder probe) throws InterruptedException {

@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyText;
 
 /**
@@ -81,10 +82,7 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
   private KeyValue read(ByteString key, long revision) {
     RangeResponse response =
         connection.range(RangeRequest.newBuilder().setKey(key).setRevision(revision).build());
-    if (response == null) {
-      return null;
-    }
-    return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
+    return response == null ? null : Requests.firstKey(response);
   }
 
   private static HistoryUnavailableException restored(String evidence) {

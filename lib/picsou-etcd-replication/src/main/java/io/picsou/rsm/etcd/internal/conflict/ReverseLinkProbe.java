@@ -16,6 +16,7 @@ import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Detects two-way replication, in which another log is read from the sink's target. Foreign writes
@@ -62,8 +63,7 @@ public final class ReverseLinkProbe {
   boolean probe() throws InterruptedException {
     // Write the probe on every call, because a source that has just started missed the earlier
     // ones.
-    TxnRequest request = TxnRequest.newBuilder().addSuccess(Requests.put(key, PROBE)).build();
-    target.call(WHAT, request);
+    target.call(WHAT, Requests.txn(List.of(Requests.put(key, PROBE))));
     long now = System.nanoTime();
     if (firstProbeNanos == 0) {
       firstProbeNanos = now;
@@ -138,12 +138,7 @@ public final class ReverseLinkProbe {
 
     private TxnRequest answer(ByteString key) {
       return TxnRequest.newBuilder()
-          .addCompare(
-              Compare.newBuilder()
-                  .setKey(key)
-                  .setTarget(Compare.CompareTarget.VALUE)
-                  .setResult(Compare.CompareResult.EQUAL)
-                  .setValue(PROBE))
+          .addCompare(Requests.value(key, Compare.CompareResult.EQUAL, PROBE))
           .addSuccess(Requests.put(key, logName))
           .build();
     }

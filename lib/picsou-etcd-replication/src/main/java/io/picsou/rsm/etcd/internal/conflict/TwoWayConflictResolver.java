@@ -2,7 +2,6 @@ package io.picsou.rsm.etcd.internal.conflict;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
@@ -125,8 +124,7 @@ public final class TwoWayConflictResolver {
       overwritten = inspectPreviousVersions(overwritten, reapply, republish);
     }
     if (!republish.isEmpty()) {
-      target.call(
-          WHAT, TxnRequest.newBuilder().addAllSuccess(republishOperations(republish)).build());
+      target.call(WHAT, Requests.txn(republishOperations(republish)));
     }
     return reapply;
   }
@@ -203,20 +201,9 @@ public final class TwoWayConflictResolver {
       bytes += change.bytes();
       if (!change.deletes() && bytes <= maxTxnBytes) {
         put.addCompare(
-            Compare.newBuilder()
-                .setKey(change.key())
-                .setTarget(Compare.CompareTarget.VALUE)
-                .setResult(Compare.CompareResult.NOT_EQUAL)
-                .setValue(change.value()));
+            Requests.value(change.key(), Compare.CompareResult.NOT_EQUAL, change.value()));
       }
-      put.addSuccess(
-          RequestOp.newBuilder()
-              .setRequestPut(
-                  PutRequest.newBuilder()
-                      .setKey(change.key())
-                      .setIgnoreValue(true)
-                      .setIgnoreLease(true)));
-      puts.add(RequestOp.newBuilder().setRequestTxn(put).build());
+      puts.add(Requests.nested(put.addSuccess(Requests.rewrite(change.key()))));
     }
     return puts;
   }
@@ -244,9 +231,6 @@ public final class TwoWayConflictResolver {
   }
 
   private static long modRevision(RangeResponse response) {
-    if (response == null) {
-      return COMPACTED;
-    }
-    return response.getKvsCount() == 0 ? 0 : response.getKvs(0).getModRevision();
+    return response == null ? COMPACTED : Requests.firstKey(response).getModRevision();
   }
 }

@@ -9,6 +9,7 @@ import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 
 /**
@@ -79,13 +80,13 @@ public final class LeaseSwitch {
     if (current == null) {
       RangeResponse response = read(0);
       requireRevision(revision, response.getHeader().getRevision());
-      current = first(response);
+      current = Requests.firstKey(response);
     }
     if (current.getVersion() > 0 && current.getModRevision() <= revision) {
       return current.getValue();
     }
     try {
-      return first(read(revision)).getValue();
+      return Requests.firstKey(read(revision)).getValue();
     } catch (HistoryUnavailableException e) {
       if (current.getVersion() > 1) {
         throw e;
@@ -121,9 +122,5 @@ public final class LeaseSwitch {
     return source.range(
         REQUEST_DESCRIPTION,
         RangeRequest.newBuilder().setKey(key).setRevision(revision).setSerializable(true).build());
-  }
-
-  private static KeyValue first(RangeResponse response) {
-    return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
   }
 }

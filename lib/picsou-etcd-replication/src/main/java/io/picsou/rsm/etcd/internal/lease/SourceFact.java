@@ -19,7 +19,7 @@ public enum SourceFact {
    * Values from this one on are not revisions. A snapshot after a gap renumbers the log with
    * sequence numbers above the current time in microseconds.
    */
-  private static final long RENUMBERED = 1_000_000_000_000_000L;
+  public static final long RENUMBERED = 1_000_000_000_000_000L;
 
   /**
    * Returns the source revision of a log's entry, or 0 if it is unknown.

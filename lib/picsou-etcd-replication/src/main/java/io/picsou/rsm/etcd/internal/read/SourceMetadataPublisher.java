@@ -162,7 +162,7 @@ final class SourceMetadataPublisher {
       TxnRequest.Builder metadata =
           TxnRequest.newBuilder().addSuccess(Requests.put(ttlKey, prefix.concat(table())));
       if (isValid) {
-        metadata.addCompare(staysBelow(prefix));
+        metadata.addCompare(Requests.value(ttlKey, Compare.CompareResult.LESS, prefix));
       }
       source.call("writing the TTLs of leases", metadata.build());
     }
@@ -174,14 +174,6 @@ final class SourceMetadataPublisher {
    */
   private static boolean isBelow(KeyValue metadata, ByteString prefix) {
     return KeyInterval.ORDER.compare(metadata.getValue(), prefix) < 0;
-  }
-
-  private Compare.Builder staysBelow(ByteString prefix) {
-    return Compare.newBuilder()
-        .setKey(ttlKey)
-        .setTarget(Compare.CompareTarget.VALUE)
-        .setResult(Compare.CompareResult.LESS)
-        .setValue(prefix);
   }
 
   private ByteString table() throws InterruptedException {
@@ -198,9 +190,7 @@ final class SourceMetadataPublisher {
     if (Math.abs(bytes - reportedBytes) > reportedBytes / 10) {
       source.call(
           "writing the size of the database",
-          TxnRequest.newBuilder()
-              .addSuccess(Requests.put(sizeKey, SourceFact.encode(bytes)))
-              .build());
+          Requests.txn(List.of(Requests.put(sizeKey, SourceFact.encode(bytes)))));
       reportedBytes = bytes;
     }
   }

@@ -126,9 +126,6 @@ public final class RaftRecorder {
   }
 
   private TxnRequest put(ByteString value, long modRevision) {
-    return TxnRequest.newBuilder()
-        .addCompare(Requests.writtenAt(store.historyKey(), modRevision))
-        .addSuccess(Requests.put(store.historyKey(), value))
-        .build();
+    return Requests.compareAndPut(store.historyKey(), modRevision, value).build();
   }
 }

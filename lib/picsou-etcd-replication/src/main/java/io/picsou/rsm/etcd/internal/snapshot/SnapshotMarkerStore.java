@@ -307,7 +307,9 @@ public final class SnapshotMarkerStore {
       if (conflict != null) {
         throw conflict;
       }
-      requests.call("writing the snapshot marker", put(markerKey, marker, expectedRevision));
+      requests.call(
+          "writing the snapshot marker",
+          Requests.compareAndPut(markerKey, expectedRevision, marker).build());
       refusal = null;
       return true;
     } catch (RsmException e) {
@@ -378,12 +380,5 @@ public final class SnapshotMarkerStore {
   /** Returns whether this replica's last marker was permanently refused. */
   boolean isRefused() {
     return refusal != null;
-  }
-
-  private static TxnRequest put(ByteString key, ByteString value, long expectedRevision) {
-    return TxnRequest.newBuilder()
-        .addCompare(Requests.writtenAt(key, expectedRevision))
-        .addSuccess(Requests.put(key, value))
-        .build();
   }
 }

@@ -3,10 +3,10 @@ package io.picsou.rsm.etcd.internal.write;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,16 +108,10 @@ final class BatchSizeLimit {
    * check the size of read-only requests.
    */
   private TxnRequest probe(int size) {
-    Compare.Builder neverHolds =
-        Compare.newBuilder()
-            .setKey(checkpointKey)
-            .setTarget(Compare.CompareTarget.VALUE)
-            .setResult(Compare.CompareResult.EQUAL)
-            .setValue(ByteString.copyFrom(new byte[size]));
+    Compare neverHolds =
+        Requests.value(
+            checkpointKey, Compare.CompareResult.EQUAL, ByteString.copyFrom(new byte[size]));
     PutRequest.Builder put = PutRequest.newBuilder().setKey(checkpointKey).setIgnoreValue(true);
-    return TxnRequest.newBuilder()
-        .addCompare(neverHolds)
-        .addSuccess(RequestOp.newBuilder().setRequestPut(put))
-        .build();
+    return TxnRequest.newBuilder().addCompare(neverHolds).addSuccess(Requests.put(put)).build();
   }
 }

@@ -153,7 +153,7 @@ public final class CheckpointedWriter implements AutoCloseable {
             "reading the checkpoint " + KeyText.of(checkpointKey),
             RangeRequest.newBuilder().setKey(checkpointKey).build());
     long before = checkpoint.getModRevision();
-    checkpoint = response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
+    checkpoint = Requests.firstKey(response);
     if (checkpoint.getModRevision() != before
         || response.getHeader().getRevision() < targetRevision) {
       invalidate();
@@ -278,7 +278,7 @@ public final class CheckpointedWriter implements AutoCloseable {
     long ownRevision = foreignWrites.ownRevision(key);
     return ownRevision > checkedRevision
         ? Requests.writtenAt(key, ownRevision)
-        : writtenBefore(checkedRevision + 1).setKey(key).build();
+        : Requests.notWrittenAfter(key, checkedRevision);
   }
 
   /**
@@ -289,20 +289,8 @@ public final class CheckpointedWriter implements AutoCloseable {
   public List<Compare> unchangedSince(KeyIntervals keys, long revision) {
     return keys.intervals().stream()
         .limit(maxTxnOps / 2 - 1)
-        .map(
-            each ->
-                writtenBefore(revision + 1)
-                    .setKey(each.requestKey())
-                    .setRangeEnd(each.requestEnd())
-                    .build())
+        .map(each -> Requests.unchangedSince(each, revision))
         .toList();
-  }
-
-  private static Compare.Builder writtenBefore(long revision) {
-    return Compare.newBuilder()
-        .setTarget(Compare.CompareTarget.MOD)
-        .setResult(Compare.CompareResult.LESS)
-        .setModRevision(revision);
   }
 
   /**

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.request.NestedTransactions;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.util.List;
 
 /**
@@ -94,11 +95,8 @@ final class GuardedTransactions {
         PutRequest.newBuilder()
             .setKey(absentKeyPrefix.concat(ByteString.copyFromUtf8(Integer.toString(number))))
             .setIgnoreValue(true);
-    TxnRequest.Builder guard =
-        TxnRequest.newBuilder()
-            .addAllCompare(conditions)
-            .addFailure(RequestOp.newBuilder().setRequestPut(abort));
-    return RequestOp.newBuilder().setRequestTxn(guard).build();
+    return Requests.nested(
+        TxnRequest.newBuilder().addAllCompare(conditions).addFailure(Requests.put(abort)));
   }
 
   /** Returns whether etcd rejected a transaction because a guard's condition failed. */
