@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
@@ -30,9 +31,6 @@ import java.util.Set;
  */
 final class ChainState {
   private static final String SINKS = EtcdConfig.DEFAULT_APPLIED_PREFIX;
-  private static final KeyIntervals MIRROR_CHECKPOINTS =
-      KeyIntervals.ofPrefixes(List.of(ReservedKeys.MIRRORS))
-          .without(ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/")));
   private static final KeyInterval SINK_KEYS = LeaseKeys.checkpoints(SINKS);
   private static final KeyIntervals SINK_RANGE = KeyIntervals.ALL.within(SINK_KEYS);
   private static final List<ByteString> FACT_NAMES =
@@ -65,7 +63,7 @@ final class ChainState {
   Summary load(long revision) throws InterruptedException {
     stored.clear();
     try {
-      for (KeyInterval each : MIRROR_CHECKPOINTS.intervals()) {
+      for (KeyInterval each : MirrorKeys.CHECKPOINTS.intervals()) {
         read(each, revision);
       }
       read(SINK_KEYS, revision);
@@ -99,7 +97,7 @@ final class ChainState {
   /** Applies a change that follows the loaded revision. */
   void apply(Event event) {
     ByteString key = event.getKv().getKey();
-    if (MIRROR_CHECKPOINTS.contains(key) || SINK_RANGE.contains(key) || isFact(key)) {
+    if (MirrorKeys.CHECKPOINTS.contains(key) || SINK_RANGE.contains(key) || isFact(key)) {
       if (event.getType() == Event.EventType.DELETE) {
         stored.remove(key);
       } else {
@@ -118,7 +116,7 @@ final class ChainState {
     return stored.keySet().stream()
         .filter(
             key ->
-                MIRROR_CHECKPOINTS.contains(key)
+                MirrorKeys.CHECKPOINTS.contains(key)
                     || (SINK_RANGE.contains(key) && ReservedKeys.isSequence(value(key))))
         .toList();
   }
@@ -195,7 +193,7 @@ final class ChainState {
 
   /** A sink without a role record may write any key. */
   private boolean writesMirroredKeys(String log) {
-    ByteString record = value(ByteString.copyFromUtf8(SINKS + "role/" + log));
+    ByteString record = value(new SinkKeys(SINKS, log).role());
     try {
       return RoleRecord.parse(record.toStringUtf8()).scope().overlaps(scope);
     } catch (IllegalArgumentException e) {

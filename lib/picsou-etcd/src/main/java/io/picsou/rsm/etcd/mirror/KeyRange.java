@@ -2,6 +2,7 @@ package io.picsou.rsm.etcd.mirror;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -17,25 +18,9 @@ import java.util.List;
 record KeyRange(ByteString prefix, ByteString toPrefix) {
   private static final ReservedKeys RESERVED = ReservedKeys.of(EtcdConfig.DEFAULT_APPLIED_PREFIX);
 
-  /** The prefix of the role records of mirrors. */
-  static final ByteString ROLES =
-      ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/role/"));
-
-  /** Returns the key of this mirror's checkpoint in the target. */
-  ByteString checkpointKey() {
-    return ReservedKeys.MIRRORS.concat(toPrefix);
-  }
-
-  /**
-   * Returns the key that records up to which revision the target was checked for foreign writes.
-   */
-  ByteString scanCheckpointKey() {
-    return ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/begun/")).concat(toPrefix);
-  }
-
-  /** Returns the key that holds the evidence of the source's history. */
-  ByteString historyKey() {
-    return ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/history/")).concat(toPrefix);
+  /** Returns the keys of this mirror's state in the target. */
+  MirrorKeys stateKeys() {
+    return new MirrorKeys(toPrefix);
   }
 
   boolean containsSourceKey(ByteString key) {

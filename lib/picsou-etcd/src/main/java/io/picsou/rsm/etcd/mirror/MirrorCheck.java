@@ -39,8 +39,6 @@ public final class MirrorCheck implements AutoCloseable {
 
   private static final ByteString APPLIED_PREFIX =
       ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX);
-  private static final ByteString MARKERS =
-      APPLIED_PREFIX.concat(ByteString.copyFromUtf8(ReservedKeys.MARKERS));
 
   /**
    * The sequence number minus the revision, in a log that never had a snapshot: entry 1 is revision
@@ -131,7 +129,7 @@ public final class MirrorCheck implements AutoCloseable {
    * else why there is no such pair at present.
    */
   private String readRevisions() throws InterruptedException {
-    RangeRequest key = RangeRequest.newBuilder().setKey(range.checkpointKey()).build();
+    RangeRequest key = RangeRequest.newBuilder().setKey(range.stateKeys().checkpoint()).build();
     RangeResponse response = target.range("reading the checkpoint", key);
     targetRevision = response.getHeader().getRevision();
     KeyValue stored = Requests.firstKey(response);
@@ -175,7 +173,7 @@ public final class MirrorCheck implements AutoCloseable {
     if (PartialEntry.read(target, sinkKeys, targetRevision).isPartialAfter(sequence)) {
       return 0;
     }
-    KeyValue found = source.get("reading the snapshot marker", MARKERS.concat(log), 0);
+    KeyValue found = source.get("reading the snapshot marker", sinkKeys.snapshotMarker(), 0);
     if (found.getVersion() == 0) {
       return sequence - INITIAL_SHIFT;
     }

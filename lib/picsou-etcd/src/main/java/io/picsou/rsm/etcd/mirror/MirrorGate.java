@@ -17,8 +17,10 @@ import io.picsou.rsm.etcd.internal.history.KeyEvidence;
 import io.picsou.rsm.etcd.internal.history.MirrorHistory;
 import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyInterval;
@@ -36,7 +38,7 @@ final class MirrorGate {
   private static final long CURRENT_REVISION = 0;
 
   private static final List<ByteString> ROLE_PREFIXES =
-      List.of(KeyRange.ROLES, ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX + "role/"));
+      List.of(MirrorKeys.ROLES, SinkKeys.roles(EtcdConfig.DEFAULT_APPLIED_PREFIX));
 
   private final KeyRange range;
   private final MirrorContext context;
@@ -90,7 +92,7 @@ final class MirrorGate {
           Requests.ifAllowed(() -> source.range("reading role records", request), null);
       // Without permission to read the records of mirrors, nothing shows that one is gone.
       if (found == null
-          ? prefix.equals(KeyRange.ROLES)
+          ? prefix.equals(MirrorKeys.ROLES)
           : found.getKvsList().stream().anyMatch(this::mayCoverRange)) {
         return false;
       }

@@ -106,9 +106,9 @@ final class MirrorRoles implements Replication {
     }
     return List.of(
         Requests.put(
-            range.checkpointKey(),
+            range.stateKeys().checkpoint(),
             ByteString.copyFromUtf8(initialCheckpoint(settings, source, leaderLease).toString())),
-        Requests.put(range.scanCheckpointKey(), SinkKeys.revision(savedRevision)));
+        Requests.put(range.stateKeys().scanned(), SinkKeys.revision(savedRevision)));
   }
 
   /**

@@ -61,8 +61,8 @@ final class MirrorWriter implements AutoCloseable {
         new CheckpointedWriter(
             cluster,
             end.config(),
-            range.checkpointKey(),
-            range.scanCheckpointKey(),
+            range.stateKeys().checkpoint(),
+            range.stateKeys().scanned(),
             scope,
             HISTORY_TIMEOUT);
   }
@@ -88,7 +88,7 @@ final class MirrorWriter implements AutoCloseable {
   void readHistory() throws InterruptedException {
     storedHistory =
         cluster
-            .get("reading the source's history", range.historyKey(), 0)
+            .get("reading the source's history", range.stateKeys().history(), 0)
             .getValue()
             .toStringUtf8();
     history = MirrorHistory.parse(storedHistory, checkpoint.lease());
@@ -96,7 +96,7 @@ final class MirrorWriter implements AutoCloseable {
 
   /** Reads the target's role record, which has version 0 if it is absent. */
   KeyValue readRoleRecord() throws InterruptedException {
-    return cluster.get("reading the role record", KeyRange.ROLES.concat(range.toPrefix()), 0);
+    return cluster.get("reading the role record", range.stateKeys().role(), 0);
   }
 
   /** Returns the evidence as last read or set. */
@@ -119,7 +119,7 @@ final class MirrorWriter implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw new RsmException(
           "key %s of the target should hold the checkpoint of a mirror, but %s"
-              .formatted(KeyText.of(range.checkpointKey()), e.getMessage()),
+              .formatted(KeyText.of(range.stateKeys().checkpoint()), e.getMessage()),
           false,
           e);
     }
@@ -262,7 +262,7 @@ final class MirrorWriter implements AutoCloseable {
     List<RequestOp> bookkeeping =
         evidence.equals(storedHistory)
             ? List.of()
-            : List.of(Requests.put(range.historyKey(), ByteString.copyFromUtf8(evidence)));
+            : List.of(Requests.put(range.stateKeys().history(), ByteString.copyFromUtf8(evidence)));
     ByteString text = ByteString.copyFromUtf8(next.toString());
     Outcome outcome =
         writer.write("a transaction of the mirror", text, changes, conditions, bookkeeping);

@@ -6,6 +6,8 @@ import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Plan;
 import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.records.MirrorKeys;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.Locale;
 
@@ -63,8 +65,8 @@ record Explanations(Site source, Site target, Operator operator) {
                   + " read permission for the prefixes %s and %s, and write permission for %s.")
               .formatted(
                   targetName(),
-                  KeyText.of(Site.MIRROR_ROLES),
-                  KeyText.of(Site.sinkRoles(target.config())),
+                  KeyText.of(MirrorKeys.ROLES),
+                  KeyText.of(SinkKeys.roles(target.config().appliedPrefix())),
                   KeyText.of(target.recordKey()));
       case SOURCE_DEMOTED ->
           ("%s is no longer the primary: a switch has moved its clients to another cluster in epoch"

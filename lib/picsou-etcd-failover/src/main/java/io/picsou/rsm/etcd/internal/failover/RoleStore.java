@@ -15,12 +15,13 @@ import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
 import io.picsou.rsm.etcd.internal.records.Fence;
+import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
-import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.ArrayList;
@@ -113,7 +114,8 @@ final class RoleStore {
     long revision = header.getRevision();
     List<StoredRecord> records = new ArrayList<>();
     List<ByteString> readable = new ArrayList<>();
-    List<ByteString> prefixes = List.of(Site.MIRROR_ROLES, Site.sinkRoles(site.config()));
+    List<ByteString> prefixes =
+        List.of(MirrorKeys.ROLES, SinkKeys.roles(site.config().appliedPrefix()));
     for (ByteString prefix : prefixes) {
       List<KeyValue> found = readIfAllowed(site.etcd(), KeyInterval.ofPrefix(prefix), revision);
       if (found != null) {
@@ -210,7 +212,7 @@ final class RoleStore {
         .map(each -> each.record().upstream().checkpoint())
         .filter(key -> site.reserved().contains(key))
         .forEach(key -> intervals.add(single(key)));
-    intervals.addAll(mirrorCheckpoints().intervals());
+    intervals.addAll(MirrorKeys.CHECKPOINTS.intervals());
     Map<ByteString, KeyValue> found = new LinkedHashMap<>();
     for (KeyInterval interval : intervals) {
       List<KeyValue> stored = readIfAllowed(site.etcd(), interval, revision);
@@ -226,10 +228,6 @@ final class RoleStore {
     return !Fence.isFence(checkpoint.getValue())
         && (!key.startsWith(ReservedKeys.MIRRORS)
             || Scope.ofPrefix(key.substring(ReservedKeys.MIRRORS.size())).overlaps(site.scope()));
-  }
-
-  static KeyIntervals mirrorCheckpoints() {
-    return KeyIntervals.ofPrefixes(List.of(ReservedKeys.MIRRORS)).without(Site.MIRROR_INTERNALS);
   }
 
   private static KeyInterval single(ByteString key) {

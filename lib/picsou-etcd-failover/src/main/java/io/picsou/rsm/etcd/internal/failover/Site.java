@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd.internal.failover;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -29,22 +30,10 @@ public record Site(
     ByteString checkpointKey,
     ByteString recordKey) {
 
-  /** The prefix of the keys under {@code picsou/mirror/} that are not checkpoints. */
-  static final ByteString MIRROR_INTERNALS =
-      ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/"));
-
-  /**
-   * The prefix of the role records of mirrors. Mirrors and sinks each store role records next to
-   * their checkpoints, because no release replicates those prefixes, and their etcd users already
-   * have access to them.
-   */
-  static final ByteString MIRROR_ROLES = MIRROR_INTERNALS.concat(ByteString.copyFromUtf8("role/"));
-
-  private static final String SINK_ROLES = "role/";
-
   /** Returns the site for a cluster that {@code picsou mirror} replicates. */
   public static Site ofMirror(
       String name, EtcdCaller etcd, EtcdConfig config, List<String> addresses, ByteString prefix) {
+    MirrorKeys keys = new MirrorKeys(prefix);
     return new Site(
         name,
         etcd,
@@ -52,8 +41,8 @@ public record Site(
         addresses,
         Scope.ofPrefix(prefix),
         prefix,
-        ReservedKeys.MIRRORS.concat(prefix),
-        MIRROR_ROLES.concat(prefix));
+        keys.checkpoint(),
+        keys.role());
   }
 
   /**
@@ -68,16 +57,9 @@ public record Site(
       List<String> addresses,
       Scope scope,
       String log) {
-    String prefix = config.appliedPrefix();
+    SinkKeys keys = new SinkKeys(config.appliedPrefix(), log);
     return new Site(
-        name,
-        etcd,
-        config,
-        addresses,
-        scope,
-        ByteString.EMPTY,
-        new SinkKeys(prefix, log).checkpoint(),
-        ByteString.copyFromUtf8(prefix + SINK_ROLES + log));
+        name, etcd, config, addresses, scope, ByteString.EMPTY, keys.checkpoint(), keys.role());
   }
 
   /** Returns the site for the cluster from which this cluster's sink gets its log. */
@@ -103,10 +85,6 @@ public record Site(
   SinkKeys sinkKeys(ByteString sinkCheckpoint) {
     String prefix = config.appliedPrefix();
     return new SinkKeys(prefix, sinkCheckpoint.toStringUtf8().substring(prefix.length()));
-  }
-
-  static ByteString sinkRoles(EtcdConfig config) {
-    return ByteString.copyFromUtf8(config.appliedPrefix() + SINK_ROLES);
   }
 
   ReservedKeys reserved() {

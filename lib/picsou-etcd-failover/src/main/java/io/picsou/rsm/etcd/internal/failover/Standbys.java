@@ -9,9 +9,11 @@ import io.picsou.rsm.etcd.internal.failover.RoleStore.StoredRecord;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -78,7 +80,7 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
   private Map<ByteString, StoredRecord> records() throws InterruptedException {
     Map<ByteString, StoredRecord> records = new LinkedHashMap<>();
     for (KeyValue each :
-        read(etcd, KeyIntervals.ofPrefixes(List.of(Site.MIRROR_ROLES, sinkRoles())), 0)) {
+        read(etcd, KeyIntervals.ofPrefixes(List.of(MirrorKeys.ROLES, sinkRoles())), 0)) {
       StoredRecord stored = RoleStore.parse(name, each);
       records.put(siteOfRecord(each.getKey(), stored.record().scope()).checkpointKey(), stored);
     }
@@ -109,7 +111,7 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
 
   /** Returns the checkpoints of all mirrors in a cluster, as far as the user may read them. */
   public static List<KeyValue> mirrorCheckpoints(EtcdCaller etcd) throws InterruptedException {
-    return read(etcd, RoleStore.mirrorCheckpoints(), 0);
+    return read(etcd, MirrorKeys.CHECKPOINTS, 0);
   }
 
   /**
@@ -154,12 +156,12 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
   }
 
   private ByteString sinkRoles() {
-    return Site.sinkRoles(config);
+    return SinkKeys.roles(config.appliedPrefix());
   }
 
   private Site siteOfRecord(ByteString key, Scope scope) {
-    return key.startsWith(Site.MIRROR_ROLES)
-        ? mirror(key.substring(Site.MIRROR_ROLES.size())).withScope(scope)
+    return key.startsWith(MirrorKeys.ROLES)
+        ? mirror(key.substring(MirrorKeys.ROLES.size())).withScope(scope)
         : sink(key.substring(sinkRoles().size()), scope);
   }
 

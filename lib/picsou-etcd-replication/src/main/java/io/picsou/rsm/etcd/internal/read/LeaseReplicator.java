@@ -11,8 +11,8 @@ import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
-import io.picsou.rsm.etcd.internal.snapshot.SnapshotMarkerStore;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.Page;
@@ -72,7 +72,8 @@ public final class LeaseReplicator implements AutoCloseable {
     this.replicatedKeys =
         config.replicatedKeys().without(ReservedKeys.of(config.appliedPrefix()).prefixes());
     this.requests = new KvClient(config, TIMEOUT);
-    this.leaseSwitch = new LeaseSwitch(requests, SnapshotMarkerStore.registrationKey(config, log));
+    this.leaseSwitch =
+        new LeaseSwitch(requests, new SinkKeys(config.appliedPrefix(), log).sourceName());
     this.publisher = new SourceMetadataPublisher(requests, config.appliedPrefix(), log);
     this.mayHaveMissed = resuming || config.baseRevision() > 1;
     this.warns = resuming && config.leases().equals(SettingValues.LEASES_AUTO);

@@ -80,6 +80,21 @@ public record SinkKeys(String prefix, String log) {
     return key("owner/");
   }
 
+  /** Returns the key that holds a position of the Raft log, in the source cluster. */
+  public ByteString history() {
+    return key("history/");
+  }
+
+  /** Returns the key that holds the {@link RoleRecord}. */
+  public ByteString role() {
+    return key("role/");
+  }
+
+  /** Returns the prefix of the role records of all logs. */
+  public static ByteString roles(String prefix) {
+    return new SinkKeys(prefix, "").role();
+  }
+
   private ByteString key(String kind) {
     return ByteString.copyFromUtf8(prefix + kind + log);
   }

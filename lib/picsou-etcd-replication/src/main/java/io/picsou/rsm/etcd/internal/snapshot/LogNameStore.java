@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
  */
 public record LogNameStore(EtcdCaller etcd, String prefix) {
   private static final String READING = "reading the names of logs";
-  private static final String ROLES = "role/";
 
   /**
    * A log that a cluster applies or has applied.
@@ -53,7 +52,7 @@ public record LogNameStore(EtcdCaller etcd, String prefix) {
   }
 
   private boolean isPromoting(String log) throws InterruptedException {
-    String stored = get(ByteString.copyFromUtf8(prefix + ROLES + log)).getValue().toStringUtf8();
+    String stored = get(new SinkKeys(prefix, log).role()).getValue().toStringUtf8();
     try {
       return RoleRecord.parse(stored).role() == RoleRecord.Role.PROMOTING;
     } catch (IllegalArgumentException e) {
@@ -87,11 +86,11 @@ public record LogNameStore(EtcdCaller etcd, String prefix) {
     if (owner != null) {
       return owner.connector().equals(connector) && !owner.shared();
     }
+    String roles = SinkKeys.roles(prefix).toStringUtf8();
     // Older releases record no owner, and name the logs of all pairs after their source.
     return !log.equals(from)
         || isFree(log)
-        || withPrefix(prefix + ROLES).stream()
-            .allMatch(each -> isNameOf(after(prefix + ROLES, each), to, from));
+        || withPrefix(roles).stream().allMatch(each -> isNameOf(after(roles, each), to, from));
   }
 
   /** Takes a free name by requesting a snapshot. Returns false if another log has it. */

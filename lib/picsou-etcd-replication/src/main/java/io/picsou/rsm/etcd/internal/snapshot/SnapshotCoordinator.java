@@ -7,6 +7,7 @@ import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.history.RaftProbe;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
@@ -114,7 +115,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
     this.registration = new LogRegistration(store, ownership, rsmId, config.leases(), resumes);
     this.raftRequests = new KvClient(config, REQUEST_TIMEOUT);
     RaftProbe probe =
-        new RaftProbe(raftRequests, SnapshotMarkerStore.registrationKey(config, rsmId));
+        new RaftProbe(raftRequests, new SinkKeys(config.appliedPrefix(), rsmId).sourceName());
     this.restoreGuard = new RestoreGuard(store, probe, rsmId, config.failsOnRestore());
     this.raftRecorder = new RaftRecorder(store, raftRequests, rsmId, config.failsOnRestore());
     this.joinTimeoutMicros =

@@ -32,11 +32,6 @@ import org.slf4j.LoggerFactory;
  * conflict with those of the {@link LogOwner}. Not thread-safe.
  */
 public final class SnapshotMarkerStore {
-  /** Follows {@code etcd.applied.prefix} in the key of a {@link LogRegistration}. */
-  private static final String REGISTRATION_PREFIX = "sources/";
-
-  /** Follows {@code etcd.applied.prefix} in the key of a {@link RaftRecorder}. */
-  private static final String HISTORY_PREFIX = "history/";
 
   private static final String HISTORY_FORMAT = "v1 raft=";
 
@@ -71,18 +66,14 @@ public final class SnapshotMarkerStore {
     this.ownership = ownership;
     this.requests = requests;
     this.rsmId = rsmId;
-    this.markerKey = ByteString.copyFromUtf8(config.appliedPrefix() + ReservedKeys.MARKERS + rsmId);
-    this.registrationKey = registrationKey(config, rsmId);
-    this.historyKey = ByteString.copyFromUtf8(config.appliedPrefix() + HISTORY_PREFIX + rsmId);
-    this.ownerKey = new SinkKeys(config.appliedPrefix(), rsmId).owner();
+    SinkKeys keys = new SinkKeys(config.appliedPrefix(), rsmId);
+    this.markerKey = keys.snapshotMarker();
+    this.registrationKey = keys.sourceName();
+    this.historyKey = keys.history();
+    this.ownerKey = keys.owner();
     this.checkpoints = LeaseKeys.checkpoints(config.appliedPrefix());
     this.refusesSinks = !config.forwardApplied() && config.includesAllKeys();
     this.refusalTimeout = config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT);
-  }
-
-  /** Returns the key of the {@link LogRegistration}. Its value is the lease switch. */
-  public static ByteString registrationKey(EtcdConfig config, String rsmId) {
-    return ByteString.copyFromUtf8(config.appliedPrefix() + REGISTRATION_PREFIX + rsmId);
   }
 
   ByteString historyKey() {
