@@ -152,7 +152,7 @@ final class ModelReplica {
       entry = revisions.next(revision);
     } else {
       SnapshotChunk chunk = marker.isEnd() ? null : cut(revision.revision(), marker);
-      entry = revisions.next(revision, marker, chunk);
+      entry = revisions.next(revision, marker, chunk, /* withLeases= */ false);
       next = chunk == null ? null : marker.next(revision.revision(), chunk);
       expectedMarkerRevision = revision.revision();
     }
@@ -164,7 +164,10 @@ final class ModelReplica {
     int page = 1 + random.nextInt(5);
     try {
       return new SnapshotChunkBuilder(
-              replicatedKeys, marker, keys -> source.pages(keys, revision, page))
+              replicatedKeys,
+              marker,
+              /* leaseBytes= */ 0,
+              keys -> source.pages(keys, revision, page))
           .build();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);

@@ -207,11 +207,4 @@ public final class Promotion {
   private static List<RequestOp> emptyWrite(Standby standby) {
     return List.of(Requests.put(standby.emptyWriteKey(), ByteString.EMPTY));
   }
-
-  /** Returns the source revision of a standby's checkpoint, or 0 if it is unknown. */
-  public static long appliedRevision(Standby standby) throws InterruptedException {
-    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
-      return RevisionPlan.read(etcd, standby, /* isSkipped= */ false).applied();
-    }
-  }
 }

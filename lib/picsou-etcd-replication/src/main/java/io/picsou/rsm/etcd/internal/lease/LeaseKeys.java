@@ -5,7 +5,6 @@ import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -42,14 +41,6 @@ public record LeaseKeys(ByteString prefix) {
   /** Returns whether a checkpoint belongs to a mirror rather than a sink. */
   public static boolean isMirror(ByteString checkpointKey) {
     return checkpointKey.startsWith(ReservedKeys.MIRRORS);
-  }
-
-  /**
-   * Returns the prefixes of the lease records of all mirrors and sinks. They may hold too many keys
-   * for one range request.
-   */
-  public static List<ByteString> roots(String appliedPrefix) {
-    return List.of(MIRROR_ROOT, utf8(appliedPrefix + SINK_DIRECTORY));
   }
 
   /**

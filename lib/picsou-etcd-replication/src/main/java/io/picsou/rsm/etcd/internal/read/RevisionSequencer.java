@@ -158,14 +158,6 @@ public final class RevisionSequencer {
    * @param chunk the marker's chunk, or null at the end of a snapshot
    * @throws HistoryUnavailableException if the marker's numbering does not continue the log
    */
-  public Entry next(RevisionEvents revision, SnapshotMarker marker, SnapshotChunk chunk) {
-    return next(revision, marker, chunk, false);
-  }
-
-  /**
-   * Like {@link #next(RevisionEvents, SnapshotMarker, SnapshotChunk)}, for a log that may replicate
-   * leases.
-   */
   public Entry next(
       RevisionEvents revision, SnapshotMarker marker, SnapshotChunk chunk, boolean withLeases) {
     checkNext(revision);

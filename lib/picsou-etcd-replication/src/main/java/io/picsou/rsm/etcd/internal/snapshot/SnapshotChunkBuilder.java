@@ -24,20 +24,11 @@ public final class SnapshotChunkBuilder {
   private long bytes;
 
   /**
-   * Creates a builder for a log without leases.
+   * Creates a builder without reading any key.
    *
    * @param replicated all keys that the log replicates
-   * @param open opens a reader for some of these keys at the marker's revision
-   */
-  public SnapshotChunkBuilder(
-      KeyIntervals replicated, SnapshotMarker marker, Function<KeyIntervals, Page.Reader> open) {
-    this(replicated, marker, 0, open);
-  }
-
-  /**
-   * Creates a builder for a log that may replicate leases.
-   *
    * @param leaseBytes how much a lease adds to the size of its key
+   * @param open opens a reader for some of these keys at the marker's revision
    */
   public SnapshotChunkBuilder(
       KeyIntervals replicated,

@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.promotion.Pair.By;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.mirror.Mirror;
@@ -256,7 +257,11 @@ class PromotionIT {
       pair.start();
       pair.sync();
       long revision = pair.source.revision();
-      assertThat(Promotion.appliedRevision(pair.standby(0))).isBetween(revision - 3, revision);
+      Standby standby = pair.standby(0);
+      try (KvClient etcd = new KvClient(standby.config(), Promotion.TIMEOUT)) {
+        assertThat(RevisionPlan.read(etcd, standby, /* isSkipped= */ false).applied())
+            .isBetween(revision - 3, revision);
+      }
       assertThat(Pair.readiness(pair.standby(0)))
           .anyMatch(line -> line.matches("revision gap: .* makes 5,\\d{3} empty writes.*"));
     }
