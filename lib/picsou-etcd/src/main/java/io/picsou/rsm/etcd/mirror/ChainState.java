@@ -2,7 +2,8 @@ package io.picsou.rsm.etcd.mirror;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
-import io.picsou.rsm.RsmException;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
@@ -79,18 +80,15 @@ final class ChainState {
   }
 
   private void read(KeyInterval keys, long revision) throws InterruptedException {
-    try {
-      if (!denied.contains(keys)) {
-        source
-            .range("reading checkpoints", keys.request().setRevision(revision).build())
-            .getKvsList()
-            .forEach(each -> stored.put(each.getKey(), each.getValue()));
-      }
-    } catch (RsmException e) {
-      if (!Requests.isDenied(e)) {
-        throw e;
-      }
+    if (denied.contains(keys)) {
+      return;
+    }
+    RangeRequest request = keys.request().setRevision(revision).build();
+    RangeResponse found = Requests.ifAllowed(() -> source.range("reading checkpoints", request));
+    if (found == null) {
       denied.add(keys);
+    } else {
+      found.getKvsList().forEach(each -> stored.put(each.getKey(), each.getValue()));
     }
   }
 

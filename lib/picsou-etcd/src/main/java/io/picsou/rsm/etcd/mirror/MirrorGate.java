@@ -88,12 +88,11 @@ final class MirrorGate {
     }
     for (ByteString prefix : ROLE_PREFIXES) {
       RangeRequest request = KeyInterval.ofPrefix(prefix).request().build();
-      RangeResponse found =
-          Requests.ifAllowed(() -> source.range("reading role records", request), null);
-      // Without permission to read the records of mirrors, nothing shows that one is gone.
-      if (found == null
-          ? prefix.equals(MirrorKeys.ROLES)
-          : found.getKvsList().stream().anyMatch(this::mayCoverRange)) {
+      RangeResponse found = Requests.ifAllowed(() -> source.range("reading role records", request));
+      if (found == null && prefix.equals(MirrorKeys.ROLES)) {
+        return false; // The record may exist, although this user cannot read it.
+      }
+      if (found != null && found.getKvsList().stream().anyMatch(this::mayCoverRange)) {
         return false;
       }
     }

@@ -111,13 +111,13 @@ public final class Requests {
     return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
   }
 
-  /** Returns the result of a call, or the fallback if the etcd user lacks a permission. */
-  public static <T> T ifAllowed(Call<T> call, T fallback) throws InterruptedException {
+  /** Returns the result of a call, or null if the etcd user lacks a permission. */
+  public static <T> T ifAllowed(Call<T> call) throws InterruptedException {
     try {
       return call.send();
     } catch (RsmException e) {
       if (isDenied(e)) {
-        return fallback;
+        return null;
       }
       throw e;
     }

@@ -100,7 +100,7 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
   private KeyValue readAtSource(ByteString key) throws InterruptedException {
     return peer == null
         ? null
-        : Requests.ifAllowed(() -> peer.etcd().get("reading " + KeyText.of(key), key, 0), null);
+        : Requests.ifAllowed(() -> peer.etcd().get("reading " + KeyText.of(key), key, 0));
   }
 
   /** Converts a sequence number into a source revision. Returns 0 if that is not possible. */

@@ -238,7 +238,7 @@ final class RoleStore {
   static List<KeyValue> readIfAllowed(EtcdCaller etcd, KeyInterval keys, long revision)
       throws InterruptedException {
     RangeRequest request = keys.request().setRevision(revision).build();
-    return Requests.ifAllowed(() -> etcd.range(READING, request).getKvsList(), null);
+    return Requests.ifAllowed(() -> etcd.range(READING, request).getKvsList());
   }
 
   /** Returns the conditions that hold until another command writes a role record. */
