@@ -13,7 +13,6 @@ import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -27,16 +26,13 @@ import java.util.List;
 public final class BackupAdoption {
   private static final String HEADER = "picsou.base.revision";
 
-  /** How long one call may scan the target before it returns {@link Result#UNFINISHED}. */
-  private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
-
   /** How a call of {@link #adoptKeys} has ended. */
   public enum Result {
     /** The target is a backup. Its checkpoint has changed, and must be read again. */
     ADOPTED,
     /** The target is not a backup, or already has a checkpoint. Nothing was written. */
     NOTHING_TO_ADOPT,
-    /** The time for one call is up before the end of the scan. The caller repeats the call. */
+    /** The deadline has passed before the end of the scan. The caller repeats the call. */
     UNFINISHED
   }
 
@@ -61,8 +57,12 @@ public final class BackupAdoption {
     return List.of(new Header(HEADER, Long.toString(baseRevision).getBytes(US_ASCII)));
   }
 
-  /** Adopts the target's keys if it is a backup of the source at the base revision. */
-  public Result adoptKeys(Entry first) throws InterruptedException {
+  /**
+   * Adopts the target's keys if it is a backup of the source at the base revision.
+   *
+   * @param deadline a value of {@link System#nanoTime}
+   */
+  public Result adoptKeys(Entry first, long deadline) throws InterruptedException {
     long base = baseRevision(first);
     if (base == 0 || writer.checkpoint().getVersion() > 0) {
       return Result.NOTHING_TO_ADOPT;
@@ -75,7 +75,7 @@ public final class BackupAdoption {
       // A restore with --bump-revision has a higher revision, but no newer key.
       scan = writer.pages().at(0, scope, true);
     }
-    long deadline = System.nanoTime() + SLICE_NANOS;
+
     while (System.nanoTime() - deadline < 0) {
       Page page = scan.next();
       boolean newer = page.items().stream().anyMatch(item -> item.revision() > base);

@@ -64,8 +64,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** How long one call may spend on deleting stale lease records. */
   private static final long CLEANUP_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** How long one call may apply the steps of an entry before it throws a retriable exception. */
-  private static final long STEPS_SLICE_NANOS = Duration.ofSeconds(5).toNanos();
+  /** How long one call may work on a single entry before it throws a retriable exception. */
+  private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** The conflict resolver does not probe the target's request size, so it stays well below it. */
   private static final int MAX_RESOLVER_BYTES = 512 << 10;
@@ -203,7 +203,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       return;
     }
     if (entry.sequence() == 1) {
-      switch (backup.adoptKeys(entry)) {
+      switch (backup.adoptKeys(entry, System.nanoTime() + SLICE_NANOS)) {
         case ADOPTED -> readCheckpoint();
         case NOTHING_TO_ADOPT -> {}
         case UNFINISHED ->
@@ -265,10 +265,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     try {
       LeaseChanges metadata = new LeaseChanges();
       LeaseHeaders.addNotes(entry, metadata);
-      SnapshotChunkApplier.Result result =
-          chunks.apply(
-              entry.sequence(), entry.isStart(), EntryDecoder.chunk(entry), metadata, applied);
-      switch (result) {
+      SnapshotChunk chunk = EntryDecoder.chunk(entry);
+      long deadline = System.nanoTime() + SLICE_NANOS;
+      switch (chunks.apply(entry.sequence(), entry.isStart(), chunk, metadata, applied, deadline)) {
         case APPLIED -> updateApplied(entry.sequence(), entry.sequence());
         case CHECKPOINT_MOVED ->
             updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), applied);
@@ -305,7 +304,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * @param keyRepeats whether the batch ends only because the next entry changes one of its keys
    */
   private void flush(boolean keyRepeats) throws InterruptedException {
-    long deadline = System.nanoTime() + STEPS_SLICE_NANOS;
+    long deadline = System.nanoTime() + SLICE_NANOS;
     while (lastAccepted > applied) {
       long start = System.nanoTime();
       boolean hasChanges = !pending.changes().isEmpty();

@@ -46,8 +46,6 @@ import java.util.List;
  * the attempt and its state, so repeating the call resumes the work. Not thread-safe.
  */
 public final class SnapshotChunkApplier {
-  /** How long one call may work before it returns {@link Result#UNFINISHED}. */
-  private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
 
   /**
    * A chunk that follows the previous one within this time is compared with the revision that the
@@ -59,7 +57,7 @@ public final class SnapshotChunkApplier {
   public enum Result {
     /** This applier has finished the chunk, and the checkpoint has its sequence number. */
     APPLIED,
-    /** The time for one call is up. The caller repeats the call. */
+    /** The deadline has passed. The caller repeats the call. */
     UNFINISHED,
     /**
      * The chunk is not due, as the writer's checkpoint shows: another applier has finished it, or
@@ -289,18 +287,24 @@ public final class SnapshotChunkApplier {
   }
 
   /**
-   * Works on a chunk for a limited time.
+   * Works on a chunk until it is finished or the deadline has passed, but for at least one step.
    *
    * @param sequence the sequence number of its entry
    * @param start whether it is the first chunk of a snapshot
    * @param metadata the entry's metadata about the source
    * @param applied the last sequence number that the caller knows to be applied
+   * @param deadline a value of {@link System#nanoTime}
    * @throws io.picsou.rsm.RsmException if the chunk would overwrite foreign keys
    */
   public Result apply(
-      long sequence, boolean start, SnapshotChunk chunk, LeaseChanges metadata, long applied)
+      long sequence,
+      boolean start,
+      SnapshotChunk chunk,
+      LeaseChanges metadata,
+      long applied,
+      long deadline)
       throws InterruptedException {
-    long deadline = System.nanoTime() + SLICE_NANOS;
+
     do {
       try {
         if (attempt == null || attempt.sequence != sequence) {

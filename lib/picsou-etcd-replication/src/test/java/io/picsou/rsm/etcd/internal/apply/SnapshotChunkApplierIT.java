@@ -12,12 +12,22 @@ import io.picsou.core.entry.Header;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.apply.SnapshotChunkApplier.Result;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
+import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
+import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -111,5 +121,56 @@ class SnapshotChunkApplierIT {
       assertThat(one.wasOvertaken()).isFalse();
       assertThat(other.wasOvertaken()).isTrue();
     }
+  }
+
+  /** Each call makes one step, and the large value leads the attempt through all its states. */
+  @Test
+  void anUnfinishedChunkResumesWithTheNextCall() throws InterruptedException {
+    EtcdConfig config = ReaderRun.config(cluster.endpoint(0));
+    SinkKeys keys = new SinkKeys(config.appliedPrefix(), "s");
+    KeyIntervals scope = KeyIntervals.ofPrefixes(List.of(EtcdClient.bytes("s/")));
+    ByteString nearRequestLimit = EtcdClient.bytes("x".repeat((3 << 19) - 150));
+    SnapshotChunk chunk =
+        new SnapshotChunk(
+            scope,
+            new KeyInterval(ByteString.EMPTY, ByteString.EMPTY),
+            List.of(
+                new Page.Item(
+                    EtcdClient.bytes("s/large"),
+                    nearRequestLimit,
+                    0,
+                    /* lease= */ 7,
+                    /* created= */ 1),
+                new Page.Item(EtcdClient.bytes("s/small"), ByteString.EMPTY, 0)));
+    Duration timeout = Duration.ofMinutes(1);
+    try (KvClient etcd = new KvClient(config, timeout);
+        CheckpointedWriter writer =
+            new CheckpointedWriter(
+                etcd, config, keys.checkpoint(), keys.scanned(), scope, timeout)) {
+      SinkCheckpoint checkpoint = new SinkCheckpoint(keys.checkpoint());
+      ForeignKeyGuard foreignKeys =
+          new ForeignKeyGuard(config, etcd, writer, checkpoint, keys.log(), scope);
+      SnapshotGuard guard = new SnapshotGuard(config, etcd, writer, checkpoint, foreignKeys);
+      SnapshotChunkApplier applier =
+          new SnapshotChunkApplier(
+              config, writer, foreignKeys, guard, ReservedKeys.of(keys.prefix()), keys);
+      long expired = System.nanoTime();
+
+      Result result = applier.apply(START, true, chunk, new LeaseChanges(), 0, expired);
+      assertThat(result).isEqualTo(Result.UNFINISHED);
+      for (int step = 0; step < 100 && result == Result.UNFINISHED; step++) {
+        assertThat(SinkCheckpoint.sequence(etcd.get("reading", keys.checkpoint(), 0)))
+            .isLessThan(START);
+        result = applier.apply(START, true, chunk, new LeaseChanges(), 0, expired);
+      }
+
+      assertThat(result).isEqualTo(Result.APPLIED);
+      assertThat(applier.apply(START, true, chunk, new LeaseChanges(), 0, expired))
+          .isEqualTo(Result.CHECKPOINT_MOVED);
+    }
+    assertThat(client.count("s/")).isEqualTo(2);
+    assertThat(get("picsou/applied/state/s", 0).getValue()).isEqualTo(SinkKeys.COMPLETE);
+    assertThat(get("picsou/applied/!leases/s/key/s/large", 0).getModRevision())
+        .isGreaterThan(get("s/large", 0).getModRevision());
   }
 }
