@@ -58,13 +58,6 @@
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-log</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.picsou</groupId>
       <artifactId>picsou-chains</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

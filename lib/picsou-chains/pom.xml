@@ -19,13 +19,6 @@
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-log</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.picsou</groupId>
       <artifactId>picsou-common</artifactId>
     </dependency>
     <dependency>

@@ -19,9 +19,7 @@
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
-      <artifactId>picsou-log</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <artifactId>picsou-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -32,13 +32,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.picsou</groupId>
-      <artifactId>picsou-log</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
       <scope>provided</scope>

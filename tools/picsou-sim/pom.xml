@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>picsou-sim</artifactId>
-  <description>Seeded simulator of links: network model, faults, liars, one checker per invariant.</description>
+  <description>Seeded simulator of links: network model, faults, Byzantine replicas, one checker per invariant.</description>
 
   <dependencies>
     <dependency>

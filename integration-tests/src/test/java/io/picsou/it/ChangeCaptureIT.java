@@ -106,7 +106,7 @@ class ChangeCaptureIT {
         kafka.bootstrap(),
         PLUGINS,
         Map.of("plugin.path", PLUGINS + "," + debezium),
-        new JavaProcess.Jvm(libs, List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError")));
+        new KafkaJvm(libs, List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError")));
   }
 
   /** Returns the first group of the first match on the connector's page. */

@@ -11,7 +11,7 @@ import io.picsou.connect.source.FileSourceConnector;
 import io.picsou.connect.source.PicsouSourceConnector;
 import io.picsou.connect.source.ResilientDbSourceConnector;
 import io.picsou.connect.source.RsmSourceConnector;
-import io.picsou.transport.metrics.Meaning;
+import io.picsou.transport.internal.metrics.MetricDescription;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -110,9 +110,9 @@ final class ConfigurationDoc {
         .forEach(
             (group, tables) -> tables.forEach((names, rows) -> append(group, names, rows, out)));
     out.append(METRICS);
-    for (Meaning each : Meaning.ALL) {
+    for (MetricDescription each : MetricDescription.ALL) {
       String types = String.join(", ", each.types());
-      out.append("| %s | `%s` | %s |\n".formatted(types, each.figure(), each.text()));
+      out.append("| %s | `%s` | %s |\n".formatted(types, each.name(), each.text()));
     }
     return out.toString();
   }

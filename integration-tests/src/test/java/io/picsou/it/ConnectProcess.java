@@ -25,7 +25,7 @@ final class ConnectProcess implements AutoCloseable {
       String bootstrap,
       Path pluginPath,
       Map<String, String> overrides,
-      JavaProcess.Jvm jvm) {
+      KafkaJvm jvm) {
     Properties properties = properties(side, bootstrap, pluginPath);
     properties.putAll(overrides);
     List<Host> hosts = List.of(new Host("worker-" + side, "localhost", List.of()));
@@ -51,7 +51,7 @@ final class ConnectProcess implements AutoCloseable {
       String bootstrap,
       Path pluginPath,
       Map<String, String> overrides) {
-    return start(directory, side, bootstrap, pluginPath, overrides, JavaProcess.Jvm.USUAL);
+    return start(directory, side, bootstrap, pluginPath, overrides, KafkaJvm.USUAL);
   }
 
   /** Starts a worker from other jars, or with more JVM options. */
@@ -61,7 +61,7 @@ final class ConnectProcess implements AutoCloseable {
       String bootstrap,
       Path pluginPath,
       Map<String, String> overrides,
-      JavaProcess.Jvm jvm) {
+      KafkaJvm jvm) {
     ConnectProcess worker =
         new ConnectProcess(directory, side, bootstrap, pluginPath, overrides, jvm);
     worker.restart();

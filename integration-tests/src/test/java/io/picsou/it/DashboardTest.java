@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.picsou.transport.metrics.Meaning;
+import io.picsou.transport.internal.metrics.MetricDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,8 +76,8 @@ class DashboardTest {
   /** Returns each metric in the form that the exporter matches against its rules. */
   private static Stream<String> beans() {
     Stream<String> own =
-        Meaning.ALL.stream()
-            .flatMap(each -> each.types().stream().map(type -> bean(type, each.figure())));
+        MetricDescription.ALL.stream()
+            .flatMap(each -> each.types().stream().map(type -> bean(type, each.name())));
     String ofConnector = "kafka.connect<type=connect-worker-metrics, connector=\"c\"><>";
     return Stream.concat(
         own,

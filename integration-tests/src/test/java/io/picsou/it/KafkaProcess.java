@@ -36,7 +36,7 @@ final class KafkaProcess implements AutoCloseable {
 
   private KafkaProcess(Path directory) {
     List<Host> hosts = List.of(new Host("broker", "localhost", List.of()));
-    broker = new KafkaBrokers(directory, hosts, JavaProcess.Jvm.USUAL.withHeap("512m"));
+    broker = new KafkaBrokers(directory, hosts, KafkaJvm.USUAL.withHeap("512m"));
     Unchecked.run(() -> broker.configure(SETTINGS));
     Unchecked.run(broker::format);
   }

@@ -41,7 +41,7 @@ class LockedDownClusterIT {
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
     try (SecuredKafka kafka =
-            new SecuredKafka(work.resolve("kafka"), new JavaProcess.Jvm(libs, List.of()));
+            new SecuredKafka(work.resolve("kafka"), new KafkaJvm(libs, List.of()));
         LockedDownSide a = new LockedDownSide("a", work, kafka);
         LockedDownSide b = new LockedDownSide("b", work, kafka)) {
       a.start(plugins, libs);

@@ -84,7 +84,7 @@ final class LockedDownSide implements AutoCloseable {
         new ConnectWorkers(
             directory,
             List.of(HOST),
-            new JavaProcess.Jvm(libs, List.of()).withHeap("512m"),
+            new KafkaJvm(libs, List.of()).withHeap("512m"),
             workerProperties(plugins));
     gateway = new RestGateway(worker.urls().get(0), "operator", password("rest"));
     worker.start();

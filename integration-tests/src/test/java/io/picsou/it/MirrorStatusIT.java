@@ -59,7 +59,7 @@ class MirrorStatusIT {
   }
 
   private static ConnectProcess worker(String side, KafkaProcess kafka, Path plugins, int jmx) {
-    JavaProcess.Jvm jvm = JavaProcess.Jvm.USUAL.withJmx(jmx);
+    KafkaJvm jvm = KafkaJvm.USUAL.withJmx(jmx);
     return ConnectProcess.start(WORK, side, kafka.bootstrap(), plugins, Map.of(), jvm);
   }
 

@@ -35,7 +35,7 @@ final class SecuredKafka implements AutoCloseable {
   private final KafkaBrokers broker;
   private final Admin admin;
 
-  SecuredKafka(Path directory, JavaProcess.Jvm jvm) throws IOException, InterruptedException {
+  SecuredKafka(Path directory, KafkaJvm jvm) throws IOException, InterruptedException {
     keyStore = Files.createDirectories(directory).resolve("kafka.p12");
     createKeyStore();
     broker = new KafkaBrokers(directory, List.of(HOST), jvm.withHeap("512m"));

@@ -34,7 +34,7 @@ class SendChecksIT {
     Path plugins = work.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     Map<String, String> defaults = Map.of("key.converter", JSON, "value.converter", BYTES);
-    JavaProcess.Jvm jvm = new JavaProcess.Jvm(libs, List.of());
+    KafkaJvm jvm = new KafkaJvm(libs, List.of());
 
     try (KafkaProcess kafka = KafkaProcess.start(work);
         ConnectProcess worker =

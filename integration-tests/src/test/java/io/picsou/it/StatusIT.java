@@ -177,10 +177,10 @@ class StatusIT {
     return out.toString();
   }
 
-  private JavaProcess.Jvm jvm() {
+  private KafkaJvm jvm() {
     int port = Integer.parseInt(jmx.substring(jmx.indexOf(':') + 1));
     Path rules = TestFiles.examples().resolve("prometheus/jmx-exporter.yml");
-    return new JavaProcess.Jvm(
+    return new KafkaJvm(
             TestFiles.newestKafkaLibs(),
             List.of("-javaagent:%s=%s:%s".formatted(TestFiles.jmxExporter(), exporter, rules)))
         .withJmx(port);

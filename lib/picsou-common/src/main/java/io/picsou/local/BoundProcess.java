@@ -20,9 +20,13 @@ public final class BoundProcess {
 
   /**
    * Returns a builder for a command. The command's standard input is not usable, because it serves
-   * as the watched pipe.
+   * as the watched pipe. Windows has no shell for the watcher, so there the program survives a JVM
+   * that is killed.
    */
   public static ProcessBuilder builder(List<String> command) {
+    if (System.getProperty("os.name").startsWith("Windows")) {
+      return new ProcessBuilder(command);
+    }
     List<String> bound = new ArrayList<>(List.of("sh", "-c", SCRIPT, "sh"));
     bound.addAll(command);
     return new ProcessBuilder(bound);

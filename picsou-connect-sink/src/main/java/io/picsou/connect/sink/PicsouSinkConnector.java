@@ -6,7 +6,7 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.SettingsGroup;
 import io.picsou.core.protocol.Side;
-import io.picsou.transport.LinkConfig;
+import io.picsou.transport.endpoint.LinkConfig;
 import java.time.Duration;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;

@@ -8,9 +8,9 @@ import io.picsou.connect.sink.internal.link.SnapshotStartSearch;
 import io.picsou.connect.sink.internal.link.StallMonitor;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
-import io.picsou.transport.LinkConfig;
-import io.picsou.transport.metrics.Shown;
-import io.picsou.transport.metrics.WorkerMetrics;
+import io.picsou.transport.endpoint.LinkConfig;
+import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.WorkerMetrics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -51,7 +51,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   private HistoryReplay replay;
   private StallMonitor stall;
   private IdlePartitionRewinder rewinder;
-  private volatile Shown linkMetrics = Shown.NOTHING;
+  private volatile MetricRegistration linkMetrics = MetricRegistration.NONE;
   private volatile Sender sender;
   private volatile boolean stopped;
 
@@ -132,7 +132,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
     boolean byzantineSenders = link.link().sending().thresholds().r() > 0;
     SnapshotStartSearch snapshots = new SnapshotStartSearch(byzantineSenders);
     replay = new HistoryReplay(opened, log, snapshots, this::replayFrom, nanoTime.getAsLong());
-    linkMetrics = WorkerMetrics.show(SinkTaskContext.class, context, opened.figures());
+    linkMetrics = WorkerMetrics.register(SinkTaskContext.class, context, opened.metrics());
     sender = opened;
     if (stopped) {
       closeDestination();

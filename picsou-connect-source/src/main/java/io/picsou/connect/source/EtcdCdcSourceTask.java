@@ -8,8 +8,8 @@ import io.picsou.connect.source.internal.capture.ChangeBuffer;
 import io.picsou.connect.source.internal.capture.ChangeRecords;
 import io.picsou.connect.source.internal.capture.PrefixReader;
 import io.picsou.rsm.etcd.internal.capture.Position;
-import io.picsou.transport.metrics.Shown;
-import io.picsou.transport.metrics.TaskMetrics;
+import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.TaskMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class EtcdCdcSourceTask extends SourceTask {
   private final List<SourceRecord> dueTombstones = new ArrayList<>();
 
   private ChangeRecords records;
-  private volatile Shown metrics = Shown.NOTHING;
+  private volatile MetricRegistration metrics = MetricRegistration.NONE;
 
   /** Thrown by the next poll, so that the changes before an invalid one are still written. */
   private DataException invalidChange;
@@ -57,7 +57,7 @@ public final class EtcdCdcSourceTask extends SourceTask {
       reader.start();
     }
     metrics =
-        TaskMetrics.show(
+        TaskMetrics.register(
             "source", props, 0, SourceTaskContext.class, context, List.of(this::progress));
   }
 

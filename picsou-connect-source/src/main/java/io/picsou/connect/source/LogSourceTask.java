@@ -8,8 +8,8 @@ import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
-import io.picsou.transport.metrics.Shown;
-import io.picsou.transport.metrics.TaskMetrics;
+import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.TaskMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ abstract class LogSourceTask extends ReplicaSourceTask {
   private volatile CommittedLogReader reader;
   private Frame remainder;
   private int replica;
-  private Shown registration = Shown.NOTHING;
+  private MetricRegistration registration = MetricRegistration.NONE;
   private volatile long lastRead;
   private volatile long successNanos = System.nanoTime();
 
@@ -91,7 +91,7 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     List<Supplier<? extends Record>> all = new ArrayList<>(metrics());
     all.add(0, () -> new Source(lastRead, (System.nanoTime() - successNanos) / 1e9));
     registration =
-        TaskMetrics.show("source", props, replica, SourceTaskContext.class, context, all);
+        TaskMetrics.register("source", props, replica, SourceTaskContext.class, context, all);
   }
 
   @Override

@@ -6,7 +6,7 @@ import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.SettingsGroup;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.protocol.Side;
-import io.picsou.transport.LinkConfig;
+import io.picsou.transport.endpoint.LinkConfig;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;

@@ -6,9 +6,9 @@ import io.picsou.connect.source.internal.link.DurablePrefix;
 import io.picsou.connect.source.internal.link.Receiver;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
-import io.picsou.transport.LinkConfig;
-import io.picsou.transport.metrics.Shown;
-import io.picsou.transport.metrics.WorkerMetrics;
+import io.picsou.transport.endpoint.LinkConfig;
+import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.WorkerMetrics;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
   private long startedNanos;
   private long delivered;
   private volatile DurablePrefix durable;
-  private volatile Shown linkMetrics = Shown.NOTHING;
+  private volatile MetricRegistration linkMetrics = MetricRegistration.NONE;
   private volatile Receiver receiver;
 
   /** Called by the worker. */
@@ -173,7 +173,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
     if (receiver == null) {
       try {
         Receiver opened = opener.open(link, delivered);
-        linkMetrics = WorkerMetrics.show(SourceTaskContext.class, context, opened.figures());
+        linkMetrics = WorkerMetrics.register(SourceTaskContext.class, context, opened.metrics());
         receiver = opened;
         if (stopped.getCount() == 0) {
           opened.close();

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.picsou.core.entry.EntryCodec;
+import io.picsou.transport.internal.tls.ReloadingValue;
 import io.picsou.transport.settings.PemFile;
-import io.picsou.transport.settings.Renewed;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -96,7 +96,7 @@ final class AlgodClient {
       this.http = () -> only;
     } else {
       this.http =
-          new Renewed<>(
+          new ReloadingValue<>(
               List.of(authorities),
               () -> client(timeout).sslContext(trusting(authorities)).build());
     }

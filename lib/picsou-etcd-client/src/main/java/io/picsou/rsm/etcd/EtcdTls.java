@@ -8,10 +8,10 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.picsou.transport.internal.tls.ReloadingSslContext;
+import io.picsou.transport.internal.tls.ReloadingValue;
 import io.picsou.transport.settings.OwnCertificate;
 import io.picsou.transport.settings.PemFile;
-import io.picsou.transport.settings.Renewed;
-import io.picsou.transport.settings.RenewedTls;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.config.ConfigException;
  * pick up renewed files.
  */
 final class EtcdTls {
-  private final Renewed<Content> files;
+  private final ReloadingValue<Content> files;
 
   /**
    * The contents of the files.
@@ -60,7 +60,7 @@ final class EtcdTls {
     PemFile certificate = file(config, EtcdConfig.SSL_CERTIFICATE);
     PemFile key = file(config, EtcdConfig.SSL_KEY);
     files =
-        new Renewed<>(
+        new ReloadingValue<>(
             Arrays.asList(authorities, certificate, key),
             () -> Content.read(authorities, certificate, key));
   }
@@ -72,7 +72,8 @@ final class EtcdTls {
 
   /** Returns a context for connections to this host, whose name must be in its certificate. */
   SslContext context(String host) {
-    return new RenewedTls<>(files, content -> context(host, content, GrpcSslContexts::configure));
+    return new ReloadingSslContext<>(
+        files, content -> context(host, content, GrpcSslContexts::configure));
   }
 
   /** Returns a factory for HTTPS connections to this host, with the current files. */

@@ -4,9 +4,9 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.ReceiverProtocol;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.EndpointOptions;
-import io.picsou.transport.LinkConfig;
 import io.picsou.transport.NetworkCounters;
-import io.picsou.transport.ReceiverEndpoint;
+import io.picsou.transport.endpoint.LinkConfig;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 

@@ -3,8 +3,8 @@ package io.picsou.bench.replica;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.SenderCounters;
 import io.picsou.core.protocol.Side;
-import io.picsou.transport.LinkConfig;
-import io.picsou.transport.SenderEndpoint;
+import io.picsou.transport.endpoint.LinkConfig;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import java.time.Duration;
 
 /** A sender of any strategy, which offers the entries of its source to its endpoint. */

@@ -1,7 +1,7 @@
 package io.picsou.bench.replica;
 
 import io.picsou.core.protocol.Side;
-import io.picsou.transport.LinkConfig;
+import io.picsou.transport.endpoint.LinkConfig;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;

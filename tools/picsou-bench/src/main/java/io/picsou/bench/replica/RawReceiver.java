@@ -5,7 +5,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.picsou.transport.ConnectionOptions;
-import io.picsou.transport.Grpc;
+import io.picsou.transport.internal.grpc.GrpcFactory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Discards the raw stream, and counts how many entries its bytes could have carried. */
@@ -24,7 +24,8 @@ final class RawReceiver implements Replica {
             .addMethod(RawStream.WRITE, this::accept)
             .build();
     server =
-        Grpc.serve(() -> service, address, "the raw stream", ConnectionOptions.defaults(), null);
+        GrpcFactory.serve(
+            () -> service, address, "the raw stream", ConnectionOptions.defaults(), null, null);
   }
 
   static Replica open(RolePlan plan) {

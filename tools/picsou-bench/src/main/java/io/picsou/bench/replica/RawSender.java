@@ -6,7 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.picsou.transport.ConnectionOptions;
-import io.picsou.transport.Grpc;
+import io.picsou.transport.internal.grpc.GrpcFactory;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -23,7 +23,7 @@ final class RawSender implements Replica {
   private volatile Status ended;
 
   private RawSender(String address) {
-    channel = Grpc.channel(address, ConnectionOptions.defaults(), null);
+    channel = GrpcFactory.channel(address, ConnectionOptions.defaults(), null);
   }
 
   static Replica open(RolePlan plan) {
@@ -32,7 +32,7 @@ final class RawSender implements Replica {
 
   @Override
   public void start(long originNanos) {
-    CallOptions options = CallOptions.DEFAULT.withOnReadyThreshold(Grpc.READY_BYTES);
+    CallOptions options = CallOptions.DEFAULT.withOnReadyThreshold(GrpcFactory.READY_BYTES);
     call = channel.newCall(RawStream.WRITE, options.withWaitForReady());
     call.start(
         new ClientCall.Listener<>() {

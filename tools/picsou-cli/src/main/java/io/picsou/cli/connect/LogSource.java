@@ -5,12 +5,12 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
-import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import java.util.List;
 
 /** The requests of a command to the etcd cluster that a link's log is read from. */

@@ -1,9 +1,9 @@
 package io.picsou.connect.sink.internal.link;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.transport.LinkConfig;
-import io.picsou.transport.SenderEndpoint;
-import io.picsou.transport.metrics.Figures;
+import io.picsou.transport.endpoint.LinkConfig;
+import io.picsou.transport.endpoint.SenderEndpoint;
+import io.picsou.transport.metrics.MetricGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -40,7 +40,7 @@ public interface Sender extends AutoCloseable {
   String connectivityProblem();
 
   /** Returns metrics for the worker to publish. The endpoint publishes them over JMX by itself. */
-  default List<Figures> figures() {
+  default List<MetricGroup> metrics() {
     return List.of();
   }
 
@@ -105,8 +105,8 @@ public interface Sender extends AutoCloseable {
       }
 
       @Override
-      public List<Figures> figures() {
-        return endpoint.figures();
+      public List<MetricGroup> metrics() {
+        return endpoint.metrics();
       }
 
       @Override

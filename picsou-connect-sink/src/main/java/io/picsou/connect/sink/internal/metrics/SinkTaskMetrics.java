@@ -1,10 +1,10 @@
 package io.picsou.connect.sink.internal.metrics;
 
 import io.picsou.transport.internal.StallMetrics;
+import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.TaskMetrics;
 import io.picsou.transport.metrics.Backlog;
 import io.picsou.transport.metrics.Lag;
-import io.picsou.transport.metrics.Shown;
-import io.picsou.transport.metrics.TaskMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,7 +41,7 @@ public final class SinkTaskMetrics {
   private Map<String, String> settings;
   private ConsumerLag consumerLag;
   private List<Supplier<? extends Record>> taskMetrics;
-  private volatile Shown registration = Shown.NOTHING;
+  private volatile MetricRegistration registration = MetricRegistration.NONE;
   private volatile StallMetrics stall;
   private volatile Backlog backlog;
   private volatile long durable;
@@ -70,7 +70,7 @@ public final class SinkTaskMetrics {
     List<Supplier<? extends Record>> metrics = new ArrayList<>(List.of(this::snapshot));
     metrics.addAll(taskMetrics);
     registration =
-        TaskMetrics.show(
+        TaskMetrics.register(
             "sink", settings, partition.partition(), SinkTaskContext.class, context, metrics);
   }
 
@@ -142,6 +142,6 @@ public final class SinkTaskMetrics {
       stall.close();
     }
     registration.close();
-    registration = Shown.NOTHING;
+    registration = MetricRegistration.NONE;
   }
 }

@@ -1,9 +1,9 @@
 package io.picsou.connect.source.internal.link;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.transport.LinkConfig;
-import io.picsou.transport.ReceiverEndpoint;
-import io.picsou.transport.metrics.Figures;
+import io.picsou.transport.endpoint.LinkConfig;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.metrics.MetricGroup;
 import java.time.Duration;
 import java.util.List;
 
@@ -28,7 +28,7 @@ public interface Receiver extends AutoCloseable {
   String status();
 
   /** Returns metrics for the worker to publish. The endpoint publishes them over JMX by itself. */
-  default List<Figures> figures() {
+  default List<MetricGroup> metrics() {
     return List.of();
   }
 
@@ -61,8 +61,8 @@ public interface Receiver extends AutoCloseable {
       }
 
       @Override
-      public List<Figures> figures() {
-        return endpoint.figures();
+      public List<MetricGroup> metrics() {
+        return endpoint.metrics();
       }
 
       @Override
