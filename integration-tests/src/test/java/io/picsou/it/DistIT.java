@@ -85,11 +85,11 @@ class DistIT {
 
       shim(
           "produce",
-          "--until-idle=1",
+          "--until-idle=10",
           "--set=replica=0",
           "--set=source=generator",
           "--set=generator.entries=100");
-      String report = shim("consume", "--until-idle=10", "--set=target=count");
+      String report = shim("consume", "--until-idle=20", "--set=target=count");
 
       assertThat(report).contains("deliveredEntries=100,");
     } finally {

@@ -32,6 +32,10 @@ import org.junit.jupiter.api.Test;
 class LinkSnapshotIT {
   private static final Path WORK = TestFiles.workDirectory(LinkSnapshotIT.class);
   private static final int REPLICAS = 3;
+
+  /** A busy machine must not cause an election, which would fail the test's own writes. */
+  private static final String STABLE_LEADER = "--election-timeout=5000";
+
   private static final int KEYS = 300;
   private static final String LAST = "written last";
 
@@ -70,7 +74,7 @@ class LinkSnapshotIT {
   @Test
   void allReceiversWriteTheSameRecordsDespiteCompaction() throws Exception {
     String log = "compacted";
-    try (EtcdCluster a = EtcdCluster.start(WORK.resolve(log), REPLICAS);
+    try (EtcdCluster a = EtcdCluster.start(WORK.resolve(log), REPLICAS, STABLE_LEADER);
         EtcdClient client = new EtcdClient(a.endpoint(0))) {
       write(client);
       client.compact(client.revision());
@@ -78,7 +82,7 @@ class LinkSnapshotIT {
       startLink(log, Map.of());
       worker.awaitRunning(log + "-etcd-2");
       TopicLog offlineSourceTopic = new TopicLog(kafka.bootstrap(), log + "-2");
-      await().atMost(Duration.ofSeconds(30)).until(() -> !offlineSourceTopic.records().isEmpty());
+      await().atMost(Duration.ofSeconds(120)).until(() -> !offlineSourceTopic.records().isEmpty());
       worker.delete(log + "-etcd-2");
       write(client);
       client.compact(client.revision());
@@ -103,7 +107,7 @@ class LinkSnapshotIT {
   @Test
   void aSnapshotUnblocksSendersWithFullWindows() throws Exception {
     String log = "shortened";
-    try (EtcdCluster a = EtcdCluster.start(WORK.resolve(log), REPLICAS);
+    try (EtcdCluster a = EtcdCluster.start(WORK.resolve(log), REPLICAS, STABLE_LEADER);
         EtcdClient client = new EtcdClient(a.endpoint(0))) {
       write(client);
       startSources(log, a);

@@ -19,6 +19,10 @@ import org.junit.jupiter.api.Test;
 class MirrorStatusIT {
   private static final Path WORK = TestFiles.workDirectory(MirrorStatusIT.class);
   private static final int REPLICAS = 3;
+
+  /** A busy machine must not cause an election, which would fail the test's own writes. */
+  private static final String STABLE_LEADER = "--election-timeout=5000";
+
   private static final int MISSING = 60;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -30,7 +34,7 @@ class MirrorStatusIT {
     Path plugins = WORK.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
-    try (EtcdCluster a = EtcdCluster.start(WORK.resolve("a"), REPLICAS);
+    try (EtcdCluster a = EtcdCluster.start(WORK.resolve("a"), REPLICAS, STABLE_LEADER);
         EtcdCluster b = EtcdCluster.start(WORK.resolve("b"), REPLICAS);
         KafkaProcess kafka = KafkaProcess.start(WORK.resolve("kafka"));
         ConnectProcess workerA = worker("a", kafka, plugins, jmxA);

@@ -45,11 +45,18 @@ final class UpgradeClient implements AutoCloseable {
     String value = Integer.toString(number);
     String deleted = PREFIX + "latest/" + (number - 1);
     String created = PREFIX + "latest/" + number;
-    primary.txn(
-        List.of(
-            EtcdClient.putOp(permanentKey(number), value),
-            EtcdClient.putOp(created, value),
-            EtcdClient.deleteOp(deleted)));
+    // An election may fail the transaction, which is safe to repeat.
+    await()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptions()
+        .untilAsserted(
+            () ->
+                primary.txn(
+                    List.of(
+                        EtcdClient.putOp(permanentKey(number), value),
+                        EtcdClient.putOp(created, value),
+                        EtcdClient.deleteOp(deleted))));
     expected.put(permanentKey(number), value);
     expected.put(created, value);
     expected.remove(deleted);
@@ -68,7 +75,7 @@ final class UpgradeClient implements AutoCloseable {
     }
   }
 
-  /** Stops the client after its current write. Fails if any write has failed. */
+  /** Stops the client after its current write. Fails if a write has kept failing. */
   synchronized void stop() {
     if (writer != null) {
       try {

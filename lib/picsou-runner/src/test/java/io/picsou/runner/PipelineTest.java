@@ -66,7 +66,7 @@ class PipelineTest {
       assertThat(probe(sink).offsets).isEqualTo(range(0, RECORDS - 1));
     }
     assertThat(probe("source").offsets).isEqualTo(range(0, RECORDS - 1));
-    assertThat(pipeline.drained()).isTrue();
+    await().until(pipeline::drained);
   }
 
   @Test

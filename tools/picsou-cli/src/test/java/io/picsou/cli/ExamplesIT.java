@@ -41,7 +41,7 @@ class ExamplesIT {
         String text =
             Files.readString(example).replace("file.path=", "file.path=" + directory + "/");
         for (int i = 0; i < PORTS.size(); i++) {
-          text = text.replace(PORTS.get(i), String.valueOf(free.get(i)));
+          text = text.replace(":" + PORTS.get(i), ":" + free.get(i));
         }
         Path file = directory.resolve(example.getFileName());
         files.add(Files.writeString(file, text).toString());

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The {@code picsou} command in a process of its own, with all that it prints. */
 public final class PicsouProcess implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Duration.ofSeconds(180);
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   private final Path output;

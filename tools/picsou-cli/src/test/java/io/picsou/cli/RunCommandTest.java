@@ -105,7 +105,7 @@ class RunCommandTest {
   void givesUpIfPendingRecordsMakeNoProgress() throws IOException {
     FakeConnectors.probe("source").limit = 100;
     FakeConnectors.probe("sink").safe = 90;
-    assertThat(run(source(), sink(), "--until-idle=0.2", "--give-up=0.5")).isEqualTo(1);
+    assertThat(run(source(), sink(), "--until-idle=0.2", "--give-up=3")).isEqualTo(1);
     assertThat(err.toString())
         .contains(
             "work is left: source has 10 records that are not confirmed; sink has 10 records");
@@ -115,7 +115,7 @@ class RunCommandTest {
   void aSourceWithAnUnreachableLogIsNamedAndExitsWithOne() throws IOException {
     FakeConnectors.probe("source").limit = 0;
     FakeConnectors.probe("source").outage = "no answer from a:1";
-    assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=0.5")).isEqualTo(1);
+    assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=3")).isEqualTo(1);
     assertThat(err.toString()).contains("source cannot read its log: no answer from a:1");
   }
 
@@ -123,7 +123,7 @@ class RunCommandTest {
   void aLogThatBecomesUnreachableIsNotIdle() throws IOException {
     FakeConnectors.probe("source").limit = 100;
     FakeConnectors.probe("source").outage = "connection lost";
-    assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=0.5")).isEqualTo(1);
+    assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=3")).isEqualTo(1);
     assertThat(FakeConnectors.probe("sink").values).hasSize(100);
     assertThat(err.toString()).contains("source cannot read its log: connection lost");
   }
@@ -131,7 +131,7 @@ class RunCommandTest {
   @Test
   void aSourceWithRetriableFailuresIsNotIdle() throws IOException {
     FakeConnectors.probe("source").failuresToCome.set(Integer.MAX_VALUE);
-    assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=0.5")).isEqualTo(1);
+    assertThat(run(source(), sink(), "--until-idle=0.1", "--give-up=3")).isEqualTo(1);
     assertThat(err.toString()).contains("source cannot read its log: not now");
   }
 

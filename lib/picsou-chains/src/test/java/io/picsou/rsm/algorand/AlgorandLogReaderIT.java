@@ -147,9 +147,14 @@ class AlgorandLogReaderIT {
   void waitsForFastCatchUp() throws Exception {
     node.catchUpTo("90#LABEL");
     open();
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .pollInSameThread()
+        .until(() -> readOnce() == null && reader.outage() != null);
     for (int i = 0; i < 3; i++) {
       assertThat(readOnce()).isNull();
     }
+    assertThat(read).isEmpty();
     assertThat(reader.outage()).contains("catches up to 90#LABEL");
 
     node.catchUpTo("");

@@ -14,6 +14,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.util.List;
@@ -59,10 +60,23 @@ public final class EtcdClient implements AutoCloseable {
     return put.build();
   }
 
+  /** Repeats a read that an election has aborted, which may happen at any time under load. */
+  private RangeResponse range(RangeRequest request) {
+    for (int retries = 3; retries > 0; retries--) {
+      try {
+        return member.kv().range(request);
+      } catch (StatusRuntimeException e) {
+        if (!e.getMessage().contains("leader changed")) {
+          throw e;
+        }
+      }
+    }
+    return member.kv().range(request);
+  }
+
   /** Reads one key; its version is 0 if it is absent. */
   public KeyValue get(String key) {
-    RangeResponse response =
-        member.kv().range(RangeRequest.newBuilder().setKey(bytes(key)).build());
+    RangeResponse response = range(RangeRequest.newBuilder().setKey(bytes(key)).build());
     return response.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : response.getKvs(0);
   }
 
@@ -169,7 +183,7 @@ public final class EtcdClient implements AutoCloseable {
             .setRangeEnd(bytes(prefix + Character.MAX_VALUE))
             .setCountOnly(true)
             .build();
-    return member.kv().range(request).getCount();
+    return range(request).getCount();
   }
 
   /**
@@ -177,7 +191,7 @@ public final class EtcdClient implements AutoCloseable {
    */
   public long events(long after, Consumer<Event> consumer) {
     RangeRequest anyKey = RangeRequest.newBuilder().setKey(ALL).build();
-    long last = member.kv().range(anyKey).getHeader().getRevision();
+    long last = range(anyKey).getHeader().getRevision();
     if (last > after) {
       PastEvents.read(member, after, last, consumer);
     }
@@ -194,9 +208,7 @@ public final class EtcdClient implements AutoCloseable {
   /** The keys with a prefix, and their values. */
   public Map<String, String> content(String prefix) {
     Map<String, String> content = new TreeMap<>();
-    member
-        .kv()
-        .range(KeyInterval.ofPrefix(bytes(prefix)).request().build())
+    range(KeyInterval.ofPrefix(bytes(prefix)).request().build())
         .getKvsList()
         .forEach(each -> content.put(each.getKey().toStringUtf8(), each.getValue().toStringUtf8()));
     return content;
@@ -205,7 +217,7 @@ public final class EtcdClient implements AutoCloseable {
   /** Passes all keys to the consumer, and returns the revision at which they were read. */
   public long read(Consumer<KeyValue> consumer) {
     RangeRequest all = RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
-    RangeResponse response = member.kv().range(all);
+    RangeResponse response = range(all);
     response.getKvsList().forEach(consumer);
     return response.getHeader().getRevision();
   }

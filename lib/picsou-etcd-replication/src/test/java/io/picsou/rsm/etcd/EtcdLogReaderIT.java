@@ -88,7 +88,9 @@ class EtcdLogReaderIT {
       }
       writers.await();
       long last = client.revision() - 1;
-      entries.addAll(ReaderRun.entries(reader, last));
+      if (entries.size() < last) {
+        entries.addAll(ReaderRun.entries(reader, last));
+      }
       assertDense(entries, 1, last);
       assertThat(ReaderRun.texts(entries))
           .isEqualTo(ReaderRun.texts(ReaderRun.entries(cluster.endpoint(0), 0, last)));

@@ -98,7 +98,10 @@ class EtcdRequestsIT {
       assertThat(member.logins).hasValue(1);
 
       failures.add(Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token"));
-      applier.refresh();
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(60))
+          .ignoreExceptionsMatching(e -> e instanceof RsmException rsm && rsm.retriable())
+          .untilAsserted(applier::refresh);
       assertThat(member.logins).hasValue(2);
     }
   }
@@ -125,7 +128,11 @@ class EtcdRequestsIT {
       untilAnswered(applier);
       fill(client);
       applier.apply(put(1, "v1"));
-      RsmException full = catchThrowableOfType(RsmException.class, applier::keepUp);
+      RsmException full =
+          Awaitility.await()
+              .until(
+                  () -> catchThrowableOfType(RsmException.class, applier::keepUp),
+                  e -> !(e instanceof UnansweredException));
       assertThat(full.retriable()).isTrue();
       assertThat(full)
           .hasMessageContaining("space exceeded")

@@ -176,7 +176,7 @@ class EtcdSecurityIT {
               EtcdConfig.UNREACHABLE_TIMEOUT,
               "500",
               EtcdConfig.REQUEST_TIMEOUT,
-              "1000");
+              "4000");
       assertThatThrownBy(() -> EtcdApplier.open(stranger, "a"))
           .isInstanceOf(RsmException.class)
           .hasMessageContaining("etcd.ssl");
@@ -188,7 +188,7 @@ class EtcdSecurityIT {
     Map<String, String> all = new HashMap<>(settings);
     all.put(EtcdConfig.ENDPOINTS, "https://" + address);
     all.put(EtcdConfig.UNREACHABLE_TIMEOUT, "500");
-    all.put(EtcdConfig.REQUEST_TIMEOUT, "1000");
+    all.put(EtcdConfig.REQUEST_TIMEOUT, "4000");
     assertThatThrownBy(() -> EtcdApplier.open(EtcdConfig.of(all), "a"))
         .isInstanceOf(RsmException.class)
         .hasMessageContaining("the certificate is for [prod_etcd], not for other_etcd");

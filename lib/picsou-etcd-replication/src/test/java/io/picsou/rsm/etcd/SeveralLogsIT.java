@@ -121,7 +121,9 @@ class SeveralLogsIT {
   @Test
   void aLogWithoutAnOwnerIsAskedForItsKeys() {
     client.delete(OWNER);
-    assertRefused(newcomer(EtcdConfig.INCLUDE, "/shop/"), "selects different keys");
+    // This newcomer needs its full wait, because it takes the name if the log answers too late.
+    LogCopy other = run("a", "second", EtcdConfig.ON_RESTORE, "fail", EtcdConfig.INCLUDE, "/shop/");
+    assertRefused(other, "selects different keys");
 
     LogCopy replica = run("a", "second", EtcdConfig.ON_RESTORE, "fail");
     assertFollows(first);

@@ -259,7 +259,8 @@ class SnapshotIT {
     String marker = "picsou/applied/snapshot/" + LogCopy.LOG;
     copy.start();
     for (int i = 0; i < 6; i++) {
-      String old = source.content().get(marker);
+      // This is what the last round has left. A read could already see the next snapshot's end.
+      String old = i > 0 && i % 2 == 0 ? "Begin!" : null;
       Awaitility.await().until(() -> !Objects.equals(source.content().get(marker), old));
       if (i % 2 == 0) {
         source.delete(marker);

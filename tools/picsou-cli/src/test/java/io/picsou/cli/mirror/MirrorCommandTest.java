@@ -65,10 +65,10 @@ class MirrorCommandTest {
     Files.writeString(file, "from=a:1\nto=b:1\nuser=me\npassword=secret\ncert=missing.pem\n");
     assertThat(fail("mirror", "--config", file.toString())).contains("--key");
 
-    Files.writeString(file, "pasword=1234\n");
+    Files.writeString(file, "pasword=sesame\n");
     assertThat(fail("mirror", "a:1", "b:1", "--config", file.toString()))
         .contains("there is no option 'pasword'", "dest-password")
-        .doesNotContain("1234");
+        .doesNotContain("sesame");
 
     Files.writeString(file, "prefix=/a/\n");
     assertThat(fail("mirror", "a:1", "b:1", "--config", file.toString(), "--prefix", "/b/"))

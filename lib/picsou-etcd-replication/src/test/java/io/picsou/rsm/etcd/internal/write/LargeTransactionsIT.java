@@ -78,6 +78,8 @@ class LargeTransactionsIT {
       assertThat(write(keys, "second")).isEqualTo(Outcome.REFUSED);
       for (int member = 0; member < cluster.size(); member++) {
         try (EtcdClient client = cluster.client(member)) {
+          // This linearizable read also waits until the member has caught up.
+          assertThat(client.get(key).getModRevision()).isEqualTo(revision);
           assertThat(client.revision()).as("the revision of member %d", member).isEqualTo(revision);
         }
       }

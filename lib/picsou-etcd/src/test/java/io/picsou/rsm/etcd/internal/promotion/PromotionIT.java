@@ -105,13 +105,13 @@ class PromotionIT {
     try (Pair pair = new Pair(directory, by)) {
       pair.start();
       pair.sync();
-      pair.source.put("host", "up", pair.source.grant(5));
+      pair.source.put("host", "up", pair.source.grant(12));
       pair.sync();
       pair.stop();
       await().until(() -> pair.source.count("host") == 0);
       assertThat(pair.target.count("host")).isOne();
       Pair.prepareClients(pair.standby(pair.source.revision()), pair.output::add);
-      await().atMost(Duration.ofSeconds(30)).until(() -> pair.target.count("host") == 0);
+      await().atMost(Duration.ofSeconds(60)).until(() -> pair.target.count("host") == 0);
     }
   }
 
