@@ -6,7 +6,10 @@ import io.picsou.bench.net.NetworkShape;
 import java.io.PrintWriter;
 import java.util.stream.DoubleStream;
 
-/** Prints the requested and the measured values of a shaped network as a table. */
+/**
+ * Prints the requested and the measured values of an emulated network (bandwidth and round-trip
+ * time) as a table.
+ */
 final class NetText {
   private static final String ROW = "%-42s %12s   %s%n";
 
@@ -17,40 +20,44 @@ final class NetText {
     out.printf(
         ROW,
         "each NIC, all full both ways, Mbit/s",
-        limit(shape.nicMbit()),
-        text(measured.nicMbit()));
+        formatLimit(shape.nicMbit()),
+        formatRates(measured.nicMbit()));
     out.printf(
         ROW,
         "each pair of hosts across, Mbit/s",
-        limit(shape.pairMbit()),
-        text(measured.pairMbit()));
+        formatLimit(shape.pairMbit()),
+        formatRates(measured.pairMbit()));
     out.printf(
         ROW,
         "one host to %d across, Mbit/s".formatted(measured.sharedNicMbit().each().count()),
-        limit(
+        formatLimit(
             DoubleStream.of(shape.nicMbit(), shape.lineMbit())
                 .filter(mbit -> mbit > 0)
                 .min()
                 .orElse(0)),
         "%.1f, each %s"
-            .formatted(measured.sharedNicMbit().total(), text(measured.sharedNicMbit().each())));
-    out.printf(ROW, "round trip across, ms", shape.rttMillis(), text(measured.acrossRttMillis()));
-    out.printf(ROW, "round trip within a region, ms", "", text(measured.localRttMillis()));
+            .formatted(
+                measured.sharedNicMbit().total(), formatRates(measured.sharedNicMbit().each())));
+    out.printf(
+        ROW, "round trip across, ms", shape.rttMillis(), formatMillis(measured.acrossRttMillis()));
+    out.printf(ROW, "round trip within a region, ms", "", formatMillis(measured.localRttMillis()));
     out.println();
     out.println("Measured is TCP's payload: at most 95.6 % of a limit. Delay: " + measured.delay());
   }
 
-  private static String limit(double mbit) {
+  /** Formats a bandwidth limit in Mbit/s, where 0 means unlimited. */
+  private static String formatLimit(double mbit) {
     return mbit == 0 ? "no limit" : NetworkShape.text(mbit);
   }
 
-  private static String text(Spread spread) {
+  /** Formats rates in Mbit/s. Null means that they were not measured. */
+  private static String formatRates(Spread spread) {
     return spread == null
         ? "-"
         : "%.1f (%.1f-%.1f)".formatted(spread.median(), spread.min(), spread.max());
   }
 
-  private static String text(Double millis) {
+  private static String formatMillis(Double millis) {
     return millis == null ? "-" : "%.2f".formatted(millis);
   }
 }

@@ -67,7 +67,7 @@ final class DemoCommand implements Callable<Integer> {
       names = "--keep",
       paramLabel = "DIR",
       description = "Work in this directory, which must be new or empty, and keep all files.")
-  private Path keep;
+  private Path keepDirectory;
 
   @Option(
       names = "--page",
@@ -82,7 +82,7 @@ final class DemoCommand implements Callable<Integer> {
       description =
           "Use clusters of 4 replicas. Instead of being killed, one replica of A forges"
               + " entries, which no replica of B may deliver.")
-  private boolean liar;
+  private boolean byzantine;
 
   @Option(
       names = "--compare",
@@ -117,38 +117,41 @@ final class DemoCommand implements Callable<Integer> {
   }
 
   private int run(Interruption interruption) throws IOException, InterruptedException {
-    Path directory = keep == null ? Files.createTempDirectory("picsou-demo") : newDirectory();
+    Path directory =
+        keepDirectory == null ? Files.createTempDirectory("picsou-demo") : createKeepDirectory();
     try {
-      return show(directory, interruption);
+      return runAndReport(directory, interruption);
     } finally {
-      if (keep == null) {
+      if (keepDirectory == null) {
         TemporaryFiles.delete(directory);
       }
     }
   }
 
-  private Path newDirectory() throws IOException {
-    Path directory = Files.createDirectories(keep.toAbsolutePath());
+  private Path createKeepDirectory() throws IOException {
+    Path directory = Files.createDirectories(keepDirectory.toAbsolutePath());
     try (var files = Files.list(directory)) {
       if (files.findAny().isPresent()) {
-        throw new ParameterException(spec.commandLine(), "--keep: " + keep + " is not empty");
+        throw new ParameterException(
+            spec.commandLine(), "--keep: " + keepDirectory + " is not empty");
       }
     }
     return directory;
   }
 
-  private int show(Path directory, Interruption interruption)
+  /** Returns the exit code. The HTML report is written even if the demo fails. */
+  private int runAndReport(Path directory, Interruption interruption)
       throws IOException, InterruptedException {
-    Path html = page(directory);
+    Path html = reportPath(directory);
     if (!json) {
       print(out -> out.println("Page: " + html + " (written at the end)"));
     }
     DemoPage content = new DemoPage();
     try {
-      DemoReport report = demo(directory, interruption, content);
-      HeadToHead.Result comparison = compare(directory, interruption, content);
+      DemoReport report = runDemo(directory, interruption, content);
+      HeadToHead.Result comparison = runComparison(directory, interruption, content);
       if (json) {
-        String text = json(report, comparison, html);
+        String text = toJson(report, comparison, html);
         print(out -> out.println(text));
       }
       boolean ok = report.ok() && (comparison == null || comparison.problems().isEmpty());
@@ -168,24 +171,24 @@ final class DemoCommand implements Callable<Integer> {
   }
 
   /** Returns the path of the HTML report. By default it is outside the temporary directory. */
-  private Path page(Path directory) {
+  private Path reportPath(Path directory) {
     if (page != null) {
       return page.toAbsolutePath();
     }
-    return keep == null
+    return keepDirectory == null
         ? directory.resolveSibling(directory.getFileName() + ".html")
         : directory.resolve("picsou-demo.html");
   }
 
-  private DemoReport demo(Path directory, Interruption interruption, DemoPage content)
+  private DemoReport runDemo(Path directory, Interruption interruption, DemoPage content)
       throws IOException, InterruptedException {
     DemoOptions options =
         new DemoOptions(
-            Picsou.class, directory, entries, seed, Duration.ofSeconds(limitSeconds), liar);
+            Picsou.class, directory, entries, seed, Duration.ofSeconds(limitSeconds), byzantine);
     DemoReport report;
     try (Progress progress = Progress.start("delivered", entries);
         Demo demo = new Demo(options, progress::to, interruption::requested)) {
-      report = run(demo, content);
+      report = runOrRecordUnfinished(demo, content);
     }
     content.add(report);
     if (!json) {
@@ -194,7 +197,7 @@ final class DemoCommand implements Callable<Integer> {
     return report;
   }
 
-  private static DemoReport run(Demo demo, DemoPage content)
+  private static DemoReport runOrRecordUnfinished(Demo demo, DemoPage content)
       throws IOException, InterruptedException {
     try {
       return demo.run();
@@ -205,7 +208,8 @@ final class DemoCommand implements Callable<Integer> {
   }
 
   /** Runs the comparison, or returns null without {@code --compare}. */
-  private HeadToHead.Result compare(Path directory, Interruption interruption, DemoPage content)
+  private HeadToHead.Result runComparison(
+      Path directory, Interruption interruption, DemoPage content)
       throws IOException, InterruptedException {
     if (!compare) {
       return null;
@@ -220,11 +224,12 @@ final class DemoCommand implements Callable<Integer> {
     return result;
   }
 
+  /** Returns the comparison's implementation, if picsou-bench is on the class path. */
   private static Optional<HeadToHead> headToHead() {
     return ServiceLoader.load(HeadToHead.class).findFirst();
   }
 
-  private static String json(DemoReport report, HeadToHead.Result comparison, Path html)
+  private static String toJson(DemoReport report, HeadToHead.Result comparison, Path html)
       throws IOException {
     JsonMapper mapper = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
     ObjectNode all = mapper.valueToTree(report);

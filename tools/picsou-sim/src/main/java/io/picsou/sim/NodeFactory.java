@@ -17,8 +17,8 @@ import io.picsou.sim.scenario.Scenario;
 import java.util.Random;
 
 /**
- * Creates the nodes of a scenario. The protocol of a Byzantine replica is wrapped, so that its
- * messages are rewritten.
+ * Creates the simulated replicas of a scenario. Each gets a new protocol instance whenever it
+ * starts. That of a Byzantine replica is wrapped, so that its messages are rewritten.
  */
 final class NodeFactory {
   private final Scenario scenario;
@@ -32,10 +32,10 @@ final class NodeFactory {
     return new SenderNode(
         context,
         peer,
-        link(peer),
+        configuredLink(peer),
         scenario.correct(peer),
         seed,
-        (link, after) -> sender(link, peer, after, random));
+        (link, after) -> senderProtocol(link, peer, after, random));
   }
 
   ReceiverNode receiver(NodeContext context, Peer peer, long seed) {
@@ -43,13 +43,13 @@ final class NodeFactory {
     return new ReceiverNode(
         context,
         peer,
-        link(peer),
+        configuredLink(peer),
         scenario.correct(peer),
         seed,
-        (link, durable) -> receiver(link, peer, durable, random));
+        (link, durable) -> receiverProtocol(link, peer, durable, random));
   }
 
-  private SenderProtocol sender(Link link, Peer peer, long after, Random random) {
+  private SenderProtocol senderProtocol(Link link, Peer peer, long after, Random random) {
     SenderProtocol protocol =
         scenario.setup().strategy().sender(link, peer.replica(), options(), after);
     for (Fault fault : scenario.faults()) {
@@ -61,10 +61,10 @@ final class NodeFactory {
     return protocol;
   }
 
-  private ReceiverProtocol receiver(Link link, Peer peer, long durable, Random random) {
+  private ReceiverProtocol receiverProtocol(Link link, Peer peer, long durable, Random random) {
     ReceiverProtocol protocol =
         scenario.setup().strategy().receiver(link, peer.replica(), options(), durable);
-    greet(protocol);
+    simulateHandshakes(protocol);
     for (Fault fault : scenario.faults()) {
       if (fault instanceof Fault.ByzantineReceiver byzantine && byzantine.peer().equals(peer)) {
         ReceiverBehavior behavior = byzantine.behavior();
@@ -78,24 +78,27 @@ final class NodeFactory {
    * Simulates the handshakes of senders that do not vouch, because entries have commit proofs or
    * because they pretend to run an old release.
    */
-  private void greet(ReceiverProtocol receiver) {
-    for (int id = 0; id < scenario.size(Side.SENDING) && scenario.setup().proofs(); id++) {
-      receiver.greeted(Peer.sender(id), false);
+  private void simulateHandshakes(ReceiverProtocol receiver) {
+    if (scenario.setup().proofs()) {
+      for (int id = 0; id < scenario.size(Side.SENDING); id++) {
+        receiver.greeted(Peer.sender(id), /* vouches= */ false);
+      }
     }
     for (Fault fault : scenario.faults()) {
       if (fault instanceof Fault.ByzantineSender byzantine
           && byzantine.behavior() == SenderBehavior.OLD_RELEASE) {
-        receiver.greeted(byzantine.peer(), false);
+        receiver.greeted(byzantine.peer(), /* vouches= */ false);
       }
     }
   }
 
-  /** The link as a replica's own configuration describes it. */
-  private Link link(Peer peer) {
+  /** Returns the link as a replica's own configuration describes it, which may be stale. */
+  private Link configuredLink(Peer peer) {
     Link link = scenario.setup().link();
     for (Fault fault : scenario.faults()) {
       if (fault instanceof Fault.StaleConfig stale && stale.peer().equals(peer)) {
-        return new Link(link.id(), link.sending(), otherEpoch(link.receiving(), stale.epochOff()));
+        return new Link(
+            link.id(), link.sending(), withEpochOffset(link.receiving(), stale.epochOff()));
       }
     }
     return link;
@@ -105,8 +108,9 @@ final class NodeFactory {
     return scenario.setup().options();
   }
 
-  private static Cluster otherEpoch(Cluster cluster, long off) {
-    long epoch = cluster.epoch() + off < 0 ? cluster.epoch() + 1 : cluster.epoch() + off;
+  /** Shifts the epoch by the offset, or by +1 if the result would be negative. */
+  private static Cluster withEpochOffset(Cluster cluster, long offset) {
+    long epoch = cluster.epoch() + offset < 0 ? cluster.epoch() + 1 : cluster.epoch() + offset;
     return new Cluster(cluster.id(), epoch, cluster.replicas(), cluster.thresholds());
   }
 }

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reduces a failing history to fewer faults, entries and replicas and a simpler network, for as
- * long as the same checker fails. It is deterministic, and runs at most {@link #MAX_RUNS} histories
- * with about {@link #MAX_EVENTS} events in total.
+ * Reduces a failing history (a simulated run) to fewer faults, entries and replicas and a simpler
+ * network, for as long as the same checker fails. It is deterministic, and runs at most {@link
+ * #MAX_RUNS} histories with about {@link #MAX_EVENTS} events in total.
  */
 public final class Shrinker {
   static final int MAX_RUNS = 300;
@@ -39,42 +39,47 @@ public final class Shrinker {
     return shrinker.smallest;
   }
 
+  /** Tries every reduction. Returns true if one succeeded and the budget allows another round. */
   private boolean round() {
-    boolean smaller = fewerFaults();
+    boolean smaller = removeFaults();
     for (Function<Scenario, Scenario> step : ShrinkSteps.STEPS) {
       while (tryCandidate(step.apply(smallest.scenario()))) {
         smaller = true;
       }
     }
-    return smaller && !exhausted();
+    return smaller && !budgetExhausted();
   }
 
-  /** Removes smaller and smaller ranges of the fault list, as delta debugging does. */
-  private boolean fewerFaults() {
+  /** Removes ever smaller ranges of faults (delta debugging). Returns true if any was removed. */
+  private boolean removeFaults() {
     boolean fewer = false;
-    for (int part = smallest.scenario().faults().size(); part > 0; part /= 2) {
+    for (int rangeSize = smallest.scenario().faults().size(); rangeSize > 0; rangeSize /= 2) {
       for (int from = 0; from < smallest.scenario().faults().size(); ) {
         List<Fault> kept = new ArrayList<>(smallest.scenario().faults());
-        kept.subList(from, Math.min(kept.size(), from + part)).clear();
+        kept.subList(from, Math.min(kept.size(), from + rangeSize)).clear();
         if (tryCandidate(smallest.scenario().with(kept))) {
           fewer = true;
         } else {
-          from += part;
+          from += rangeSize;
         }
       }
     }
     return fewer;
   }
 
-  private boolean exhausted() {
+  private boolean budgetExhausted() {
     return runs >= MAX_RUNS || events >= MAX_EVENTS;
   }
 
+  /**
+   * Runs a candidate. If it fails the same checker, stores it in {@link #smallest} and returns
+   * true.
+   */
   private boolean tryCandidate(Scenario candidate) {
     if (candidate.equals(smallest.scenario())
         || !candidate.withinThresholds()
         || candidate.cluster(Side.SENDING).size() < 1
-        || exhausted()) {
+        || budgetExhausted()) {
       return false;
     }
     runs++;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The workers of one Connect cluster in distributed mode. Each has the name of its host, and its
- * log in {@code DIRECTORY/NAME.log}. Thread-safe.
+ * The workers of one Connect cluster in distributed mode. Each worker is named after its host, and
+ * logs to {@code DIRECTORY/NAME.log}. Thread-safe.
  */
 public final class ConnectWorkers extends Servers {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
@@ -22,9 +22,9 @@ public final class ConnectWorkers extends Servers {
   private final List<String> urls = new ArrayList<>();
 
   /**
-   * Allocates the REST port of one worker on each host.
+   * Defines one worker per host and allocates its REST port, but does not start it.
    *
-   * @param jvm must have Kafka's jars
+   * @param jvm launches the workers; its class path must include Kafka's jars
    * @param settings the configuration of every worker, in which {@code listeners} is replaced
    */
   public ConnectWorkers(Path directory, List<Host> hosts, Jvm jvm, Map<?, ?> settings) {

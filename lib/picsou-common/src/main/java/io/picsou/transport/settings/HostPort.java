@@ -7,17 +7,18 @@ import java.util.regex.Pattern;
 
 /**
  * An address in the form {@code host:port}, with IPv6 hosts in brackets. Unlike {@link
- * java.net.URI}, it allows underscores in the host, as in the names of containers. Immutable.
+ * java.net.URI}, it allows underscores in the host, as in the names of containers. Immutable. Only
+ * {@link #parse} validates and normalizes; the constructor does not.
  *
  * @param host the host in lower case, with international names in their ASCII form, and IPv6
  *     addresses without brackets
  * @param port 0 to 65535; 0 is valid only for listening, and lets the system choose
  */
 public record HostPort(String host, int port) {
-  private static final Pattern NAME = Pattern.compile("[a-z0-9_-]+(?:\\.[a-z0-9_-]+)*+\\.?");
+  private static final Pattern HOST_NAME = Pattern.compile("[a-z0-9_-]+(?:\\.[a-z0-9_-]+)*+\\.?");
 
-  /** The maximum length of a DNS name. */
-  private static final int MAX_NAME = 254;
+  /** The maximum length of a DNS name, including a trailing dot. */
+  private static final int MAX_NAME_LENGTH = 254;
 
   private static final int MAX_PORT = 0xffff;
 
@@ -36,7 +37,8 @@ public record HostPort(String host, int port) {
     if (colon < 0 || (address.startsWith("[") && address.indexOf(']') != colon - 1)) {
       throw malformed(address, "has no port");
     }
-    return new HostPort(host(address.substring(0, colon), address), port(address, colon + 1));
+    return new HostPort(
+        parseHost(address.substring(0, colon), address), parsePort(address, colon + 1));
   }
 
   private static void rejectOtherUriParts(String address) {
@@ -44,6 +46,7 @@ public record HostPort(String host, int port) {
       throw malformed(address, "has a scheme that does not belong here");
     }
     if (address.indexOf('@') >= 0) {
+      // The message omits the user info, which may contain a password.
       throw malformed(address.substring(address.lastIndexOf('@')), "has a user in front");
     }
     if (address.chars().anyMatch(c -> c == '/' || c == '?' || c == '#')) {
@@ -54,7 +57,7 @@ public record HostPort(String host, int port) {
     }
   }
 
-  private static String host(String host, String address) {
+  private static String parseHost(String host, String address) {
     if (host.startsWith("[")) {
       String inner = host.substring(1, host.length() - 1);
       if (!NetUtil.isValidIpV6Address(inner)) {
@@ -66,7 +69,7 @@ public record HostPort(String host, int port) {
       throw malformed(address, "has several colons; an IPv6 address needs brackets");
     }
     String name = ascii(host, address).toLowerCase(Locale.ROOT);
-    if (name.length() > MAX_NAME || !NAME.matcher(name).matches()) {
+    if (name.length() > MAX_NAME_LENGTH || !HOST_NAME.matcher(name).matches()) {
       throw malformed(address, "has no valid host name");
     }
     return name;
@@ -80,7 +83,7 @@ public record HostPort(String host, int port) {
     }
   }
 
-  private static int port(String address, int start) {
+  private static int parsePort(String address, int start) {
     String digits = address.substring(start);
     if (!digits.matches("[0-9]{1,9}")) {
       throw malformed(address, "has no port");

@@ -35,11 +35,19 @@ import java.util.List;
  * whole log, and sends its own stripes. It computes the QUACK from acknowledgments, resends lost
  * entries when the schedule selects it, backfills receivers that lack old entries, and discards
  * QUACKed entries.
+ *
+ * <p>Attempt 0 of a stripe is its first transmission, and later attempts are resends.
+ * <i>History</i> means old entries that are no longer in memory, and must be read again for a
+ * backfill. Not thread-safe.
  */
 public final class PicsouSender extends AbstractSender {
   private static final int MIN_QUEUE_BYTES = 16 << 10;
 
+  /**
+   * The length of the φ-list: the bitmap in an acknowledgment of entries that arrived out of order.
+   */
   private final int phi;
+
   private final LinkOptions options;
   private final ProbeTimer probes;
   private final SenderVouching vouching;
@@ -48,9 +56,10 @@ public final class PicsouSender extends AbstractSender {
   /** The gaps in this sender's log. They survive reconfigurations. */
   private final LogGaps gaps = new LogGaps();
 
-  /** The parts of the last accepted frame that are waiting for room in the windows. */
+  /** The parts of the last accepted frame that are waiting for room under the in-flight limit. */
   private final ArrayDeque<Frame> unsent = new ArrayDeque<>();
 
+  /** The current time, as passed in by the caller. The sender reads no clock. */
   private long nowNanos;
 
   /** Whether the last call of {@link #offer} was refused. */
@@ -60,7 +69,7 @@ public final class PicsouSender extends AbstractSender {
   private long progressAtNanos;
 
   // The following fields are replaced when the link is reconfigured or the sender resumes after a
-  // gap. These implement the protocol of the paper.
+  // gap. The first group implements the protocol of the paper.
   private ReceiverProgress[] receivers;
   private Stripes stripes;
   private Schedule schedule;
@@ -68,7 +77,8 @@ public final class PicsouSender extends AbstractSender {
   private QuackTracker quacks;
   private LossDetector losses;
   private Backfill backfill;
-  // These only improve throughput.
+
+  // The second group only improves throughput.
   private ReorderWindows windows;
   private InFlightLimit inFlightLimit;
   private SlowPathDetector slowPaths;
@@ -77,8 +87,10 @@ public final class PicsouSender extends AbstractSender {
   private SlowReceiverThrottle throttle;
 
   /**
+   * Creates a sender with an empty log.
+   *
    * @param self this replica's id in the sending cluster
-   * @param after everything up to this sequence is QUACKed already; the stream continues after it
+   * @param after the last sequence number that is already QUACKed; sending resumes after it
    */
   public PicsouSender(Link link, int self, LinkOptions options, long after) {
     super(link, self);
@@ -90,8 +102,8 @@ public final class PicsouSender extends AbstractSender {
   }
 
   /**
-   * Resets all state for the current configuration, with an empty log that starts after the given
-   * sequence number.
+   * Resets the state that depends on the configuration. The new log is empty, and starts after the
+   * sequence number {@code after}.
    */
   private void reset(long quacked, long after) {
     int senders = link.sending().size();
@@ -136,8 +148,8 @@ public final class PicsouSender extends AbstractSender {
     switchConfiguration(next);
     List<Frame> retained = log.frames();
     reset(quacks.quacked(), log.first() - 1);
-    retained.forEach(run -> dispatch(run, true));
-    release();
+    retained.forEach(run -> dispatch(run, /* resend= */ true));
+    discardQuacked();
     sendUnsent();
     probeAll();
     probes.onProgress(nowNanos, windows.timeoutNanos(), quacked() == log.offered());
@@ -146,10 +158,10 @@ public final class PicsouSender extends AbstractSender {
   @Override
   public boolean offer(Frame run, long nowNanos) {
     this.nowNanos = nowNanos;
-    boolean blocked = gaps.onOffered(run, offered()) && !resumeAfterGap(run.first());
+    boolean waitingAtGap = gaps.onOffered(run, offered()) && !resumeAfterGap(run.first());
     int partBytes = inFlightLimit.partBytes();
     offerRefused =
-        blocked
+        waitingAtGap
             || !unsent.isEmpty()
             || !log.fits(run)
             || throttle.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
@@ -165,14 +177,17 @@ public final class PicsouSender extends AbstractSender {
   private void sendUnsent() {
     while (!unsent.isEmpty() && hasRoomInFlight()) {
       Frame part = unsent.poll();
-      dispatch(part, false);
+      dispatch(part, /* resend= */ false);
       inFlightLimit.onSent(part.last(), part.sizeBytes(), quacks.inFlightBytes(), nowNanos);
-      release();
+      discardQuacked();
       probes.onOffered(nowNanos, windows.timeoutNanos());
     }
   }
 
-  /** The limit protects a slow line. On any other, newer entries are needed to reveal losses. */
+  /**
+   * Returns whether more may be sent. During a repair the limit may be exceeded, because newer
+   * entries reveal losses, unless the line is slow and busy.
+   */
   private boolean hasRoomInFlight() {
     if (quacks.inFlightBytes() < inFlightLimit.bytes()) {
       return true;
@@ -186,15 +201,15 @@ public final class PicsouSender extends AbstractSender {
    * other senders may supply the entries. Returns whether it has resumed.
    */
   private boolean resumeAfterGap(long start) {
-    boolean passed = quacks.quacked() >= start - 1;
-    if (passed) {
+    boolean gapQuacked = quacks.quacked() >= start - 1;
+    if (gapQuacked) {
       unsent.clear();
       reset(quacks.quacked(), start - 1);
       probeAll();
     }
     // While this sender waits, its probes report the snapshot start to the receivers.
     probes.onOffered(nowNanos, windows.timeoutNanos());
-    return passed;
+    return gapQuacked;
   }
 
   /**
@@ -209,6 +224,7 @@ public final class PicsouSender extends AbstractSender {
         (piece, stripe) -> sendIfAssigned(log.append(piece, stripe, nowNanos), resend));
   }
 
+  /** Sends a run if its first live attempt is this sender's. A dead path gets at most a trial. */
   private void sendIfAssigned(Run run, boolean resend) {
     Frame frame = run.frame();
     if (quacks.hasArrived(frame)) {
@@ -245,7 +261,7 @@ public final class PicsouSender extends AbstractSender {
   }
 
   private void resendTo(Frame part, int receiver) {
-    sendTo(part, receiver, true);
+    sendTo(part, receiver, /* resend= */ true);
   }
 
   private void sendTo(Frame part, int receiver, boolean resend) {
@@ -255,12 +271,13 @@ public final class PicsouSender extends AbstractSender {
     send(receiver, part, resend, quacked());
   }
 
+  /** Schedules the next live attempt, resends if it is this sender's, and returns its number. */
   private int onLost(Run run, Frame part, int attempt) {
     windows.onLost(schedule.sender(run.stripe(), attempt), nowNanos);
     log.onLost(run);
     inFlightLimit.onLost();
     // The new attempt gets a full timeout.
-    probes.onProgress(nowNanos, windows.timeoutNanos(), false);
+    probes.onProgress(nowNanos, windows.timeoutNanos(), /* nowIdle= */ false);
     int next = deadPaths.firstAlive(run.stripe(), attempt + 1, nowNanos);
     int sender = schedule.sender(run.stripe(), next);
     int receiver = schedule.receiver(run.stripe(), next);
@@ -274,7 +291,7 @@ public final class PicsouSender extends AbstractSender {
   private void sendBackfill(int receiver, List<Frame> frames) {
     for (Frame frame : frames) {
       entriesFromHistory += frame.count();
-      send(receiver, frame, true, quacked());
+      send(receiver, frame, /* resend= */ true, quacked());
     }
   }
 
@@ -332,7 +349,7 @@ public final class PicsouSender extends AbstractSender {
       }
       probe(receiver);
     }
-    release();
+    discardQuacked();
     throttle.onAck(receiver, nowNanos);
     // A smaller window leaves more of the network to the repair of a receiver that lags.
     log.setMinRunBytes(throttle.allKeepUp(nowNanos) ? stripes.maxBytes() : 0);
@@ -346,8 +363,8 @@ public final class PicsouSender extends AbstractSender {
    * skip a gap before the others do.
    */
   private long highestPossibleSequence() {
-    boolean progress = nowNanos - progressAtNanos < 2 * options.maxReorderWindow().toNanos();
-    if (quacks.isCatchingUp() || (!progress && isAnyReceiverStalled())) {
+    boolean recentProgress = nowNanos - progressAtNanos < 2 * options.maxReorderWindow().toNanos();
+    if (quacks.isCatchingUp() || (!recentProgress && isAnyReceiverStalled())) {
       return Long.MAX_VALUE;
     }
     long window = options.sendWindowBytes() / EntryCodec.OVERHEAD_BYTES + 1;
@@ -370,16 +387,17 @@ public final class PicsouSender extends AbstractSender {
     log.setOthersSentUpTo(quacks.highestConfirmed());
   }
 
-  private void release() {
-    long needed = Long.MAX_VALUE;
+  /** Discards QUACKed entries, but retains those that a receiver still needs if there is room. */
+  private void discardQuacked() {
+    long neededAfter = Long.MAX_VALUE;
     for (ReceiverProgress receiver : receivers) {
       long durable = receiver.ack().durable();
       // Nothing is retained for a receiver that is served from history anyway.
       if (!log.needsHistory(durable)) {
-        needed = Math.min(needed, durable);
+        neededAfter = Math.min(neededAfter, durable);
       }
     }
-    log.release(quacked(), needed, nowNanos);
+    log.release(quacked(), neededAfter, nowNanos);
   }
 
   @Override
@@ -436,10 +454,11 @@ public final class PicsouSender extends AbstractSender {
     return Math.min(quacks.quacked(), log.offered());
   }
 
+  /** Reports the load on the line between the sites to the backfill. */
   private final class LineState implements Backfill.Line {
     @Override
     public long queueNanos() {
-      // A few bytes cannot fill a line, so they are late for another reason.
+      // So few bytes in flight cannot saturate the line, so their delay is not queueing.
       boolean queued = quacks.inFlightBytes() > MIN_QUEUE_BYTES && transit.isDataReported(nowNanos);
       return queued ? inFlightLimit.oldestNanos(nowNanos) : 0;
     }

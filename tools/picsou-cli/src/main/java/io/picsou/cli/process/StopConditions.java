@@ -41,11 +41,14 @@ public final class StopConditions {
       description = "Stop when a connector fails, so that a supervisor can restart the process.")
   private boolean untilFailure;
 
-  private final long start = System.nanoTime();
-  private long progressNanos = start;
-  private long drainedSince = start;
+  private final long startNanos = System.nanoTime();
+  private long lastProgressNanos = startNanos;
+  private long drainedSinceNanos = startNanos;
+
+  /** Whether unfinished work has made no progress for the time of {@code --give-up}. */
   private boolean stuck;
-  private String unfinished = "not everything that was read is confirmed";
+
+  private String stuckReason = "not everything that was read is confirmed";
   private Object lastProgress;
   private volatile boolean endOfInput;
 
@@ -77,7 +80,7 @@ public final class StopConditions {
     boolean failed = untilFailure && !pipeline.failures().isEmpty();
     boolean met = met(pipeline.progress(), pipeline.drained()) || failed;
     if (stuck) {
-      unfinished = unfinished(pipeline);
+      stuckReason = describeUnfinished(pipeline);
     }
     return met;
   }
@@ -85,21 +88,24 @@ public final class StopConditions {
   /**
    * Like {@link #met(Pipeline)}, for any other kind of work.
    *
-   * @param progress any value that equals the previous one if there was no progress
+   * @param progress a non-null value that equals that of the previous call if there was no progress
    * @param drained whether everything that was read is acknowledged
    */
   public boolean met(Object progress, boolean drained) {
     long now = System.nanoTime();
     if (!progress.equals(lastProgress)) {
       lastProgress = progress;
-      progressNanos = now;
+      lastProgressNanos = now;
     }
     if (!drained) {
-      drainedSince = now;
-      stuck = idleSeconds != null && passed(giveUpSeconds, now - progressNanos);
+      drainedSinceNanos = now;
+      stuck = idleSeconds != null && limitReached(giveUpSeconds, now - lastProgressNanos);
     }
-    long idle = now - Math.max(progressNanos, drainedSince);
-    return stuck || endOfInput || passed(seconds, now - start) || passed(idleSeconds, idle);
+    long idleNanos = now - Math.max(lastProgressNanos, drainedSinceNanos);
+    return stuck
+        || endOfInput
+        || limitReached(seconds, now - startNanos)
+        || limitReached(idleSeconds, idleNanos);
   }
 
   /** Returns the error message if {@code --give-up} has ended the command, and null otherwise. */
@@ -109,10 +115,10 @@ public final class StopConditions {
     }
     return ("nothing has moved for %.0f s, but work is left: %s. Nothing is lost: fix the cause, then"
             + " restart to resume")
-        .formatted(giveUpSeconds, unfinished);
+        .formatted(giveUpSeconds, stuckReason);
   }
 
-  private static String unfinished(Pipeline pipeline) {
+  private static String describeUnfinished(Pipeline pipeline) {
     List<String> unfinished = new ArrayList<>();
     pipeline
         .outages()
@@ -126,7 +132,8 @@ public final class StopConditions {
     return String.join("; ", unfinished);
   }
 
-  private static boolean passed(Double limitSeconds, long nanos) {
-    return limitSeconds != null && nanos >= limitSeconds * 1e9;
+  /** Returns whether a limit is reached. A null limit is an option that is not set. */
+  private static boolean limitReached(Double limitSeconds, long elapsedNanos) {
+    return limitSeconds != null && elapsedNanos >= limitSeconds * 1e9;
   }
 }

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine.Option;
 
-/** The options that provide a shim's settings: a file, and overrides on the command line. */
+/** The options that configure a shim, which is a producer or consumer of the Kafka baseline. */
 final class ShimSettings {
   @Option(
       names = "--config",
@@ -31,14 +31,15 @@ final class ShimSettings {
   private Map<String, String> overrides = Map.of();
 
   /**
-   * Merges and parses the settings.
+   * Merges and parses the settings. {@code --bootstrap} overrides {@code --set}, which overrides
+   * the file.
    *
-   * @throws InvalidConfigurationException naming the file, if they are invalid
+   * @throws InvalidConfigurationException if they are invalid; the message names the file
    */
   <S> S read(Function<Map<String, String>, S> parser) {
-    ConnectorFile read =
+    ConnectorFile base =
         file == null ? new ConnectorFile("command line", Map.of()) : ConnectorFile.read(file);
-    Map<String, String> settings = new TreeMap<>(read.settings());
+    Map<String, String> settings = new TreeMap<>(base.settings());
     settings.putAll(overrides);
     if (bootstrap != null) {
       settings.put("bootstrap.servers", bootstrap);
@@ -46,7 +47,7 @@ final class ShimSettings {
     try {
       return parser.apply(settings);
     } catch (ConfigException e) {
-      throw new InvalidConfigurationException(List.of(read.origin() + ": " + e.getMessage()));
+      throw new InvalidConfigurationException(List.of(base.origin() + ": " + e.getMessage()));
     }
   }
 }

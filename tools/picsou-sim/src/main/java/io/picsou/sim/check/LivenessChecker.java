@@ -13,14 +13,11 @@ import java.util.stream.Collectors;
 
 /**
  * Checks that once the faults have ended, every correct receiver delivers all entries durably, and
- * every correct sender learns that.
+ * every correct sender has QUACKed them.
  */
 public final class LivenessChecker extends Checker {
   /** How long a history continues after its faults if the strategy does not guarantee delivery. */
   private static final long GRACE_NANOS = 1_000_000_000;
-
-  private final List<Node<?>> waitingFor;
-  private int next;
 
   /**
    * The time that is allowed in addition to resends. It covers several backfill rounds of three
@@ -31,9 +28,14 @@ public final class LivenessChecker extends Checker {
   /** The upper limit for any scenario. */
   private static final long MAX_NANOS = 900_000_000_000L;
 
+  private final List<Node<?>> correctNodes;
+
+  /** The nodes before this index are done. Without crashes they stay so, and are not rechecked. */
+  private int firstPending;
+
   LivenessChecker(History history) {
     super(history);
-    this.waitingFor = history.nodes().filter(Node::correct).toList();
+    this.correctNodes = history.nodes().filter(Node::correct).toList();
   }
 
   /**
@@ -44,17 +46,16 @@ public final class LivenessChecker extends Checker {
     if (!history.promisesDelivery()) {
       return history.events().nowNanos() >= history.scenario().healAtNanos() + limitNanos();
     }
-    while (next < waitingFor.size() && done(waitingFor.get(next))) {
-      next++;
+    while (firstPending < correctNodes.size() && done(correctNodes.get(firstPending))) {
+      firstPending++;
     }
-    return next == waitingFor.size();
+    return firstPending == correctNodes.size();
   }
 
   /**
-   * Returns the virtual time after the faults within which everything must be delivered. At most φ
-   * entries and one window of bytes are repaired at a time, and each attempt waits for at most the
-   * maximum reordering window. Faulty replicas make fewer attempts fail than both clusters have
-   * replicas.
+   * Returns the virtual time after the faults within which everything must be delivered. Each round
+   * repairNanos at most φ entries and one send window of bytes. It needs at most {@code senders +
+   * receivers - 1} attempts, each of which waits for at most the maximum reordering window.
    */
   public long limitNanos() {
     if (!history.promisesDelivery()) {
@@ -68,10 +69,10 @@ public final class LivenessChecker extends Checker {
     List<Link> links = scenario.links();
     Link link = links.get(links.size() - 1);
     int attempts = link.sending().size() + link.receiving().size() - 1;
-    long repairs = rounds * attempts * options.maxReorderWindow().toNanos();
-    // Skips happen one after another, and take 30 s each.
-    long skips = history.is(Profile.GAPS) ? MAX_NANOS : 0;
-    return Math.min(MAX_NANOS, BASE_NANOS + repairs + skips);
+    long repairNanos = rounds * attempts * options.maxReorderWindow().toNanos();
+    // Receivers skip gaps one at a time, in 30 s each, so allow the maximum.
+    long skipNanos = history.is(Profile.GAPS) ? MAX_NANOS : 0;
+    return Math.min(MAX_NANOS, BASE_NANOS + repairNanos + skipNanos);
   }
 
   @Override
@@ -82,7 +83,7 @@ public final class LivenessChecker extends Checker {
         "after %d s of fair network some replicas still lack some of the %d entries:%s",
         seconds,
         history.log().end(),
-        waitingFor.stream().map(LivenessChecker::describe).collect(Collectors.joining(",")));
+        correctNodes.stream().map(LivenessChecker::describe).collect(Collectors.joining(",")));
   }
 
   private static String describe(Node<?> node) {
@@ -93,6 +94,7 @@ public final class LivenessChecker extends Checker {
     return !node.member() || (node.up() && progress(node) >= history.log().end());
   }
 
+  /** Returns a receiver's last durable sequence number, or a sender's QUACK. */
   private static long progress(Node<?> node) {
     return node instanceof ReceiverNode receiver
         ? receiver.durable()

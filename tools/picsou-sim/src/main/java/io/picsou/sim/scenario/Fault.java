@@ -6,9 +6,12 @@ import io.picsou.sim.byzantine.ReceiverBehavior;
 import io.picsou.sim.byzantine.SenderBehavior;
 import java.util.List;
 
-/** A fault that is injected into a history. Times are virtual nanoseconds since its start. */
+/**
+ * A fault that is injected into a history, which is one simulated run. Times are virtual
+ * nanoseconds since its start.
+ */
 public sealed interface Fault {
-  /** In {@link Crash#backAtNanos}: it stays down. */
+  /** The {@link Crash#backAtNanos} of a process that is never restarted. */
   long NEVER = Long.MAX_VALUE;
 
   /** Returns the affected replicas. */
@@ -19,7 +22,7 @@ public sealed interface Fault {
     return false;
   }
 
-  /** Its kind, for reports. */
+  /** Returns the name under which reports list this kind of fault. */
   default String kind() {
     return getClass().getSimpleName();
   }
@@ -38,7 +41,7 @@ public sealed interface Fault {
    * The process is killed.
    *
    * @param backAtNanos when it is started again, or {@link #NEVER}
-   * @param losesUnsynced whether what was not durable is lost
+   * @param losesUnsynced whether data that was not yet durable is lost
    */
   record Crash(Peer peer, long atNanos, long backAtNanos, boolean losesUnsynced) implements Single {
     @Override
@@ -48,26 +51,26 @@ public sealed interface Fault {
   }
 
   /**
-   * A receiver is killed and comes back with less than it has acknowledged, as one does whose
-   * offsets were not stored in time or were reset.
+   * A receiver is killed, and restarts with fewer entries than it has acknowledged. This models
+   * offsets that were reset or not committed in time.
    *
-   * @param keptPercent the part of the durable log that it still has
+   * @param keptPercent the percentage of its durable log that survives
    */
   record Rollback(Peer peer, long atNanos, long backAtNanos, int keptPercent) implements Single {}
 
   /** The process pauses for a while. */
   record Pause(Peer peer, long atNanos, long forNanos) implements Single {}
 
-  /** The process' clock jumps forward. */
+  /** The process's clock jumps forward. */
   record ClockJump(Peer peer, long atNanos, long byNanos) implements Single {}
 
   /** The process's CPU is slower by a factor until the liveness phase. */
   record SlowNode(Peer peer, long atNanos, int factor) implements Single {}
 
   /**
-   * From now on, all connections from senders to receivers share one line.
+   * From {@code atNanos} on, all connections from senders to receivers share one line.
    *
-   * @param bits its capacity per second, or 0 for no limit
+   * @param bits its bandwidth in bits per second, or 0 for no limit
    * @param turnBytes how much a connection sends before the next one does. A large value models a
    *     deep queue, in which one connection's data delays all others.
    */
@@ -78,7 +81,7 @@ public sealed interface Fault {
     }
   }
 
-  /** The path from one sender to one receiver has fewer bits per second for a while. */
+  /** The path from one sender to one receiver is temporarily limited to {@code bits} per second. */
   record SlowPath(Peer sender, Peer receiver, long atNanos, long untilNanos, long bits)
       implements Fault {
     @Override
@@ -87,14 +90,14 @@ public sealed interface Fault {
     }
   }
 
-  /** All paths of a sender together have fewer bits per second for a while. */
+  /** All paths of a sender together are temporarily limited to {@code bits} per second. */
   record SlowSender(Peer peer, long atNanos, long untilNanos, long bits) implements Single {}
 
   /**
    * The process runs with a configuration that the others do not have, and never learns of changes.
    *
-   * @param epochOff the error in its epoch of the receiving cluster; with 0, it is correct until
-   *     the first reconfiguration
+   * @param epochOff is added to the receiving cluster's epoch in its configuration. With 0, the
+   *     configuration is current until the first reconfiguration.
    */
   record StaleConfig(Peer peer, long epochOff) implements Single {
     @Override
@@ -118,9 +121,9 @@ public sealed interface Fault {
   }
 
   /**
-   * A sender's copy of the log lacks entries; both ends included.
+   * A sender's copy of the log lacks the entries from {@code first} to {@code last}, inclusive.
    *
-   * @param last comes directly before the start of a snapshot
+   * @param last the sequence number directly before a snapshot start
    */
   record Gap(Peer peer, long first, long last) implements Single {}
 
@@ -142,7 +145,7 @@ public sealed interface Fault {
       return "receiver " + behavior;
     }
 
-    /** Keeps the text of released reports. */
+    /** Uses the former names, so that reports stay the same across releases. */
     @Override
     public String toString() {
       return "LyingReceiver[peer=" + peer + ", lieOf=" + behavior + "]";
@@ -156,7 +159,7 @@ public sealed interface Fault {
       return "sender " + behavior;
     }
 
-    /** Keeps the text of released reports. */
+    /** Uses the former names, so that reports stay the same across releases. */
     @Override
     public String toString() {
       return "LyingSender[peer=" + peer + ", lieOf=" + behavior + "]";

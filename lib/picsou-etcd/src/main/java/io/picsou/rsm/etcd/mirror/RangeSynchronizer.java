@@ -35,7 +35,10 @@ final class RangeSynchronizer implements AutoCloseable {
   private final ClusterClient source;
   private final SourceTtls sourceTtls;
 
-  /** Cached because keys share leases, and because each new pass reads a page again. */
+  /**
+   * TTLs by lease ID. Cached because keys share leases, and because each new pass reads a page
+   * again.
+   */
   private final Cache<Long, Long> knownTtls =
       CacheBuilder.newBuilder()
           .maximumSize(100_000)
@@ -56,7 +59,7 @@ final class RangeSynchronizer implements AutoCloseable {
     this.context = context;
   }
 
-  /** Whether any mirrored key has a lease at the source. */
+  /** Returns whether any mirrored key has a lease at the source. */
   boolean sourceHasLeases() throws InterruptedException {
     Page.Reader pages = sourceAt(0, ByteString.EMPTY);
     Page page;
@@ -87,7 +90,10 @@ final class RangeSynchronizer implements AutoCloseable {
     return new SourcePage(page, ttls);
   }
 
-  /** Reads the source at a revision, from a key suffix onwards. */
+  /**
+   * Reads the source at a revision (0 for the current one), from a key suffix onwards. A suffix is
+   * a key without the mirrored prefix. Only one reader may be in use at a time.
+   */
   private Page.Reader sourceAt(long revision, ByteString from) {
     return source.pages(revision, from, range::containsSuffix);
   }
@@ -99,11 +105,14 @@ final class RangeSynchronizer implements AutoCloseable {
   final class Pass implements AutoCloseable {
     private final Page.Reader pages;
     private final RangeDiff diff;
+
+    /** The next page of the source, or null after the last one. */
     private Future<SourcePage> prefetched;
 
     /** The TTLs of the leases in the page that is being compared. */
     private Map<Long, Long> ttls = Map.of();
 
+    /** Starts at the checkpoint's source revision, with the first key that is not yet copied. */
     Pass(MirrorCheckpoint checkpoint) {
       this.pages = sourceAt(checkpoint.revision().revision(), checkpoint.copied());
       this.prefetched = sourceThread.submit(() -> read(pages));
@@ -111,9 +120,15 @@ final class RangeSynchronizer implements AutoCloseable {
           new MergeCursor(this::nextPage, target.pages(checkpoint.copied(), target.revision()));
       this.diff =
           new RangeDiff(
-              cursor, range.toPrefix(), extraKey -> false, id -> ttls.getOrDefault(id, 0L));
+              cursor,
+              range.toPrefix(),
+              /* mustKeep= */ targetOnlyKey -> false,
+              lease -> ttls.getOrDefault(lease, 0L));
     }
 
+    /**
+     * Returns the next source page, and records its newest unleased key in the target's history.
+     */
     private Page nextPage() throws InterruptedException {
       try {
         SourcePage next = prefetched.get();
@@ -129,13 +144,13 @@ final class RangeSynchronizer implements AutoCloseable {
         if (e.getCause() instanceof RuntimeException cause) {
           throw cause;
         }
-        throw new RsmException("keys cannot be read", false, e.getCause());
+        throw new RsmException("keys cannot be read", /* retriable= */ false, e.getCause());
       }
     }
 
     /**
-     * Adds the changes that make the next keys equal. Returns the key suffix at which to continue,
-     * or null at the end of the range.
+     * Adds one batch of changes to {@code changes}, without applying them. Returns the key suffix
+     * at which to continue, or null at the end of the range.
      */
     ByteString next(ChangeSet changes) throws InterruptedException {
       LeaseLedger ledger = target.leases();

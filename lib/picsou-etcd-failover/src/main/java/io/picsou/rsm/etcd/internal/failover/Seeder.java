@@ -37,6 +37,8 @@ record Seeder(
    *
    * @param observed the target's checkpoint when the step was planned, or null if it had none
    * @param createdLink the link that an earlier step has registered, or null if there is none
+   * @throws RefusedException if the target has diverged writes, and the operator has not consented
+   * @throws StaleObservationException if the checkpoint or a role record has changed concurrently
    */
   void seed(Step.Seed step, Checkpoint observed, Replication.Link createdLink)
       throws InterruptedException {
@@ -57,15 +59,18 @@ record Seeder(
         new ArrayList<>(replication.resetCheckpointOperations(savedRevision));
     contents.records().stream()
         .filter(each -> !each.key().equals(target.recordKey()))
-        .forEach(each -> operations.add(release(each)));
+        .forEach(each -> operations.add(removeFromScope(each)));
     Compare checkpointUnchanged = Requests.notWrittenAfter(target.checkpointKey(), savedRevision);
     StaleObservationException.throwUnless(
         targetStore.write(target.etcd(), record, List.of(checkpointUnchanged), operations));
     operator.say("Copying %s to %s.".formatted(source.name(), target.name()));
   }
 
-  /** Takes the target's keys from another record, which keeps its role for any further keys. */
-  private RequestOp release(StoredRecord stored) {
+  /**
+   * Returns the operation that removes the target's keys from the scope of another role record. It
+   * deletes the record if that is a standby's, or has no other keys.
+   */
+  private RequestOp removeFromScope(StoredRecord stored) {
     RoleRecord record = stored.record();
     if (record.role() == Role.STANDBY || target.scope().contains(record.scope())) {
       return Requests.delete(stored.key());
@@ -74,9 +79,10 @@ record Seeder(
     return Requests.put(stored.key(), ByteString.copyFromUtf8(remaining.toString()));
   }
 
+  /** Fences the checkpoints of all other mirrors and sinks that write to the target's keys. */
   private void fenceOtherWriters(RoleRecord standby) throws InterruptedException {
     TxnRequest.Builder fences = TxnRequest.newBuilder();
-    targetStore.read(null).checkpoints().stream()
+    targetStore.read(/* peer= */ null).checkpoints().stream()
         .map(Checkpoint::key)
         .filter(key -> !key.equals(target.checkpointKey()))
         .forEach(key -> fences.addSuccess(RoleStore.fenceOperation(key, standby)));
@@ -86,11 +92,14 @@ record Seeder(
   }
 
   /** Advances a baseline by the entries that the target has applied since it was observed. */
-  private static Baseline advanceBaseline(Baseline baseline, Checkpoint before, Checkpoint now) {
-    if (baseline.primaryRevision() == 0 || now == null || !now.key().equals(before.key())) {
+  private static Baseline advanceBaseline(
+      Baseline baseline, Checkpoint observed, Checkpoint current) {
+    if (baseline.primaryRevision() == 0
+        || current == null
+        || !current.key().equals(observed.key())) {
       return baseline;
     }
-    return baseline.advancedBy(now.position() - before.position());
+    return baseline.advancedBy(current.position() - observed.position());
   }
 
   private void saveOverwrittenKeys(Step.Seed step, Baseline baseline, long revision)
@@ -119,6 +128,7 @@ record Seeder(
     }
   }
 
+  /** Adds a key to the rescue file. The item is null if the key was deleted in the target. */
   private void save(Verdict verdict, ByteString key, Page.Item item) {
     RescueFile.Kind kind = RescueFile.Kind.DIVERGED;
     if (verdict != Verdict.DIVERGED) {

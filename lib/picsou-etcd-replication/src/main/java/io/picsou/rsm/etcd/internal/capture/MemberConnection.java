@@ -23,21 +23,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to one member at a time, which switches to the next after any failure. One thread
- * uses it, and is stopped by an interrupt. Any thread may call {@link #lastResponseNanos}.
+ * A connection to one etcd member at a time. After a failure, the caller calls {@link #recover},
+ * which switches to the next member. It is confined to one thread, which is stopped by interrupting
+ * it. Any thread may call {@link #lastResponseNanos}.
  */
 public final class MemberConnection implements Connection, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
 
+  /** How often an idle watch requests a progress notification. */
   private static final long PROGRESS_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
-   * How often etcd must refuse before that counts as permanent. Before etcd 3.4.22 and 3.5.6, an
-   * expired token is reported as "permission denied".
+   * How many rejections without a watch response in between are fatal. One is not enough: before
+   * etcd 3.4.22 and 3.5.6, an expired token is reported as "permission denied".
    */
   private static final int MAX_REFUSALS = 4;
 
-  /** The timeout doubles after each stall, because a watch that is far behind can be slow. */
+  /** The watch timeout doubles each time it expires, because a watch that lags can be slow. */
   private static final int MAX_DOUBLINGS = 5;
 
   private final EtcdConfig config;
@@ -47,14 +49,19 @@ public final class MemberConnection implements Connection, AutoCloseable {
   private final Backoff backoff;
   private volatile long lastResponseNanos = System.nanoTime();
   private int currentMember;
+
+  /** The current watch, or null if there is none. */
   private WatchStream stream;
+
+  // These three are reset when the watch delivers events or a progress notification.
   private int refusals;
-  private int stalls;
-  private boolean failing;
+  private int timeoutDoublings;
+  private boolean failureLogged;
 
   /** How long {@link #poll} has waited since the last response. */
   private long silentNanos;
 
+  /** The value of {@link #silentNanos} at which to request the next progress notification. */
   private long progressDueNanos;
 
   /**
@@ -65,7 +72,9 @@ public final class MemberConnection implements Connection, AutoCloseable {
   public MemberConnection(EtcdConfig config, ByteString prefix, boolean previousValues) {
     this.config = config;
     this.members =
-        config.endpoints().stream().map(each -> new EtcdMember(config, each, true)).toList();
+        config.endpoints().stream()
+            .map(each -> new EtcdMember(config, each, /* requireLeader= */ true))
+            .toList();
     this.prefix = prefix;
     this.previousValues = previousValues;
     this.backoff = EtcdMember.backoff(config);
@@ -106,6 +115,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
   @Override
   public void watch(long startRevision) {
     closeWatch();
+    // WatchStream also delivers the revision before the one that it is given.
     stream =
         new WatchStream(
             members.get(currentMember),
@@ -131,8 +141,8 @@ public final class MemberConnection implements Connection, AutoCloseable {
     if (!response.getCanceled() && !response.getCreated()) {
       lastResponseNanos = System.nanoTime();
       refusals = 0;
-      stalls = 0;
-      failing = false;
+      timeoutDoublings = 0;
+      failureLogged = false;
       backoff.succeeded();
     }
     return response;
@@ -145,9 +155,10 @@ public final class MemberConnection implements Connection, AutoCloseable {
 
   private void onSilence(long waitedNanos) {
     silentNanos += waitedNanos;
-    long timeoutNanos = config.getDuration(EtcdConfig.REQUEST_TIMEOUT).toNanos() << stalls;
+    long timeoutNanos =
+        config.getDuration(EtcdConfig.REQUEST_TIMEOUT).toNanos() << timeoutDoublings;
     if (silentNanos > PROGRESS_INTERVAL_NANOS + timeoutNanos) {
-      stalls = Math.min(stalls + 1, MAX_DOUBLINGS);
+      timeoutDoublings = Math.min(timeoutDoublings + 1, MAX_DOUBLINGS);
       throw Status.DEADLINE_EXCEEDED.withDescription("the watch is silent").asRuntimeException();
     }
     if (silentNanos >= progressDueNanos && stream.created()) {
@@ -169,15 +180,16 @@ public final class MemberConnection implements Connection, AutoCloseable {
         && ++refusals >= MAX_REFUSALS) {
       throw refused(member, failure, tooLarge);
     }
-    if (!failing) {
+    if (!failureLogged) {
       LOG.info("etcd member {}: {}; trying the next member", member, EtcdErrors.text(failure));
-      failing = true;
+      failureLogged = true;
     }
     member.reconnect(failure);
     currentMember = (currentMember + 1) % members.size();
     long now = System.nanoTime();
     long pauseNanos = backoff.failed(now);
     if (backoff.exhausted(now)) {
+      // Retries never end. Reset the backoff, so that the error is logged once per period.
       backoff.succeeded();
       LOG.error(EtcdErrors.unreachable("etcd " + members, backoff.limit(), failure).getMessage());
     }
