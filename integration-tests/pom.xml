@@ -27,12 +27,6 @@
       <artifactId>picsou-testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Nothing else uses this released artifact. -->
-    <dependency>
-      <groupId>io.picsou</groupId>
-      <artifactId>picsou-rsm</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- The command's test helpers. -->
     <dependency>
       <groupId>io.picsou</groupId>

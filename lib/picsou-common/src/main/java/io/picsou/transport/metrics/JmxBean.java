@@ -11,6 +11,7 @@ import java.util.List;
  */
 @Deprecated
 public final class JmxBean extends JmxMetrics implements Shown {
+  @SuppressWarnings("UnusedMethod") // the released type has no public constructor
   private JmxBean(MetricGroup group) {
     super(group);
   }

@@ -16,7 +16,7 @@ public enum SettingKind {
       """
       connector.class connector.plugin.version exactly.once.support errors.*
       admin.override.* consumer.override.* producer.override.*
-      poll.max.bytes poll.max.records records.packed
+      poll.max.bytes poll.max.records records.packed picsou.worker.inspection
       etcd.endpoints etcd.user etcd.password
       etcd.ssl.ca.path etcd.ssl.certificate.path etcd.ssl.key.path
       etcd.request.timeout.ms etcd.unreachable.timeout.ms etcd.stall.timeout.ms

@@ -100,8 +100,9 @@ public final class RevisionSizeLimit {
       HistoryUnavailableException oversized, RsmException failure) {
     return new RsmException(
         ("%s. The snapshot is needed because %s. Records can hold up to %d bytes if you raise"
-                + " producer.override.max.request.size and producer.override.buffer.memory of the"
-                + " source connectors on both sides, and max.message.bytes of their topics")
+                + " producer.override.max.request.size, producer.override.buffer.memory and"
+                + " topic.creation.default.max.message.bytes of the source connectors on both"
+                + " sides, and max.message.bytes of their existing topics")
             .formatted(failure.getMessage(), oversized.reason(), EntryCodec.MAX_ENTRY_BYTES),
         false,
         failure);
