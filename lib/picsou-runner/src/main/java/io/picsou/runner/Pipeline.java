@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class Pipeline implements AutoCloseable {
-  /** The failure of a connector. */
+  /** The failure of a connector, or of the pipeline itself if offsets cannot be saved. */
   public record Failure(String connector, Throwable cause) {}
 
   private static final Logger log = LoggerFactory.getLogger(Pipeline.class);
@@ -95,14 +95,14 @@ public final class Pipeline implements AutoCloseable {
 
   /** Lets sinks replay a topic from its source, if exactly one source is configured to write it. */
   private void enableReplay(Topic topic) {
-    List<SourceWorker> own = new ArrayList<>();
+    List<SourceWorker> writers = new ArrayList<>();
     for (SourceWorker source : sources) {
       if (topic.name().equals(source.ownTopic())) {
-        own.add(source);
+        writers.add(source);
       }
     }
-    if (own.size() == 1) {
-      topic.replayWith(offset -> own.get(0).replay(topic, offset));
+    if (writers.size() == 1) {
+      topic.replayWith(offset -> writers.get(0).replay(topic, offset));
     }
   }
 
@@ -121,8 +121,8 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /** Ends the whole pipeline, because no progress can be recorded if offsets cannot be saved. */
-  private void abort(String what, Throwable cause) {
-    fail(what, cause);
+  private void abort(String name, Throwable cause) {
+    fail(name, cause);
     ended.countDown();
   }
 
@@ -131,8 +131,8 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
-   * Waits until the pipeline has ended, which it does if all connectors have failed or offsets
-   * cannot be saved.
+   * Waits until the pipeline has ended, which it does when it is closed, all connectors have
+   * failed, or offsets cannot be saved.
    *
    * @return false on timeout
    */
@@ -190,7 +190,7 @@ public final class Pipeline implements AutoCloseable {
   /**
    * Stops the pipeline in the order that loses the least work: sources stop polling, sinks commit,
    * offsets are saved and committed to the sources, and then the source tasks stop. Each step waits
-   * at most {@code stopTimeout} per task.
+   * at most {@code stopTimeout} per task. It is idempotent.
    */
   @Override
   public synchronized void close() {

@@ -9,7 +9,7 @@ import io.picsou.rsm.file.FileConfig;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Reads a log file, and follows it as it grows: one entry, one record. */
+/** Reads a log file, follows it as it grows, and writes one record for each entry. */
 public final class FileSourceConnector extends AbstractSourceConnector {
   /** The offset field that holds the byte position after the entry. */
   static final String POSITION = "position";

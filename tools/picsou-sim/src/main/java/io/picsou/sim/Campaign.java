@@ -16,7 +16,8 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * Runs many histories, one per seed, on several threads. Each history is deterministic on its own.
+ * Runs many histories (simulated runs), one per seed, on several threads. The result of a history
+ * does not depend on the others or on the threads.
  *
  * @param strategies the strategies to choose from
  * @param profiles the fault profiles to choose from
@@ -36,35 +37,36 @@ public record Campaign(List<Strategy> strategies, List<Profile> profiles) {
   }
 
   /**
-   * Runs {@code count} consecutive seeds.
+   * Runs {@code count} consecutive seeds, and waits for their results.
    *
    * @param progress receives the number of finished histories, on any of the threads
    */
-  public Summary run(long first, long count, int threads, LongConsumer progress)
+  public Summary run(long firstSeed, long count, int threads, LongConsumer progress)
       throws InterruptedException {
-    return run(first, count, threads, progress, Simulation::run);
+    return run(firstSeed, count, threads, progress, Simulation::run);
   }
 
   /**
-   * Runs a range of seeds.
+   * Runs {@code count} consecutive seeds with the given simulator.
    *
    * @param simulator runs each history, on any of the threads
+   * @throws IllegalStateException if the simulator or the progress callback throws
    */
   public Summary run(
-      long first,
+      long firstSeed,
       long count,
       int threads,
       LongConsumer progress,
       Function<Scenario, Outcome> simulator)
       throws InterruptedException {
     Summary summary = new Summary();
-    AtomicLong next = new AtomicLong(first);
+    AtomicLong nextSeed = new AtomicLong(firstSeed);
     AtomicLong done = new AtomicLong();
     Callable<Void> worker =
         () -> {
-          for (long seed = next.getAndIncrement();
-              seed < first + count && !Thread.currentThread().isInterrupted();
-              seed = next.getAndIncrement()) {
+          for (long seed = nextSeed.getAndIncrement();
+              seed < firstSeed + count && !Thread.currentThread().isInterrupted();
+              seed = nextSeed.getAndIncrement()) {
             summary.add(simulator.apply(scenario(seed)));
             progress.accept(done.incrementAndGet());
           }

@@ -10,7 +10,10 @@ import java.io.UncheckedIOException;
 final class Examples {
   private Examples() {}
 
-  /** Returns the text of a file, given its path below the examples directory. */
+  /**
+   * Returns the text of a file, given its path below the examples directory. The file must be among
+   * the resources that this module's POM includes.
+   */
   static String read(String path) {
     try (InputStream in = Examples.class.getResourceAsStream(path)) {
       return new String(in.readAllBytes(), UTF_8);

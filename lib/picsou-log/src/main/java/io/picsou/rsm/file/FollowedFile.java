@@ -15,14 +15,20 @@ import java.util.Objects;
 
 /**
  * An open log file that may grow. At the end of the file, it reads again only after the size or
- * modification time has changed.
+ * modification time has changed. Not thread-safe.
  */
 final class FollowedFile implements AutoCloseable {
   private final Path path;
   private final FileChannel channel;
-  private final Object key;
+
+  /** Identifies the opened file, to detect its replacement. Null if the file system has no keys. */
+  private final Object fileKey;
+
   private final LogCheckpoint startPosition;
+
+  /** Null until the header of the file is complete. */
   private LogScanner scanner;
+
   private boolean atEnd;
 
   /** The file's attributes from before the last read that reached its end, or null if unknown. */
@@ -31,10 +37,11 @@ final class FollowedFile implements AutoCloseable {
   /** Size and time of the last change. */
   private record Stamp(long size, FileTime modified) {}
 
-  private FollowedFile(Path path, FileChannel channel, Object key, LogCheckpoint startPosition) {
+  private FollowedFile(
+      Path path, FileChannel channel, Object fileKey, LogCheckpoint startPosition) {
     this.path = path;
     this.channel = channel;
-    this.key = key;
+    this.fileKey = fileKey;
     this.startPosition = startPosition;
   }
 
@@ -47,27 +54,33 @@ final class FollowedFile implements AutoCloseable {
   static FollowedFile open(Path path, LogCheckpoint startPosition) throws IOException {
     FileChannel channel = FileChannel.open(path, READ);
     try {
-      Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
-      return new FollowedFile(path, channel, key, startPosition);
+      Object fileKey = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+      return new FollowedFile(path, channel, fileKey, startPosition);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
     }
   }
 
-  /** Returns the next entries without waiting, or null if the file has no more yet. */
+  /**
+   * Returns the next entries without waiting, or null if the file has no more yet.
+   *
+   * @throws RsmException if the file was removed or replaced, or ends before the start position
+   */
   Frame next(int maxBytes) throws IOException {
-    Stamp now = atEnd ? readStamp() : null;
-    if (atEnd && now.equals(stamp)) {
+    Stamp currentStamp = atEnd ? readStamp() : null;
+    if (atEnd && currentStamp.equals(stamp)) {
       return null;
     }
     Frame frame = ensureScanner() ? readFrame(maxBytes) : null;
     atEnd = frame == null;
-    stamp = now;
+    stamp = currentStamp;
     return frame;
   }
 
-  /** Returns the byte offset after the last returned record. */
+  /**
+   * Returns the byte offset after the last returned record, or 0 until the header has been read.
+   */
   long offset() {
     return scanner == null ? 0 : scanner.offset();
   }
@@ -84,11 +97,12 @@ final class FollowedFile implements AutoCloseable {
       frame = scanner.next(maxBytes);
     }
     if (scanner.nextSequence() <= after) {
-      throw truncated(scanner.nextSequence() - 1);
+      throw truncatedException(scanner.nextSequence() - 1);
     }
     return frame == null ? null : frame.slice(Math.max(frame.first(), after + 1), frame.last());
   }
 
+  /** Creates the scanner if necessary. Returns false while the header is incomplete. */
   private boolean ensureScanner() throws IOException {
     if (scanner == null) {
       if (LogHeader.isComplete(channel, path)) {
@@ -96,7 +110,7 @@ final class FollowedFile implements AutoCloseable {
             startPosition.isValidFor(channel) ? startPosition : usableCheckpoint();
         scanner = new LogScanner(path, channel, start.offset(), start.sequence() + 1);
       } else if (startPosition.sequence() > 0) {
-        throw truncated(0);
+        throw truncatedException(0);
       }
     }
     return scanner != null;
@@ -110,22 +124,22 @@ final class FollowedFile implements AutoCloseable {
   private Stamp readStamp() throws IOException {
     try {
       BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
-      if (Objects.equals(found.fileKey(), key)) {
+      if (Objects.equals(found.fileKey(), fileKey)) {
         return new Stamp(found.size(), found.lastModifiedTime());
       }
-      throw gone("replaced by another file");
+      throw goneException("replaced by another file");
     } catch (NoSuchFileException e) {
-      throw gone("removed");
+      throw goneException("removed");
     }
   }
 
-  private RsmException gone(String how) {
+  private RsmException goneException(String how) {
     return RsmException.fatal(
         "%s was %s while it was being read; if the new log continues the old one, start the reader again"
             .formatted(path, how));
   }
 
-  private RsmException truncated(long last) {
+  private RsmException truncatedException(long last) {
     return RsmException.fatal(
         ("%s ends at entry %d, but entries up to %d were read from it before: it was cut or"
                 + " replaced; restore it, or reset the reader's position")

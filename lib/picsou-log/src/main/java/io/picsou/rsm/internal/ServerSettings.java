@@ -10,7 +10,8 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The timeout and retry settings that the readers of all kinds of servers share.
+ * The timeout and retry settings of a log reader that connects to a server. Each kind of reader
+ * defines them under its own prefix.
  *
  * @param prefix the prefix of the settings' names, such as {@code algorand.}
  */
@@ -64,10 +65,10 @@ public record ServerSettings(String prefix) {
    * @throws ConfigException that names the invalid setting
    */
   public void check(AbstractConfig config) {
-    long longest = config.getLong(prefix + BACKOFF_MAX);
-    if (longest < config.getLong(prefix + BACKOFF)) {
+    long maxBackoffMs = config.getLong(prefix + BACKOFF_MAX);
+    if (maxBackoffMs < config.getLong(prefix + BACKOFF)) {
       throw new ConfigException(
-          prefix + BACKOFF_MAX, longest, "it must not be below " + prefix + BACKOFF);
+          prefix + BACKOFF_MAX, maxBackoffMs, "it must not be below " + prefix + BACKOFF);
     }
   }
 
@@ -75,6 +76,7 @@ public record ServerSettings(String prefix) {
     return Duration.ofMillis(config.getLong(prefix + REQUEST_TIMEOUT));
   }
 
+  /** Returns a new backoff, which also has the timeout for an unreachable server. */
   public Backoff backoff(AbstractConfig config) {
     return new Backoff(
         Duration.ofMillis(config.getLong(prefix + BACKOFF)),

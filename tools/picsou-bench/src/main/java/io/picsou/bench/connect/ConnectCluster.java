@@ -29,22 +29,29 @@ final class ConnectCluster {
 
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
   private static final long POLL_MILLIS = 500;
-  private static final RestSecurity NO_SECURITY = new RestSecurity(null, null, null, null);
+  private static final RestSecurity NO_SECURITY =
+      new RestSecurity(
+          /* login= */ null, /* authorities= */ null, /* certificate= */ null, /* key= */ null);
 
   private final ConnectWorkers workers;
   private final ConnectClient client;
 
-  /** Describes one worker on each host. Use {@link #workers} to start them. */
+  /** Configures one worker on each host, without starting it. Use {@link #workers()} for that. */
   ConnectCluster(
-      String name, List<Host> hosts, String bootstrap, Jvm jvm, Path plugins, Path directory) {
-    workers = new ConnectWorkers(directory, hosts, jvm, settings(name, bootstrap, plugins));
+      String name,
+      List<Host> hosts,
+      String bootstrapServers,
+      Jvm jvm,
+      Path plugins,
+      Path directory) {
+    workers = new ConnectWorkers(directory, hosts, jvm, settings(name, bootstrapServers, plugins));
     List<WorkerAddress> addresses = workers.urls().stream().map(WorkerAddress::parse).toList();
     client = new ConnectClient(addresses, NO_SECURITY, REQUEST_TIMEOUT);
   }
 
-  private static Map<String, String> settings(String name, String bootstrap, Path plugins) {
+  private static Map<String, String> settings(String name, String bootstrapServers, Path plugins) {
     Map<String, String> settings = new HashMap<>();
-    settings.put("bootstrap.servers", bootstrap);
+    settings.put("bootstrap.servers", bootstrapServers);
     settings.put("group.id", name);
     for (String topic : List.of("config", "offset", "status")) {
       settings.put(topic + ".storage.topic", name + "-" + topic);
@@ -65,7 +72,7 @@ final class ConnectCluster {
     return workers;
   }
 
-  /** Creates a connector. */
+  /** Creates or updates a connector, without waiting for its tasks. */
   void create(Replicator.Connector connector) throws IOException, InterruptedException {
     JsonNode config = new ObjectMapper().valueToTree(connector.settings());
     Request request =
@@ -87,20 +94,25 @@ final class ConnectCluster {
   private void changeState(Replicator.Connector connector, String action)
       throws IOException, InterruptedException {
     Request request =
-        new Request("PUT", ConnectClient.connectorPath(connector.name()) + action, null);
+        new Request(
+            "PUT", ConnectClient.connectorPath(connector.name()) + action, /* body= */ null);
     requireSuccess(request, sendUntilAccepted(request));
   }
 
   /** Deletes a connector if it exists. */
   void delete(String connector) throws IOException, InterruptedException {
-    Request request = new Request("DELETE", ConnectClient.connectorPath(connector), null);
+    Request request =
+        new Request("DELETE", ConnectClient.connectorPath(connector), /* body= */ null);
     RestResponse response = sendUntilAccepted(request);
     if (response.status() != RestResponse.NOT_FOUND) {
       requireSuccess(request, response);
     }
   }
 
-  /** Workers reject changes while their group rebalances, or while its leader is starting. */
+  /**
+   * Sends a request, and retries while the workers reject it because their group is rebalancing or
+   * its leader is starting.
+   */
   private RestResponse sendUntilAccepted(Request request) throws IOException, InterruptedException {
     return client.retry(
         request,
@@ -116,21 +128,21 @@ final class ConnectCluster {
   }
 
   /**
-   * Waits until each task of a connector is in a state, on a different worker. Two tasks on one
-   * worker would share that host's links.
+   * Waits until each task of a connector is in the given state, and no two share a worker. Two
+   * tasks on one worker would share that host's links.
    */
   void awaitTasks(Replicator.Connector connector, String state)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (true) {
       JsonNode status = checkHealthy(connector.name());
-      Set<String> busyWorkers = new HashSet<>();
+      Set<String> workersInState = new HashSet<>();
       for (JsonNode task : status.path("tasks")) {
         if (task.path("state").asText().equals(state)) {
-          busyWorkers.add(task.path("worker_id").asText());
+          workersInState.add(task.path("worker_id").asText());
         }
       }
-      if (busyWorkers.size() == connector.tasks()) {
+      if (workersInState.size() == connector.tasks()) {
         return;
       }
       if (System.nanoTime() - deadline > 0) {

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * namespace, and one more namespace has the bridges that connect them. It is not connected to the
  * machine's own network, so a client must run on one of its hosts or in a {@link ControlNamespace}.
  *
- * <p>{@link #close} removes the network and kills the processes on its hosts. So does a shutdown
- * hook. After {@code kill -9}, the next {@link #build} removes it. It requires Linux and root.
+ * <p>{@link #close} removes the network and kills the processes on its hosts. A shutdown hook does
+ * the same. After {@code kill -9}, the next {@link #build} removes it. It requires Linux and root.
  * Thread-safe.
  */
 public final class ShapedNetwork implements Network, AutoCloseable {
@@ -24,17 +24,20 @@ public final class ShapedNetwork implements Network, AutoCloseable {
   private static final String BRIDGES = "bridges";
 
   /**
-   * A private address range. Namespaces have their own routes, so it cannot conflict with the
-   * machine's.
+   * The format of a host's address, from its region and its number in that region. Namespaces have
+   * their own routes, so the range cannot conflict with the machine's.
    */
-  private static final String ADDRESS = "10.77.%d.%d";
+  private static final String ADDRESS_FORMAT = "10.77.%d.%d";
 
   private record Node(Host host, int region, Namespace namespace) {}
 
   private final NetworkShape shape;
   private final NetworkTools tools;
   private final int run = RUNS.incrementAndGet();
+
+  /** The namespaces in order of creation. The first one holds the bridges. */
   private final List<Namespace> namespaces = new ArrayList<>();
+
   private final Map<String, Node> hosts = new LinkedHashMap<>();
   private final Thread hook = new Thread(this::closeAtExit, "shaped-network");
   private Delay delay = Delay.NONE;
@@ -69,20 +72,20 @@ public final class ShapedNetwork implements Network, AutoCloseable {
 
   private synchronized void build() throws IOException {
     checkOpen();
-    Namespace bridges = create(BRIDGES);
-    List<String> lines = new ArrayList<>();
+    Namespace bridges = createNamespace(BRIDGES);
+    List<String> commands = new ArrayList<>();
     for (int region = 0; region < shape.regions().size(); region++) {
-      lines.add("link add br%d type bridge".formatted(region));
-      lines.add("link set br%d up".formatted(region));
+      commands.add("link add br%d type bridge".formatted(region));
+      commands.add("link set br%d up".formatted(region));
     }
-    bridges.ip(lines);
+    bridges.ip(commands);
     if (shape.regions().size() == 2) {
       delay = RegionLink.join(bridges, shape);
     }
     for (int region = 0; region < shape.regions().size(); region++) {
       List<String> names = shape.regions().get(region);
       for (int i = 0; i < names.size(); i++) {
-        addHost(names.get(i), region, ADDRESS.formatted(region, i + 1));
+        addHost(names.get(i), region, ADDRESS_FORMAT.formatted(region, i + 1));
       }
       if (ControlNamespace.isEntered()) {
         ControlNamespace.connect(tools, bridges, region);
@@ -90,7 +93,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     }
   }
 
-  private Namespace create(String name) throws IOException {
+  private Namespace createNamespace(String name) throws IOException {
     Namespace namespace = Namespace.create(tools, NamespaceName.ofThisProcess(run, name));
     namespaces.add(namespace);
     namespace.shell(TcpSettings.script(shape));
@@ -99,7 +102,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
 
   private void addHost(String name, int region, String address) throws IOException {
     Namespace bridges = namespaces.get(0);
-    Namespace host = create("host-" + name);
+    Namespace host = createNamespace("host-" + name);
     String port = "h" + hosts.size();
     bridges.ip(
         List.of(
@@ -112,7 +115,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
             "link set eth0 up",
             "route add 10.77.0.0/16 dev eth0 " + TcpSettings.ROUTE));
     TrafficLimits limits = new TrafficLimits(shape);
-    host.tc(limits.sender("eth0", farAddresses(region)));
+    host.tc(limits.sender("eth0", addressesOutside(region)));
     bridges.tc(limits.nic(port));
     hosts.put(name, new Node(new Host(name, address, host.commandPrefix()), region, host));
   }
@@ -128,7 +131,8 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     }
     if (shape.pairMbit() > 0) {
       for (Node node : hosts.values()) {
-        List<String> limits = new TrafficLimits(shape).sender("eth0", farAddresses(node.region()));
+        List<String> limits =
+            new TrafficLimits(shape).sender("eth0", addressesOutside(node.region()));
         node.namespace().tc(limited ? limits : List.of("qdisc del dev eth0 root"));
       }
     }
@@ -142,11 +146,11 @@ public final class ShapedNetwork implements Network, AutoCloseable {
         : Optional.empty();
   }
 
-  private List<String> farAddresses(int region) {
+  private List<String> addressesOutside(int region) {
     List<String> addresses = new ArrayList<>();
-    for (int far = 0; far < shape.regions().size(); far++) {
-      for (int i = 0; far != region && i < shape.regions().get(far).size(); i++) {
-        addresses.add(ADDRESS.formatted(far, i + 1));
+    for (int other = 0; other < shape.regions().size(); other++) {
+      for (int i = 0; other != region && i < shape.regions().get(other).size(); i++) {
+        addresses.add(ADDRESS_FORMAT.formatted(other, i + 1));
       }
     }
     return addresses;
@@ -156,6 +160,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     return shape;
   }
 
+  /** Returns the mechanism that delays traffic between the regions. */
   public synchronized Delay delay() {
     return delay;
   }

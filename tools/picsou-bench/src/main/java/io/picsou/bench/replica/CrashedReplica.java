@@ -7,7 +7,7 @@ record CrashedReplica(AutoCloseable endpoint) implements Replica {
 
   @Override
   public ReplicaSample sample() {
-    return new ReplicaSample(0, 0, 0, Traffic.NONE);
+    return new ReplicaSample(/* sequence= */ 0, /* entries= */ 0, /* read= */ 0, Traffic.NONE);
   }
 
   @Override

@@ -8,11 +8,12 @@ import java.util.List;
  * The checkpoint of a mirror or sink that writes to a cluster. Immutable.
  *
  * @param key the key that stores the checkpoint
+ * @param completeness whether the cluster holds a state that its source has had
  * @param position the sequence number of a sink's last entry, or the source revision of a mirror
  * @param revision the source revision that the cluster holds, or 0 if that is not known
  * @param writtenAt the revision of this cluster in which the checkpoint was last written
  * @param origin what a mirror has recorded about its source, or null for a sink
- * @param sourceLog what the other cluster has recorded about the log of a sink
+ * @param sourceLog what the presumed source cluster has recorded about a sink's log
  */
 public record Checkpoint(
     ByteString key,
@@ -23,11 +24,11 @@ public record Checkpoint(
     Origin origin,
     SourceLog sourceLog) {
 
-  /** What the keys of a sink's log in the other cluster show. */
+  /** What the presumed source cluster's metadata keys show about a sink's log. */
   public enum SourceLog {
-    /** They show no problem, they cannot be read, or the checkpoint is a mirror's. */
+    /** The keys show no problem or cannot be read, or the checkpoint is a mirror's. */
     UNREMARKABLE,
-    /** There are none, which suggests that the log did not come from that cluster. */
+    /** There are no such keys, which suggests that the log did not come from that cluster. */
     ABSENT,
     /** A source connector has recorded that the cluster was restored from a backup. */
     RESTORED
@@ -50,6 +51,7 @@ public record Checkpoint(
    */
   public record Origin(String clusterId, List<String> addresses, Scope scope) {}
 
+  /** Returns whether the copy is known to be incomplete, so false for {@code UNKNOWN}. */
   public boolean isIncomplete() {
     return completeness == Completeness.INCOMPLETE;
   }

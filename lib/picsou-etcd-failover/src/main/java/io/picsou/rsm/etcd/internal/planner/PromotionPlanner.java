@@ -13,7 +13,11 @@ import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Plans the promotion of the target. A promotion never deletes or overwrites a client's key. */
+/**
+ * Plans the promotion of the target from an observation, without contacting either cluster. An
+ * empty plan means that nothing is left to do. A promotion never deletes or overwrites a client's
+ * key.
+ */
 final class PromotionPlanner {
   private final Observation observed;
   private final ClusterState source;
@@ -37,7 +41,7 @@ final class PromotionPlanner {
       return Plan.of();
     }
     if (target.role() == Role.PRIMARY) {
-      return confirmPrimary();
+      return planSwitchToPrimary();
     }
     List<Step> steps = new ArrayList<>();
     RoleRecord promoting = target.record();
@@ -52,7 +56,7 @@ final class PromotionPlanner {
       if (target.hasLaterHistoryThan(source) || target.isAheadOf(source)) {
         return Plan.refuse(Refusal.SOURCE_OUTDATED);
       }
-      promoting = promotingRecord(false);
+      promoting = promotingRecord(/* incomplete= */ false);
       if (connectors.areManaged()) {
         steps.add(new Step.Validate(Side.TARGET));
       }
@@ -61,20 +65,25 @@ final class PromotionPlanner {
       }
       steps.addAll(
           List.of(
-              new Step.Confirm(), new Step.AwaitLastWrites(), new Step.Fence(promoting, false)));
+              new Step.Confirm(),
+              new Step.AwaitLastWrites(),
+              new Step.Fence(promoting, /* requiresComplete= */ false)));
     }
-    refusal = checkSourceHasClients();
+    refusal = checkNoThirdPrimary();
     if (refusal != null) {
       return Plan.refuse(refusal);
     }
     steps.add(new Step.VerifySource());
-    demoteSource(promoting, steps);
+    addSourceDemotion(promoting, steps);
     steps.add(new Step.FinishPromotion());
     return Plan.of(steps);
   }
 
-  /** Returns a refusal if a third cluster is the primary, which the switch would leave beside. */
-  private Refusal checkSourceHasClients() {
+  /**
+   * Returns a refusal if the source's role suggests that a third cluster is the primary, and
+   * otherwise null. The switch would then leave two primaries.
+   */
+  private Refusal checkNoThirdPrimary() {
     if (source.role() == Role.DEMOTED && !(target.isPromoted() && source.wasDemotedFor(target))) {
       return Refusal.SOURCE_DEMOTED;
     }
@@ -104,14 +113,14 @@ final class PromotionPlanner {
    * Plans a switch to a target that is already the primary. It succeeds only if the old primary has
    * accepted no write since the promotion.
    */
-  private Plan confirmPrimary() {
+  private Plan planSwitchToPrimary() {
     if (observed.differences() == null) {
       return Plan.of(new Step.Compare(Side.SOURCE, Baseline.between(target, source)));
     }
     return observed.differences().diverged() > 0 ? Plan.refuse(Refusal.SOURCE_DIVERGED) : Plan.of();
   }
 
-  private void demoteSource(RoleRecord promoting, List<Step> steps) {
+  private void addSourceDemotion(RoleRecord promoting, List<Step> steps) {
     if (source.access() == Access.WRITABLE && source.checkpoint() == null) {
       String id = source.record() == null ? observed.newId('a') : source.id();
       RoleRecord demoted =
@@ -119,12 +128,17 @@ final class PromotionPlanner {
               .withAncestry(
                   source.clusterId(), promoting.ancestry().discarding(source.discarded()));
       if (!demoted.equals(source.record())) {
-        steps.add(new Step.WriteRecord(Side.SOURCE, demoted, false));
+        steps.add(new Step.WriteRecord(Side.SOURCE, demoted, /* fence= */ false));
       }
     }
   }
 
-  /** Plans a promotion without the source. Writes that the source has not yet sent are lost. */
+  /**
+   * Plans a promotion without the source. Writes that the source has not yet sent are lost.
+   *
+   * @param allowIncomplete whether to promote even if the copy is incomplete, or the entries in
+   *     transit cannot be drained
+   */
   Plan withoutSource(boolean allowIncomplete) {
     Refusal refusal = checkAncestry();
     // A promotion that has fenced replication can always be finished.
@@ -165,8 +179,15 @@ final class PromotionPlanner {
       RoleRecord primary =
           promotedRecord(
                   Role.PRIMARY, recorded.contains(target.scope()) ? target.scope() : recorded)
-              .withBranch(new Branch(0, 0, target.revision(), false));
-      steps.addAll(List.of(new Step.Confirm(), new Step.WriteRecord(Side.TARGET, primary, false)));
+              .withBranch(
+                  new Branch(
+                      /* revision= */ 0,
+                      /* position= */ 0,
+                      target.revision(),
+                      /* incomplete= */ false));
+      steps.addAll(
+          List.of(
+              new Step.Confirm(), new Step.WriteRecord(Side.TARGET, primary, /* fence= */ false)));
     }
     if (!steps.isEmpty() && connectors.exist()) {
       steps.add(new Step.RemoveConnectors());
@@ -210,10 +231,12 @@ final class PromotionPlanner {
     return splitBrain ? Refusal.SPLIT_BRAIN : Refusal.SOURCE_IS_PRIMARY;
   }
 
+  /** Returns the record that {@link Step.Fence} writes. That step fills in the branch point. */
   private RoleRecord promotingRecord(boolean incomplete) {
     return promotedRecord(Role.PROMOTING, target.scope())
         .withUpstream(upstream())
-        .withBranch(new Branch(0, 0, 0, incomplete));
+        .withBranch(
+            new Branch(/* revision= */ 0, /* position= */ 0, /* promotedAt= */ 0, incomplete));
   }
 
   /** Returns the record of the target after a new promotion. */
@@ -234,8 +257,8 @@ final class PromotionPlanner {
   }
 
   /**
-   * Returns the source in the target's role record. If none is recorded, it is derived from the
-   * checkpoint.
+   * Returns the upstream in the target's role record, or derives it from the checkpoint if there is
+   * none.
    */
   private Upstream upstream() {
     if (!target.upstream().equals(Upstream.NONE)) {
@@ -244,11 +267,11 @@ final class PromotionPlanner {
     Checkpoint checkpoint = target.checkpoint();
     Checkpoint.Origin origin = checkpoint.origin();
     return new Upstream(
-        "",
+        /* id= */ "",
         origin == null ? source.clusterId() : origin.clusterId(),
         (origin == null ? target.scope() : origin.scope()).prefix(),
         checkpoint.key(),
         connectors.link(),
-        0);
+        /* baseRevision= */ 0);
   }
 }

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A summary of the keys in a standby's range to which a promotion attaches no lease.
+ * A summary of the plain keys in a standby's range: those to which a promotion attaches no lease.
  *
- * @param checksum it leaves out keys that have a lease of the standby, because they may expire
- * @param outdated the keys whose mod revision a client may have seen at the source. The list ends
- *     when it is longer than {@link KeyRewriter#MAX_KEYS}
- * @param growth how many bytes the database grows if the outdated keys are written again
+ * @param checksum covers the plain keys, except those that already have a lease in the standby,
+ *     because they may expire
+ * @param outdated the keys whose mod revision a client may have seen at the source. The list is
+ *     truncated at {@link KeyRewriter#MAX_KEYS} + 1 keys, so that callers can detect an overflow
+ * @param growth the estimated number of bytes by which the database grows if the outdated keys are
+ *     written again
  */
 record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth) {
   /** A key that has to be written again, with the size of its value. */
@@ -23,9 +25,10 @@ record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth) {
   /**
    * Reads all keys of the range.
    *
-   * @param revision the revision to read, or 0 to read each page at the then current one
-   * @param leased the keys to leave out
-   * @param lastSeen the highest revision that a client may have seen at the source
+   * @param revision the revision to read, or 0 to read each page at the latest revision
+   * @param leased the keys to which the promotion attaches a lease, which are skipped
+   * @param lastSeen the highest revision that a client may have seen at the source, or 0 to report
+   *     no key as outdated
    */
   static PlainKeys read(
       KvClient etcd, Standby standby, long revision, Set<ByteString> leased, long lastSeen)
@@ -52,7 +55,7 @@ record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth) {
         }
       }
     } while (!page.last());
-    int largest = outdated.stream().mapToInt(Outdated::valueBytes).max().orElse(0);
-    return new PlainKeys(checksum, outdated, growth + Storage.copies(growth, largest));
+    int largestValueBytes = outdated.stream().mapToInt(Outdated::valueBytes).max().orElse(0);
+    return new PlainKeys(checksum, outdated, growth + Storage.copies(growth, largestValueBytes));
   }
 }

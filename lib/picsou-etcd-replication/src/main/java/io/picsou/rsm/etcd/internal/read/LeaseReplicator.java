@@ -31,8 +31,10 @@ import org.slf4j.LoggerFactory;
  * Adds the leases of keys to the entries of one log.
  *
  * <p>An entry carries only the lease IDs. The TTLs are written to the source cluster before the
- * entry is released, so they follow later in the log even if this replica dies. One thread uses it,
- * but any thread may call {@link #close}.
+ * entry is released, so they follow later in the log even if this replica dies. Not thread-safe,
+ * except for {@link #close}.
+ *
+ * <p>Call {@link #advance} for each revision first. That makes it the <i>current revision</i>.
  */
 public final class LeaseReplicator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseReplicator.class);
@@ -41,10 +43,12 @@ public final class LeaseReplicator implements AutoCloseable {
 
   private final String log;
   private final KeyIntervals replicatedKeys;
-  private final KvClient requests;
+  private final KvClient etcd;
   private final LeaseSwitch leaseSwitch;
   private final SourceMetadataPublisher publisher;
-  private final boolean warns;
+
+  /** Whether to log a warning about the first lease that is not replicated. */
+  private final boolean shouldWarn;
 
   /**
    * The lease whose TTL was last published for each key. A sink keeps a TTL for as long as a key
@@ -53,37 +57,44 @@ public final class LeaseReplicator implements AutoCloseable {
   private final Map<ByteString, Long> publishedLeases =
       CacheBuilder.newBuilder().maximumSize(10_000).<ByteString, Long>build().asMap();
 
+  /** The revision up to which leases have been passed to the publisher, or 0 if none. */
   private long publishedRevision;
 
   /** Whether leased keys may have been sent without their leases. */
-  private boolean mayHaveMissed;
+  private boolean mayHaveMissedLeases;
 
-  private boolean warned;
+  private boolean sawUnreplicatedLease;
+
+  /** Whether the current revision switches leases on. */
   private boolean switchesOn;
+
+  /** The unfinished scan of {@link #needsSnapshot}, or null. */
   private Page.Reader scan;
 
   /**
    * Creates the replicator without contacting etcd.
    *
+   * @param log the ID of the log
    * @param resuming whether an earlier reader has already read entries of this log
    */
   public LeaseReplicator(EtcdConfig config, String log, boolean resuming) {
     this.log = log;
     this.replicatedKeys =
         config.replicatedKeys().without(ReservedKeys.of(config.appliedPrefix()).prefixes());
-    this.requests = new KvClient(config, TIMEOUT);
+    this.etcd = new KvClient(config, TIMEOUT);
     this.leaseSwitch =
-        new LeaseSwitch(requests, new SinkKeys(config.appliedPrefix(), log).sourceName());
-    this.publisher = new SourceMetadataPublisher(requests, config.appliedPrefix(), log);
-    this.mayHaveMissed = resuming || config.baseRevision() > 1;
-    this.warns = resuming && config.leases().equals(SettingValues.LEASES_AUTO);
+        new LeaseSwitch(etcd, new SinkKeys(config.appliedPrefix(), log).sourceName());
+    this.publisher = new SourceMetadataPublisher(etcd, config.appliedPrefix(), log);
+    this.mayHaveMissedLeases = resuming || config.baseRevision() > 1;
+    this.shouldWarn = resuming && config.leases().equals(SettingValues.LEASES_AUTO);
   }
 
+  /** Returns whether the revision writes any key with a lease, replicated or not. */
   public static boolean hasLease(RevisionEvents revision) {
     return revision.events().stream().anyMatch(event -> event.getKv().getLease() != 0);
   }
 
-  /** Whether the entry of the current revision carries leases. */
+  /** Returns whether the entry of the current revision carries leases. */
   public boolean isOn() {
     return leaseSwitch.isOn();
   }
@@ -103,7 +114,7 @@ public final class LeaseReplicator implements AutoCloseable {
    */
   public void advance(RevisionEvents revision) throws InterruptedException {
     switchesOn = leaseSwitch.advance(revision);
-    if (!isOn() && !warned) {
+    if (!isOn() && !sawUnreplicatedLease) {
       for (Event event : revision.events()) {
         if (event.getKv().getLease() != 0 && replicatedKeys.contains(event.getKv().getKey())) {
           onLeaseNotReplicated();
@@ -113,15 +124,15 @@ public final class LeaseReplicator implements AutoCloseable {
   }
 
   private void onLeaseNotReplicated() {
-    if (warns && !warned) {
+    if (shouldWarn && !sawUnreplicatedLease) {
       LOG.warn(
           "Log {} does not replicate leases, so its keys would never expire after a failover. When"
               + " all its sources and sinks are upgraded, set {}=true",
           log,
           EtcdConfig.LEASES);
     }
-    warned = true;
-    mayHaveMissed = true;
+    sawUnreplicatedLease = true;
+    mayHaveMissedLeases = true;
   }
 
   /**
@@ -130,13 +141,13 @@ public final class LeaseReplicator implements AutoCloseable {
    * scan.
    */
   public boolean needsSnapshot(RevisionEvents revision) throws InterruptedException {
-    if (!switchesOn || !mayHaveMissed) {
+    if (!switchesOn || !mayHaveMissedLeases) {
       return false;
     }
     if (scan == null) {
       // etcd 3.7 leaves the leases out of a keys-only range.
       scan =
-          new KeyPages(next -> requests.range("looking for leases", next.get()))
+          new KeyPages(next -> etcd.range("looking for leases", next.get()))
               .at(0, replicatedKeys, /* keysOnly= */ false);
     }
     Page page;
@@ -170,7 +181,7 @@ public final class LeaseReplicator implements AutoCloseable {
         break;
       }
       for (Event event : revision.events()) {
-        if (needsPublishing(event.getKv())) {
+        if (trackLease(event.getKv())) {
           leases.add(event.getKv().getLease());
           lastWithLease = revision.revision();
         }
@@ -181,7 +192,8 @@ public final class LeaseReplicator implements AutoCloseable {
     publisher.write();
   }
 
-  private boolean needsPublishing(KeyValue key) {
+  /** Records the lease of a key, and returns whether its TTL must be published. */
+  private boolean trackLease(KeyValue key) {
     if (key.getLease() == 0) {
       if (!publishedLeases.isEmpty()) {
         publishedLeases.remove(key.getKey());
@@ -192,7 +204,11 @@ public final class LeaseReplicator implements AutoCloseable {
         && !Objects.equals(publishedLeases.put(key.getKey(), key.getLease()), key.getLease());
   }
 
-  /** Writes the TTLs for a snapshot chunk, which may be null. */
+  /**
+   * Publishes the TTLs of the leases in a snapshot chunk.
+   *
+   * @param chunk null at the marker that ends the snapshot
+   */
   public void publishTtls(long revision, SnapshotChunk chunk) throws InterruptedException {
     List<Page.Item> keys = chunk == null ? List.of() : chunk.items();
     List<Long> leases = keys.stream().filter(Page.Item::leased).map(Page.Item::lease).toList();
@@ -225,6 +241,6 @@ public final class LeaseReplicator implements AutoCloseable {
 
   @Override
   public void close() {
-    requests.close();
+    etcd.close();
   }
 }
