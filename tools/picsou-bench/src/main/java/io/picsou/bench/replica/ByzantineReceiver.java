@@ -34,7 +34,7 @@ final class ByzantineReceiver implements ReceiverProtocol {
   private Message falsify(Message message) {
     if (message instanceof Message.Acknowledge acknowledge) {
       return new Message.Acknowledge(
-          falsify(acknowledge.ack()), acknowledge.needless(), acknowledge.heard());
+          falsify(acknowledge.ack()), acknowledge.spuriousResends(), acknowledge.activeSenders());
     } else if (message instanceof Message.Forward forward) {
       return new Message.Forward(forward.frame(), falsify(forward.ack()));
     } else if (message instanceof Message.Fetch fetch) {
