@@ -35,4 +35,5 @@ jobs:
           path: |
             **/target/*-reports
             integration-tests/target/it/**/*.log
+            integration-tests/target/it/**/output
           retention-days: 7

@@ -77,6 +77,11 @@ final class ConnectProcess implements AutoCloseable {
     return rest;
   }
 
+  /** Shuts the worker down cleanly, so that it commits its offsets and leaves its groups. */
+  void stop() {
+    worker.stop();
+  }
+
   void kill() {
     worker.close();
   }

@@ -227,7 +227,7 @@ class UpgradeIT {
   }
 
   private void upgradeWorker(int index, KafkaProcess kafka) {
-    workers.get(index).close();
+    workers.get(index).stop();
     workers.set(index, startWorker(CURRENT, index, kafka));
   }
 

@@ -110,14 +110,14 @@ class WorkersIT {
   private void restartAll() {
     for (List<ConnectProcess> side : List.of(workersA, workersB)) {
       for (ConnectProcess worker : side) {
-        worker.close();
+        worker.stop();
         worker.restart();
       }
     }
   }
 
   private void stopTheReceivingSide() throws InterruptedException {
-    workersB.forEach(ConnectProcess::close);
+    workersB.forEach(ConnectProcess::stop);
     TimeUnit.SECONDS.sleep(OFFLINE_SECONDS);
     workersB.forEach(ConnectProcess::restart);
   }

@@ -55,7 +55,7 @@ class MetricsIT {
       fixture.stopReceiver(1);
       await().until(() -> sender.values().get("PeersAway").equals(2L));
       fixture.startReceiver(1);
-      await().until(() -> (long) sender.values().get("Reconnects") > 0);
+      await().until(() -> sender.values().get("Reconnects").equals(1L));
     }
     assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(all("fig,\"*"), null))
         .isEmpty();

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
  * even after {@code kill -9}. Every error has the end of its log. Thread-safe.
  */
 public final class ServerProcess implements AutoCloseable {
+  private static final long STOP_TIMEOUT_SECONDS = 30;
   private static final long KILL_TIMEOUT_SECONDS = 60;
   private static final int LOG_LINES = 30;
 
@@ -122,6 +123,27 @@ public final class ServerProcess implements AutoCloseable {
 
   public Path log() {
     return log;
+  }
+
+  /** Sends SIGTERM without waiting. */
+  synchronized void requestStop() {
+    if (process != null) {
+      // Process.destroy would also close the pipe whose end makes the watcher send SIGKILL.
+      process.toHandle().destroy();
+    }
+  }
+
+  /** Waits for the shutdown that {@link #requestStop} began, and kills the process if it hangs. */
+  synchronized void awaitStop() {
+    try {
+      if (process != null) {
+        process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      close();
+    }
   }
 
   /** Sends SIGKILL without waiting. */

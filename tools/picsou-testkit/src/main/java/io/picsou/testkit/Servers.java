@@ -102,6 +102,12 @@ public abstract class Servers implements AutoCloseable {
     }
   }
 
+  /** Shuts all servers down cleanly, and waits until they are gone. Their files stay. */
+  public void stop() {
+    processes.forEach(ServerProcess::requestStop);
+    processes.forEach(ServerProcess::awaitStop);
+  }
+
   /** Kills all servers at once, and waits until they are gone. Their files stay. */
   @Override
   public void close() {

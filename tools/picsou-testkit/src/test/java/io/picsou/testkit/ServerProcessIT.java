@@ -72,6 +72,22 @@ class ServerProcessIT {
   }
 
   @Test
+  void aServerThatIsStoppedFinishesItsShutdown() throws Exception {
+    try (ServerProcess server = server()) {
+      server.start(
+          script(
+              "trap 'sleep 0.3; echo flushed; exit' TERM; echo up; while sleep 0.1; do :; done"));
+      awaitLog(server, "up\n");
+
+      server.requestStop();
+      server.awaitStop();
+
+      assertThat(server.isAlive()).isFalse();
+      assertThat(server.log()).content().endsWith("flushed\n");
+    }
+  }
+
+  @Test
   void aServerBehindAPrefixThatForksIsKilledToo() throws Exception {
     ProcessHandle child;
     try (ServerProcess server = server("sh", "-c", "\"$@\"; exit $?", "sh")) {

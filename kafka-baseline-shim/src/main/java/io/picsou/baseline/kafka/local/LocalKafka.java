@@ -150,6 +150,6 @@ public final class LocalKafka implements AutoCloseable {
   /** Stops all brokers, and waits. Their files stay. */
   @Override
   public void close() {
-    brokers.close();
+    brokers.stop();
   }
 }

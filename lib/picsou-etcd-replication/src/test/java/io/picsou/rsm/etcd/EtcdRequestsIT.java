@@ -92,16 +92,17 @@ class EtcdRequestsIT {
                   }
                 });
         EtcdApplier applier =
-            prepare(member.endpoint(), EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret")) {
+            EtcdApplier.prepare(
+                ReaderRun.config(
+                    member.endpoint(), EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret"),
+                "a",
+                Duration.ofMinutes(1))) {
       untilAnswered(applier);
       assertThat(member.asked).hasValue(3);
       assertThat(member.logins).hasValue(1);
 
       failures.add(Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token"));
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
-          .ignoreExceptionsMatching(e -> e instanceof RsmException rsm && rsm.retriable())
-          .untilAsserted(applier::refresh);
+      applier.refresh();
       assertThat(member.logins).hasValue(2);
     }
   }

@@ -66,8 +66,17 @@ record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements 
             pids.stream().mapToLong(ProcessMeter::peakBytes).sum()));
   }
 
+  /**
+   * Kills the brokers. Their data is no longer needed, so a clean shutdown would only cost time.
+   */
   @Override
   public void close() {
-    kafka.close();
+    try {
+      kafka.kill();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      kafka.close();
+    }
   }
 }

@@ -54,7 +54,7 @@ public final class LivenessChecker extends Checker {
 
   /**
    * Returns the virtual time after the faults within which everything must be delivered. Each round
-   * repairNanos at most φ entries and one send window of bytes. It needs at most {@code senders +
+   * repairs at most φ entries and one send window of bytes. It needs at most {@code senders +
    * receivers - 1} attempts, each of which waits for at most the maximum reordering window.
    */
   public long limitNanos() {
