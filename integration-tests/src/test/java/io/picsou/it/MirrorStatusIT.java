@@ -1,5 +1,6 @@
 package io.picsou.it;
 
+import static io.picsou.it.StatusRuns.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -55,11 +58,24 @@ class MirrorStatusIT {
       }
       put(a, MISSING);
       String[] strict = {workers, "--jmx", jmx, "--max-lag-seconds=5"};
-      expect(1, "etcd-sink is " + MISSING + " entries or ", strict);
+      await().atMost(TIMEOUT).untilAsserted(() -> assertSinkLags(status(1, strict)));
 
       workerB.kill();
       expect(1, "sender 0 of link a-to-b is connected to 0 of 3 receivers.", strict);
     }
+  }
+
+  /** The lag also counts the keys that the source writes itself, if they came too late for b. */
+  private static void assertSinkLags(String output) {
+    long lag = lastEntry(output, "etcd-source") - lastEntry(output, "etcd-sink");
+    assertThat(lag).as(output).isGreaterThanOrEqualTo(MISSING);
+    assertThat(output).contains("etcd-sink is " + lag + " entries or ");
+  }
+
+  private static long lastEntry(String output, String connector) {
+    Matcher row = Pattern.compile(connector + " +\\S+ +running +(\\d+)").matcher(output);
+    assertThat(row.find()).as(output).isTrue();
+    return Long.parseLong(row.group(1));
   }
 
   private static ConnectProcess worker(String side, KafkaProcess kafka, Path plugins, int jmx) {
@@ -78,7 +94,7 @@ class MirrorStatusIT {
   private static void expect(int exitCode, String message, String... arguments) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(() -> assertThat(StatusIT.status(exitCode, arguments)).contains(message));
+        .untilAsserted(() -> assertThat(status(exitCode, arguments)).contains(message));
   }
 
   /** Maps the container addresses in the examples to the addresses of this test's processes. */

@@ -1,27 +1,28 @@
 package io.picsou.it;
 
+import static io.picsou.it.StatusRuns.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.picsou.cli.Picsou;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.local.LocalPorts;
 import io.picsou.rsm.file.FileLogAppender;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
@@ -81,17 +82,23 @@ class StatusIT {
     }
   }
 
-  private void assertEverythingKeepsUp(ConnectProcess worker) {
-    assertThat(status(0, worker.address(), "--jmx", jmx))
+  private void assertEverythingKeepsUp(ConnectProcess worker) throws Exception {
+    String output = status(0, worker.address(), "--jmx", jmx);
+    assertThat(output)
         .startsWith("Everything keeps up.")
         .containsPattern("reader +localhost:\\d+ +running +1,000 +-")
         .containsPattern("sender +localhost:\\d+ +running +1,000 +0")
         .containsPattern("receiver +localhost:\\d+ +running +1,000 +0")
         .containsPattern("writer +localhost:\\d+ +running +1,000 +0")
-        .containsPattern("a, \"b\" +sender 0 +1,000 +0 +0 +0 +[0-9.]+x +1 of 1")
         .containsPattern("a, \"b\" +receiver 0 +1,000 +0 +0 +- +[0-9.]+x +1 of 1")
         .as("both plugins load their own zstd in the worker")
         .doesNotContain(" 1.0x ");
+    // A sender resends entries if the receiver takes long to start.
+    long resent = metric("io.picsou:type=sender,*", "EntriesResent");
+    assertThat(output)
+        .containsPattern(
+            String.format(
+                Locale.ROOT, "a, \"b\" +sender 0 +1,000 +0 +0 +%,d +[0-9.]+x +1 of 1", resent));
   }
 
   /**
@@ -155,26 +162,21 @@ class StatusIT {
     assertThat(prometheus.alerts()).isEmpty();
   }
 
-  @SuppressWarnings("BanJNDI") // The worker is the test's own.
   private void assertPluginMetricsAgree() throws Exception {
-    JMXServiceURL url = new JMXServiceURL("service:jmx:rmi:///jndi/rmi://" + jmx + "/jmxrmi");
-    try (JMXConnector connector = JMXConnectorFactory.connect(url)) {
-      ObjectName writer =
-          new ObjectName("kafka.connect:type=plugins,connector=writer,task=0,partition=0");
-      assertThat(connector.getMBeanServerConnection().getAttribute(writer, "LastEntry"))
-          .isEqualTo(ENTRIES);
-    }
+    String writer = "kafka.connect:type=plugins,connector=writer,task=0,partition=0";
+    assertThat(metric(writer, "LastEntry")).isEqualTo(ENTRIES);
   }
 
-  /** Runs {@code picsou status}, asserts its exit code, and returns its output. */
-  static String status(int exitCode, String... arguments) {
-    StringWriter out = new StringWriter();
-    String[] all = new String[arguments.length + 1];
-    all[0] = "status";
-    System.arraycopy(arguments, 0, all, 1, arguments.length);
-    int code = Picsou.commandLine().setOut(new PrintWriter(out)).execute(all);
-    assertThat(code).as(out.toString()).isEqualTo(exitCode);
-    return out.toString();
+  /** Reads an attribute of the only MBean of the worker that matches a name. */
+  @SuppressWarnings("BanJNDI") // The worker is the test's own.
+  private long metric(String name, String attribute) throws Exception {
+    JMXServiceURL url = new JMXServiceURL("service:jmx:rmi:///jndi/rmi://" + jmx + "/jmxrmi");
+    try (JMXConnector connector = JMXConnectorFactory.connect(url)) {
+      MBeanServerConnection server = connector.getMBeanServerConnection();
+      Set<ObjectName> matches = server.queryNames(new ObjectName(name), null);
+      assertThat(matches).as(name).hasSize(1);
+      return (Long) server.getAttribute(matches.iterator().next(), attribute);
+    }
   }
 
   private KafkaJvm jvm() {
