@@ -79,13 +79,7 @@ class ChangeCaptureIT {
 
   @AfterEach
   void deleteConnectors() {
-    // The worker refuses a deletion while its group rebalances.
-    connectors.forEach(
-        name ->
-            await()
-                .atMost(TIMEOUT)
-                .ignoreExceptions()
-                .untilAsserted(() -> worker.rest().delete(name)));
+    connectors.forEach(worker.rest()::delete);
   }
 
   @AfterAll

@@ -28,6 +28,7 @@ public final class ConnectRest {
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(180);
   private static final Duration STATE_TIMEOUT = Duration.ofSeconds(180);
   private static final int BAD_REQUEST = 400;
+  private static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
 
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
@@ -81,20 +82,28 @@ public final class ConnectRest {
         request("/connectors/" + name + "/config")
             .header("Content-Type", "application/json")
             .PUT(body(config));
-    // A worker refuses changes while its group rebalances, as it does after each new connector.
+    return change(request);
+  }
+
+  /** A worker refuses changes while its group rebalances, as it does after each new connector. */
+  private HttpResponse<String> change(HttpRequest.Builder request) {
     return await()
         .atMost(RETRY_TIMEOUT)
         .until(() -> send(request), answer -> answer.statusCode() != CONFLICT);
   }
 
-  /** Deletes a connector. */
+  /** Deletes a connector, and waits until the worker has stopped its tasks. */
   public void delete(String name) {
-    successful(send(request("/connectors/" + name).DELETE()));
+    successful(change(request("/connectors/" + name).DELETE()));
+    // The worker removes the status after the rebalance that revokes the tasks.
+    await("connector " + name + " is deleted")
+        .atMost(STATE_TIMEOUT)
+        .until(() -> get("/connectors/" + name + "/status").statusCode() == NOT_FOUND);
   }
 
   /** Stops a connector, and deletes its offsets. */
   public void reset(String name) {
-    successful(send(request("/connectors/" + name + "/stop").PUT(BodyPublishers.noBody())));
+    successful(change(request("/connectors/" + name + "/stop").PUT(BodyPublishers.noBody())));
     HttpRequest.Builder deleteOffsets = request("/connectors/" + name + "/offsets").DELETE();
     // The worker rejects this request until the connector's tasks have stopped.
     await("the offsets of " + name + " are deleted")
@@ -104,7 +113,7 @@ public final class ConnectRest {
 
   /** Resumes a stopped connector. */
   public void resume(String name) {
-    successful(send(request("/connectors/" + name + "/resume").PUT(BodyPublishers.noBody())));
+    successful(change(request("/connectors/" + name + "/resume").PUT(BodyPublishers.noBody())));
   }
 
   /** Waits until the connector and all of its tasks, at least one, are running. */
@@ -112,7 +121,15 @@ public final class ConnectRest {
     await("connector " + name + " is running")
         .atMost(STATE_TIMEOUT)
         // The status request returns 404 until the worker has started the connector.
-        .until(() -> parse(get("/connectors/" + name + "/status")), ConnectRest::isRunning);
+        .until(
+            () -> parse(get("/connectors/" + name + "/status")),
+            status -> isRunning(status) && listsAllTasks(name, status));
+  }
+
+  /** The status of a connector omits the tasks that have not started yet. */
+  private boolean listsAllTasks(String name, JsonNode status) {
+    JsonNode configured = parse(get("/connectors/" + name)).path("tasks");
+    return configured.isArray() && status.path("tasks").size() >= configured.size();
   }
 
   /** Returns the stack traces of the connector's failed tasks. */
