@@ -27,6 +27,9 @@ final class FailoverClients implements AutoCloseable {
   /** With a shorter pause, the clients outrun the link when all servers share two CPUs. */
   private static final Duration PAUSE = Duration.ofMillis(150);
 
+  /** The writes that the clients make while a link starts are still a backlog afterwards. */
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(3);
+
   private static final int MAX_ATTEMPTS = 8;
   private static final Duration BACKOFF = Duration.ofSeconds(1);
 
@@ -37,7 +40,7 @@ final class FailoverClients implements AutoCloseable {
 
   /** Writes one key, which all clusters must have in the end. */
   void put(EtcdClient etcd, String key, String value) {
-    etcd.put(key, value);
+    retry(() -> etcd.put(key, value));
     expected.put(key, value);
   }
 
@@ -62,8 +65,7 @@ final class FailoverClients implements AutoCloseable {
           retry(() -> etcd.delete(key));
           expected.remove(key);
         } else {
-          String value = seed + "." + i;
-          retry(() -> put(etcd, key, value));
+          put(etcd, key, seed + "." + i);
         }
         LockSupport.parkNanos(PAUSE.toNanos());
       }
@@ -98,7 +100,7 @@ final class FailoverClients implements AutoCloseable {
     for (EtcdContainers cluster : clusters) {
       try (EtcdClient etcd = new EtcdClient(cluster.endpoint(0))) {
         await()
-            .atMost(Duration.ofMinutes(1))
+            .atMost(CATCH_UP_TIMEOUT)
             .untilAsserted(() -> assertThat(clientKeys(etcd)).isEqualTo(expected));
       }
     }

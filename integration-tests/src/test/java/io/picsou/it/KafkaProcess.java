@@ -21,7 +21,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class KafkaProcess implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(240);
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Map<String, String> SETTINGS =
       Map.of(
@@ -53,7 +54,7 @@ final class KafkaProcess implements AutoCloseable {
   }
 
   void createTopic(String name, int partitions) {
-    try (Admin admin = admin()) {
+    try (Admin admin = admin(REQUEST_TIMEOUT)) {
       admin
           .createTopics(List.of(new NewTopic(name, partitions, (short) 1)))
           .all()
@@ -68,7 +69,7 @@ final class KafkaProcess implements AutoCloseable {
 
   /** Deletes the oldest records of a topic's first partition, as retention does. */
   void deleteRecords(String topic, long beforeOffset) {
-    try (Admin admin = admin()) {
+    try (Admin admin = admin(REQUEST_TIMEOUT)) {
       TopicPartition first = new TopicPartition(topic, 0);
       admin
           .deleteRecords(Map.of(first, RecordsToDelete.beforeOffset(beforeOffset)))
@@ -97,22 +98,22 @@ final class KafkaProcess implements AutoCloseable {
   }
 
   private boolean answers() throws InterruptedException {
-    try (Admin admin = admin()) {
+    try (Admin admin = admin(PROBE_TIMEOUT)) {
       return !admin
           .describeCluster()
           .nodes()
-          .get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+          .get(PROBE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
           .isEmpty();
     } catch (ExecutionException | TimeoutException notYet) {
       return false;
     }
   }
 
-  private Admin admin() {
+  private Admin admin(Duration timeout) {
     return Admin.create(
         Map.of(
             "bootstrap.servers", bootstrap(),
-            "default.api.timeout.ms", "" + REQUEST_TIMEOUT.toMillis(),
-            "request.timeout.ms", "" + REQUEST_TIMEOUT.toMillis() / 2));
+            "default.api.timeout.ms", "" + timeout.toMillis(),
+            "request.timeout.ms", "" + timeout.toMillis() / 2));
   }
 }

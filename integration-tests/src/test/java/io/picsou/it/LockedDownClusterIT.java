@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,7 +55,7 @@ class LockedDownClusterIT {
           EtcdClient atB = b.client()) {
         put(atA, "old", "1");
         assertCheckReportsMisconfiguration(a, b, atB);
-        moveClients(atA, atB);
+        moveClients(kafka, atA, atB);
       }
       for (LockedDownSide side : List.of(a, b)) {
         assertThat(Files.readString(side.log()).contains("pa$$word"))
@@ -92,7 +93,7 @@ class LockedDownClusterIT {
   /**
    * Fails over twice, so that the third link reuses topics that contain records of the first link.
    */
-  private void moveClients(EtcdClient atA, EtcdClient atB) {
+  private void moveClients(SecuredKafka kafka, EtcdClient atA, EtcdClient atB) {
     connect(0, "start", "a", "b");
     put(atA, "moved", "a");
     awaitCopy(atB);
@@ -103,6 +104,11 @@ class LockedDownClusterIT {
     expected.remove("old");
     awaitCopy(atA);
 
+    // The first sink may have committed all of its records, which would leave none to skip.
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .ignoreExceptionsMatching(e -> e.getCause() instanceof GroupNotEmptyException)
+        .untilAsserted(() -> kafka.deleteGroup("connect-a-to-b-etcd-sink"));
     connect(0, "failover", "a");
     put(atA, "new", "1");
     awaitCopy(atB);

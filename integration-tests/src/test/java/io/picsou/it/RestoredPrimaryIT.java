@@ -1,6 +1,7 @@
 package io.picsou.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.picsou.cli.Picsou;
 import io.picsou.local.LocalPorts;
@@ -12,6 +13,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +55,11 @@ class RestoredPrimaryIT {
       assertThat(connect(1, "start", "a", "b")).contains("--lost", "--replace");
       assertThat(connect(1, "failover", "b")).contains("--lost", "--replace");
       assertThat(content(b)).isEqualTo(ALL_KEYS);
-      connect(0, "failover", "b", "--lost");
+      // The command waits only seconds for a lost side, and then asks to be repeated.
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .pollInSameThread()
+          .until(() -> !connect(0, "failover", "b", "--lost").contains("has no copy yet"));
       assertThat(List.of(content(a), content(b))).containsOnly(ALL_KEYS);
 
       b.restore(empty, true);

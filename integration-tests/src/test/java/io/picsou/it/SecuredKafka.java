@@ -130,6 +130,11 @@ final class SecuredKafka implements AutoCloseable {
         .get();
   }
 
+  /** Deletes a consumer group with its offsets. It fails while the group has members. */
+  void deleteGroup(String name) throws ExecutionException, InterruptedException {
+    admin.deleteConsumerGroups(List.of(name)).all().get();
+  }
+
   @Override
   public void close() {
     admin.close(Duration.ZERO);

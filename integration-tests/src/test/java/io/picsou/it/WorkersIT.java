@@ -101,7 +101,8 @@ class WorkersIT {
         EtcdClient observer = new EtcdClient(a.endpoint(0))) {
       fault.inject();
       workload.await(WRITING_SECONDS);
-      long now = observer.revision();
+      // The read is linearizable, because this member may lag behind the other members.
+      long now = observer.read(key -> {});
       assertThat(now).isGreaterThanOrEqualTo(revisions + REVISIONS);
       revisions = now;
     }

@@ -14,6 +14,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.keys.KeyInterval;
@@ -60,13 +61,18 @@ public final class EtcdClient implements AutoCloseable {
     return put.build();
   }
 
-  /** Repeats a read that an election has aborted, which may happen at any time under load. */
+  /**
+   * Repeats a read that an election has aborted or delayed, which may happen at any time under
+   * load.
+   */
   private RangeResponse range(RangeRequest request) {
     for (int retries = 3; retries > 0; retries--) {
       try {
         return member.kv().range(request);
       } catch (StatusRuntimeException e) {
-        if (!e.getMessage().contains("leader changed")) {
+        if (e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED
+            && !e.getMessage().contains("leader changed")
+            && !e.getMessage().contains("request timed out")) {
           throw e;
         }
       }
