@@ -54,7 +54,7 @@
     <revision>1.1.0</revision>
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>3.25.8</protobuf.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <zstd.version>1.5.7-28</zstd.version>
     <kafka.version>3.7.0</kafka.version>
     <!-- The plugins are compiled against the version above, and also tested in a worker of this version. The command ships it. -->
