@@ -1,36 +1,40 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
 .NOTPARALLEL:
-.PHONY: test test-all check build dist format docs api install install-all images up down compose-check clean
+.PHONY: test test-ci test-all check build dist format docs api install install-all images up down compose-check clean
 
 MVN := mvn -B -ntp
 
-test: check              ## the checks, unit tests, and the main paths with real servers; needs no root
-	scripts/main-tests.sh $(MVN) -T2 verify $(SEED) $(BUILT)
+test: install            ## unit tests, and the main paths with real etcd, Kafka and Connect; needs no root
+	scripts/run-tests.sh test
 
-# The random tests run only once, because the longer run includes the seeds of the short one.
-test-all: install-all check  ## also long rounds, benchmarks, every version, containers; needs root
-	$(MVN) -T2 verify -DexcludedGroups='slow|random' $(BUILT)
-	scripts/with-containers.sh $(MVN) -T2 verify -Dgroups='slow|random' -Dpicsou.rounds=5 -Dpicsou.histories=1000 $(SEED) $(BUILT)
+# It starts from scratch, because the compiler checks only the files that it compiles.
+check:                   ## formatting, static analysis and ShellCheck, without tests
+	scripts/check-shell.sh
+	$(MVN) -q clean
+	$(MVN) -q -T2 -Pchecks,sbom -DskipTests verify
+
+test-ci:                 ## the slow tests that CI runs: Testcontainers, the upgrade and Compose; needs root
+	scripts/install-engine.sh
+	scripts/with-containers.sh scripts/run-tests.sh test-ci -Dgroups=ci $(SLOW)
 	scripts/with-containers.sh scripts/compose.sh check
 
-check: install           ## formatting, static checks and ShellCheck, without tests
-	scripts/check-shell.sh
-	$(MVN) -T2 $(if $(wildcard target/unchecked),clean) verify -DskipTests
+test-all: install-all check test  ## also all slow tests, with fresh seeds; needs root
+	scripts/with-containers.sh scripts/run-tests.sh test-slow -Dgroups='slow & !newer-etcd' $(SLOW) $(FRESH)
+	scripts/run-tests.sh test-newer-etcd -Dgroups=newer-etcd -Dpicsou.etcd="$$(scripts/install-newer-etcd.sh)"
+	scripts/with-containers.sh scripts/compose.sh check
 
-# Later Maven runs reuse what `make check` has compiled, checked and packed.
-BUILT := -Dmaven.compiler.useIncrementalCompilation=false -Dspotless.check.skip -Denforcer.skip -Dprotoc.skip \
-  -Dassembly.skipAssembly -Dcyclonedx.skip -Dmdep.analyze.skip
-
-# Continuous integration derives the seeds of random tests from the commit, so that a failure can be reproduced.
-SEED := $(if $(CI),-Dpicsou.first=$(shell printf %d 0x$$(git rev-parse HEAD | cut -c1-7)))
+# ALGORAND=FOLDER adds the tests with real Algorand blocks, and SEED=NUMBER repeats the random tests of an earlier run.
+SLOW := -Psbom $(if $(ALGORAND),-Dpicsou.algorand='$(ALGORAND)')
+SEED := $(shell date +%s)
+FRESH := -Dpicsou.first=$(SEED) -Dpicsou.seed=$(SEED) -Dpicsou.rounds=5 -Dpicsou.histories=1000
 
 build:                   ## jars and plugin archives, unpacked in build/plugins, without tests
 	$(MVN) -DskipTests package
 	scripts/unpack-plugins.sh
 
-# It starts from scratch, so that no file of an earlier build gets into the release. The marker makes `make test` run the checks later.
+# It starts from scratch, so that no file of an earlier build gets into the release.
 dist:                    ## build/dist: the picsou command for any machine with Java 17, the plugin archives, picsou-testcontainers, SBOMs and checksums
-	$(MVN) -T2 -Dunchecked -Psbom -DskipTests clean package; status=$$?; mkdir -p target; touch target/unchecked; exit $$status
+	$(MVN) -T2 -Psbom -DskipTests clean package
 	scripts/unpack-plugins.sh
 	scripts/dist.sh
 
@@ -45,7 +49,7 @@ api:                     ## adds new public types and members to integration-tes
 	$(MVN) -q -pl integration-tests -am test -Dtest=PublicApiTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.api.write=true
 
-install:                 ## etcd and ShellCheck in the user's cache, unless they are on PATH
+install:                 ## etcd in the user's cache, unless it is on PATH
 	scripts/install-tools.sh
 
 install-all:             ## also what test-all needs; installs missing Debian packages as root

@@ -47,6 +47,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <warnings.are.errors>false</warnings.are.errors>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -97,6 +98,10 @@
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
     <!-- Its successor needs Maven 3.9.6; Debian has 3.8.7. -->
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
+
+    <!-- A build runs the fast tests, unless its command line selects others. See the profiles. -->
+    <excludedGroups>slow</excludedGroups>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
     <!-- Options of test JVMs; modules may add to them. Most tests end before the optimizing JIT compiler pays off. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</test.jvm>
@@ -528,6 +533,11 @@
           <version>1.7.0</version>
         </plugin>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.5.0</version>
+        </plugin>
+        <plugin>
           <groupId>io.github.git-commit-id</groupId>
           <artifactId>git-commit-id-maven-plugin</artifactId>
           <version>9.0.2</version>
@@ -612,34 +622,55 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format-check</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <!-- A test that is selected by its name or its tag runs even if it is slow. -->
     <profile>
-      <!-- Every build runs Error Prone. The launcher skips it with -Dunchecked, which builds three times as fast. -->
-      <id>checked</id>
+      <id>selected-tests</id>
       <activation>
         <property>
-          <name>!unchecked</name>
+          <name>test</name>
         </property>
       </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <id>selected-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <id>selected-tags</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Error Prone and the format check, which `make check` runs. They triple the build time. -->
+      <id>checks</id>
       <build>
         <pluginManagement>
           <plugins>
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
+                <failOnWarning>${warnings.are.errors}</failOnWarning>
                 <compilerArgs>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
@@ -668,6 +699,21 @@
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format-check</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>
@@ -675,22 +721,14 @@
       <id>no-warnings</id>
       <activation>
         <jdk>[17,18)</jdk>
-        <property>
-          <name>!unchecked</name>
-        </property>
       </activation>
       <properties>
-        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <warnings.are.errors>true</warnings.are.errors>
       </properties>
     </profile>
     <profile>
-      <!-- A module that is released as an archive lists its libraries in target/sbom.json. The launcher skips this too. -->
+      <!-- A module that is released as an archive lists its libraries in target/sbom.json. -->
       <id>sbom</id>
-      <activation>
-        <property>
-          <name>!unchecked</name>
-        </property>
-      </activation>
       <build>
         <pluginManagement>
           <plugins>

@@ -15,6 +15,7 @@ if [ -z "$absent" ]; then
   dirname "$(command -v kube-apiserver)"
   exit
 fi
+lock_installation kubernetes
 if [ -n "$(missing "$home/usr/bin" "${programs[@]}")" ]; then
   installer=$(command -v micromamba || command -v mamba || command -v conda) ||
     die "install micromamba, mamba or conda, or put these programs on PATH: $absent"

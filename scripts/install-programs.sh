@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # install-programs.sh NAME "PROGRAM..." PACKAGE... makes programs available to the tests, and prints the directory that holds them.
 # Unless they are on PATH, it downloads Debian's packages and unpacks them into the user's cache. It installs no package and starts
-# no service, so it needs no root.
+# no service, so it needs no root. APT_SUITE selects the packages of another release of the distribution.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."
@@ -20,10 +20,25 @@ apt_get() {
 # The machine's package lists may be missing or outdated, and only root may update them. Then it fetches lists of its own.
 download() {
   local own_lists=(-o Dir::State::Lists="$work/lists" -o Dir::Cache="$work/cache")
-  apt_get download "${packages[@]}" && return
+  if [ -n "${APT_SUITE:-}" ]; then
+    suite_source >"$work/sources.list"
+    own_lists+=(-o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=-)
+  elif apt_get download "${packages[@]}"; then
+    return
+  fi
   rm -f "$work"/*.deb
   mkdir -p "$work/lists/partial" "$work/cache"
   apt_get "${own_lists[@]}" update && apt_get "${own_lists[@]}" download "${packages[@]}"
+}
+
+# Prints the package source for APT_SUITE, on the mirror that this machine uses for its own release.
+suite_source() {
+  local release mirror components=main
+  release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+  # shellcheck disable=SC2016 # apt-get expands the field.
+  mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $release" "Component: main" | sed -n 1p)
+  if grep -q '^ID=ubuntu' /etc/os-release; then components+=" universe"; fi
+  echo "deb $mirror $APT_SUITE $components"
 }
 
 unpack() {
@@ -44,6 +59,7 @@ if [ -z "$absent" ]; then
   dirname "$(command -v "${programs[0]}")"
   exit
 fi
+lock_installation "$name"
 if [ -n "$(missing "$home/usr/bin" "${programs[@]}")" ]; then
   command -v apt-get >/dev/null || die "there is no apt-get, so put these programs on PATH: $absent"
   say "unpacking ${packages[*]} into $home"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# install-tools.sh provides what `make test` needs besides a JDK and Maven: etcd and ShellCheck. It needs no root.
+# install-tools.sh provides what `make test` needs besides a JDK and Maven, which is etcd. It needs no root.
 # install-tools.sh --all also provides what `make test-all` needs, and installs Debian packages as root for that.
 set -euo pipefail
 unset CDPATH
@@ -17,10 +17,9 @@ install_for_test() {
   if command -v apt-get >/dev/null; then
     require javac mvn
   else
-    require javac mvn etcd etcdctl shellcheck
+    require javac mvn etcd etcdctl
   fi
   scripts/install-etcd.sh >/dev/null
-  scripts/install-shellcheck.sh >/dev/null
 }
 
 install_for_test_all() {
@@ -35,8 +34,9 @@ install_for_test_all() {
     [ -z "$(missing "$PATH" ip tc)" ] || packages+=(iproute2)
     [ ${#packages[@]} -eq 0 ] || install_packages "${packages[@]}"
     scripts/install-engine.sh
+    scripts/install-newer-etcd.sh >/dev/null
   else
-    require javac mvn etcd etcdctl shellcheck git ip tc docker prometheus
+    require javac mvn etcd etcdctl etcdutl shellcheck git ip tc docker prometheus
   fi
   scripts/install-prometheus.sh >/dev/null
   scripts/install-kubernetes.sh >/dev/null

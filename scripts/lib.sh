@@ -35,9 +35,18 @@ missing() {
   echo "${absent# }"
 }
 
+# lock_installation NAME waits until no other script installs NAME, and holds the lock until this script ends.
+lock_installation() {
+  command -v flock >/dev/null || return 0
+  mkdir -p "$PICSOU_CACHE/programs"
+  exec 9>"$PICSOU_CACHE/programs/$1.lock"
+  flock --wait 1800 9 || die "another installation of $1 has not finished in 30 minutes"
+}
+
 # link_from_cache NAME DIRECTORY makes DIRECTORY this checkout's .picsou/NAME. Tests look for programs on PATH, and then in
 # .picsou/NAME/usr/bin.
 link_from_cache() {
+  [ "$(readlink ".picsou/$1")" != "$2" ] || return 0
   mkdir -p .picsou
   rm -rf ".picsou/$1"
   ln -s "$2" ".picsou/$1"

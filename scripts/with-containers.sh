@@ -2,7 +2,6 @@
 # with-containers.sh COMMAND... runs a command in the current directory, with a container engine at DOCKER_HOST. It sets
 # ETCD_IMAGE, KAFKA_IMAGE and PROMETHEUS_IMAGE to images that exist: those that the user named, or else the public ones,
 # or else ones that it builds locally.
-# with-containers.sh --no-root COMMAND... fails instead of starting an engine or building images, because both need root.
 set -euo pipefail
 unset CDPATH
 caller="$PWD"
@@ -12,14 +11,7 @@ cd "$(dirname "$0")/.."
 public_etcd=quay.io/coreos/etcd:v3.5.16
 public_kafka=apache/kafka:3.7.0
 
-may_use_root=true
-if [ "${1:-}" = --no-root ]; then
-  may_use_root=false
-  shift
-  DOCKER_HOST="$(running_engine)" || die "no container engine answers this user's docker command"
-else
-  DOCKER_HOST="$(scripts/start-engine.sh)"
-fi
+DOCKER_HOST="$(scripts/start-engine.sh)"
 export DOCKER_HOST
 
 present() {
@@ -34,12 +26,8 @@ if [ -z "${ETCD_IMAGE:-}" ] || [ -z "${KAFKA_IMAGE:-}" ]; then
   if ! present picsou-local/kafka && obtain "$public_etcd" && obtain "$public_kafka"; then
     export ETCD_IMAGE="${ETCD_IMAGE:-$public_etcd}" KAFKA_IMAGE="${KAFKA_IMAGE:-$public_kafka}"
   else
-    if "$may_use_root"; then
-      present picsou-local/kafka || say "the public images cannot be pulled; building local ones"
-      scripts/build-images.sh
-    elif ! present picsou-local/kafka || ! present picsou-local/etcd; then
-      die "the images $public_etcd and $public_kafka cannot be pulled"
-    fi
+    present picsou-local/kafka || say "the public images cannot be pulled; building local ones"
+    scripts/build-images.sh
     export ETCD_IMAGE="${ETCD_IMAGE:-picsou-local/etcd}" KAFKA_IMAGE="${KAFKA_IMAGE:-picsou-local/kafka}"
     export PROMETHEUS_IMAGE="${PROMETHEUS_IMAGE:-picsou-local/prometheus}"
     # Testcontainers would try to pull two helper images: one that cleans up, and one that finds the Docker host.

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with:
@@ -33,6 +33,7 @@ jobs:
         with:
           name: test-logs
           path: |
+            target/*.log
             **/target/*-reports
             integration-tests/target/it/**/*.log
             integration-tests/target/it/**/output

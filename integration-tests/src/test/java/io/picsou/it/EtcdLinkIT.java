@@ -16,11 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs {@link EtcdLink} as users do: the example connectors with exactly-once support. The tag
- * "link" adds it to {@code make test} where a container engine is running.
+ * Runs {@link EtcdLink} as users do: the example connectors with exactly-once support.
  */
 @Tag("slow")
-@Tag("link")
+@Tag("ci")
 class EtcdLinkIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * writing through three planned switches, and then the primary is lost.
  */
 @Tag("slow")
+@Tag("ci")
 class FailoverIT {
   private static final int COMPACTED_KEYS = 500;
 

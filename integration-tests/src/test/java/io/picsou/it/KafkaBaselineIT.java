@@ -29,6 +29,7 @@ import org.testcontainers.lifecycle.Startables;
 
 /** Runs {@code picsou shim} from the release archive on three brokers, each in a container. */
 @Tag("slow")
+@Tag("ci")
 class KafkaBaselineIT {
   private static final int BROKERS = 3;
   private static final int REPLICAS = 4;

@@ -36,6 +36,7 @@ import org.testcontainers.containers.GenericContainer;
  * WorkersIT} covers the opposite setup. The tests share the servers, but not their connectors.
  */
 @Tag("slow")
+@Tag("ci")
 class ReplicationFaultsIT {
   private static final long REVISIONS = 6_000;
   private static final int FILE_ENTRIES = 3_000;

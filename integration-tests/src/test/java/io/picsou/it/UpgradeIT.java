@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * over and back.
  */
 @Tag("slow")
+@Tag("ci")
 class UpgradeIT {
   private static final Path WORK = TestFiles.workDirectory(UpgradeIT.class);
   private static final Duration TIMEOUT = Duration.ofMinutes(4);

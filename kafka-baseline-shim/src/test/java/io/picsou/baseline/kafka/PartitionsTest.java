@@ -24,7 +24,7 @@ class PartitionsTest {
   }
 
   /** The formulas agree with counting the entries one by one. */
-  @Property
+  @Property(seed = "1")
   void offsetsAreCounts(
       @ForAll @IntRange(min = 1, max = 9) int count,
       @ForAll @IntRange(min = 1, max = 5) int stripe,

@@ -22,7 +22,7 @@ class ReorderBufferTest {
   /**
    * Each entry is delivered once and in order, however the partitions interleave, repeat or pause.
    */
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void restoresTheLog(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 5) int count,

@@ -92,7 +92,7 @@ class HistoryReplayTest {
   }
 
   /** After a restart, the index has no older records, and transaction markers use up offsets. */
-  @Property(tries = 50)
+  @Property(tries = 50, seed = "1")
   void findsTheOffsetFromAnyPosition(
       @ForAll @IntRange(min = 1, max = 20) int entriesPerTransaction,
       @ForAll @IntRange(min = 1, max = 899) int wanted,
@@ -175,7 +175,7 @@ class HistoryReplayTest {
   }
 
   /** The window and the sender's queue may each be full or not when the snapshot arrives. */
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void findsEachSnapshotThatTheSenderDoesNotReach(
       @ForAll @IntRange(min = 1, max = 300) int window,
       @ForAll @IntRange(max = 300) int queue,

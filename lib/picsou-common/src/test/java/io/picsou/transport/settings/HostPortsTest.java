@@ -38,7 +38,7 @@ class HostPortsTest {
         .containsExactly(new HostPort("a", 8), new HostPort("a", 9));
   }
 
-  @Property
+  @Property(seed = "1")
   void anyTextIsARangeOrAnError(@ForAll String text) {
     try {
       assertThat(HostPorts.parse(text).addresses()).isNotEmpty();

@@ -40,7 +40,7 @@ class TallyTest {
     assertThat(tally(cluster(new Thresholds(1, 1), 9, 1), 1).isWorthAPause()).isTrue();
   }
 
-  @Property
+  @Property(seed = "1")
   void byzantineReplicasAloneCauseNoPauseWithEqualStakes(
       @ForAll @IntRange(min = 1, max = 100) int size) {
     long[] stakes = IntStream.range(0, size).mapToLong(i -> 1).toArray();

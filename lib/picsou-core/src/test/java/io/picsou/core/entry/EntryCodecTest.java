@@ -28,7 +28,7 @@ class EntryCodecTest {
     return Entries.any();
   }
 
-  @Property
+  @Property(seed = "1")
   void decodingGivesTheEncodedEntry(@ForAll("entries") Entry entry) {
     byte[] encoded = EntryCodec.encode(entry);
 
@@ -38,7 +38,7 @@ class EntryCodecTest {
         .isEqualTo(entry);
   }
 
-  @Property
+  @Property(seed = "1")
   void directAndReadOnlyBuffersDecodeLikeArrays(@ForAll("entries") Entry entry) {
     byte[] encoded = EntryCodec.encode(entry);
     ByteBuffer direct = ByteBuffer.allocateDirect(encoded.length + 3).position(3).put(encoded);
@@ -48,7 +48,7 @@ class EntryCodecTest {
         .isEqualTo(entry);
   }
 
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "1")
   void everyFlippedBitIsDetected(@ForAll("entries") Entry entry) {
     byte[] encoded = EntryCodec.encode(entry);
     for (int bit = 0; bit < encoded.length * 8; bit++) {
@@ -60,7 +60,7 @@ class EntryCodecTest {
     }
   }
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void everyTruncationIsDetected(@ForAll("entries") Entry entry) {
     byte[] encoded = EntryCodec.encode(entry);
     for (int length = 0; length < encoded.length; length++) {
@@ -71,14 +71,14 @@ class EntryCodecTest {
     }
   }
 
-  @Property
+  @Property(seed = "1")
   void garbageThrowsOnlyCorruptEntryException(@ForAll @Size(max = 200) byte[] garbage) {
     assertThatExceptionOfType(CorruptEntryException.class)
         .isThrownBy(() -> EntryCodec.decodeAt(ByteBuffer.wrap(garbage), 0));
   }
 
   /** A Byzantine replica can send any body with a correct checksum. */
-  @Property
+  @Property(seed = "1")
   void aRightChecksumOverGarbageStaysWithinItsBounds(@ForAll @Size(max = 120) byte[] body) {
     ByteBuffer sealed = sealed(body);
     try {
@@ -89,7 +89,7 @@ class EntryCodecTest {
     }
   }
 
-  @Property
+  @Property(seed = "1")
   void forgedLengthsAreCorrupt(@ForAll int key, @ForAll int payload) {
     ByteBuffer body = ByteBuffer.allocate(SEQUENCE_AND_LENGTHS);
     body.putLong(1).putInt(key).putInt(payload);
@@ -121,14 +121,14 @@ class EntryCodecTest {
     }
   }
 
-  @Property
+  @Property(seed = "1")
   void sequencesBelowOneAreCorrupt(@ForAll @IntRange(min = -5, max = 0) int sequence) {
     byte[] body = ByteBuffer.allocate(16).putLong(sequence).putInt(-1).putInt(-1).array();
     assertThatExceptionOfType(CorruptEntryException.class)
         .isThrownBy(() -> EntryCodec.decodeAt(sealed(body), 0));
   }
 
-  @Property
+  @Property(seed = "1")
   void payloadPartsEncodeLikeEntries(@ForAll @Size(max = 80) byte[] payload) {
     byte[] source = ByteBuffer.allocate(payload.length + 7).put(3, payload).array();
     ByteBuffer out = ByteBuffer.allocate(EntryCodec.OVERHEAD_BYTES + payload.length);
@@ -137,7 +137,7 @@ class EntryCodecTest {
     assertThat(out.array()).isEqualTo(EntryCodec.encode(Entry.of(7, payload)));
   }
 
-  @Property
+  @Property(seed = "1")
   void renumberingReplacesAnEntryInPlace(
       @ForAll @Size(max = 80) byte[] payload, @ForAll @LongRange(min = 1) long sequence) {
     byte[] wanted = EntryCodec.encode(Entry.of(sequence, payload));

@@ -11,7 +11,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 class EntryDigestTest {
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void isTheSameHoweverEntriesAreCut(
       @ForAll @Size(min = 2, max = 40) List<@Size(max = 9) byte[]> payloads,
       @ForAll @IntRange(max = 38) int place) {
@@ -26,7 +26,7 @@ class EntryDigestTest {
         .isEqualTo(Frame.verified(whole.bytes()).digest());
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void differsIfAnEntryIsMissingChangedOrMoved(
       @ForAll @Size(min = 2, max = 40) List<@Size(max = 9) byte[]> payloads,
       @ForAll @IntRange(max = 38) int place) {

@@ -10,12 +10,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 class EntryHeadersTest {
-  @Property
+  @Property(seed = "1")
   void valuesComeBackFromText(@ForAll byte[] value) {
     assertThat(EntryHeaders.fromText(EntryHeaders.toText(value))).isEqualTo(value);
   }
 
-  @Property
+  @Property(seed = "1")
   void invalidTextThrowsOnlyIllegalArgumentException(@ForAll String text) {
     if (text.matches("x([0-9a-fA-F]{2})*|x-")) {
       EntryHeaders.fromText(text);

@@ -21,7 +21,7 @@ class FrameTest {
     return Entries.runs();
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void entriesComeBack(@ForAll("runs") List<Entry> run) {
     Frame frame = Frame.verified(Frame.of(run).bytes());
 
@@ -41,7 +41,7 @@ class FrameTest {
     assertThat(Frame.trusted(1, 1, bytes).entries().get(0).payload()).containsExactly(7);
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void aSliceIsTheSubRunEncodedAgain(
       @ForAll("runs") List<Entry> run,
       @ForAll @IntRange(max = 100) int a,
@@ -55,7 +55,7 @@ class FrameTest {
     assertThat(slice.count()).isEqualTo(to - from + 1);
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void aSliceOfASliceIsASlice(@ForAll("runs") List<Entry> run) {
     Frame whole = Frame.of(run);
     Frame part = whole;
@@ -76,7 +76,7 @@ class FrameTest {
     }
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void isCutWhereTheKeyChanges(@ForAll("runs") List<Entry> run, @ForAll @IntRange(min = 1) int n) {
     Frame whole = Frame.of(run);
     List<Frame> pieces = new ArrayList<>();
@@ -103,7 +103,7 @@ class FrameTest {
     }
   }
 
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "1")
   void entriesOfOneSizeAreFoundWithoutAScan(
       @ForAll @IntRange(min = 1, max = 30) int count,
       @ForAll @IntRange(max = 50) int bytes,
@@ -141,7 +141,7 @@ class FrameTest {
         .withMessage("3 entries of one size cannot have 100 bytes");
   }
 
-  @Property(tries = 50)
+  @Property(tries = 50, seed = "1")
   void everyFlippedBitIsDetected(@ForAll("runs") List<Entry> run) {
     byte[] bytes = bytes(Frame.of(run));
     for (int bit = 0; bit < bytes.length * 8; bit++) {
@@ -153,7 +153,7 @@ class FrameTest {
     }
   }
 
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "1")
   void aTruncatedFrameIsCorruptUnlessWholeEntriesAreMissing(@ForAll("runs") List<Entry> run) {
     byte[] bytes = bytes(Frame.of(run));
     int whole = 0;
@@ -172,13 +172,13 @@ class FrameTest {
     }
   }
 
-  @Property
+  @Property(seed = "1")
   void garbageThrowsOnlyCorruptEntryException(@ForAll @Size(max = 300) byte[] garbage) {
     assertThatExceptionOfType(CorruptEntryException.class)
         .isThrownBy(() -> Frame.verified(ByteBuffer.wrap(garbage)));
   }
 
-  @Property
+  @Property(seed = "1")
   void onlyTheRemainingBytesCount(@ForAll("runs") List<Entry> run) {
     Frame frame = Frame.of(run);
     ByteBuffer around = ByteBuffer.allocate(frame.sizeBytes() + 9).position(4);

@@ -13,7 +13,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class FramesTest {
-  @Property
+  @Property(seed = "1")
   void partsAreSmallAndJoinToTheSame(
       @ForAll("runs") List<Entry> run, @ForAll @IntRange(min = 1, max = 500) int maxBytes) {
     Frame whole = Frame.of(run);

@@ -22,7 +22,7 @@ class ProgressTimelineTest {
     assertThat(timeline.valueAt(1_000, 250)).isZero();
   }
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void isNeverEarlyAndReachesFarBack(@ForAll long seed) {
     Random random = new Random(seed);
     ProgressTimeline timeline = new ProgressTimeline(10);

@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.IntRange;
 class MerkleTreeTest {
   private final MessageDigest sha = Ed25519.sha256();
 
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "1")
   void everyLeafLeadsToTheRootByItsOwnPathAlone(
       @ForAll @IntRange(min = 1, max = 130) int count,
       @ForAll @IntRange(min = 0, max = 129) int index,

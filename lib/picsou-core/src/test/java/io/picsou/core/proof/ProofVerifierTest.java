@@ -26,7 +26,7 @@ class ProofVerifierTest {
 
   private final ProofVerifier verifier = verifier(SIGNERS.cluster(7, 3));
 
-  @Property(tries = 30)
+  @Property(tries = 30, seed = "1")
   void everySliceOfABlockIsValidByItself(
       @ForAll @IntRange(min = 1, max = 40) int count,
       @ForAll @IntRange(min = 0, max = 39) int from,
@@ -135,7 +135,7 @@ class ProofVerifierTest {
   }
 
   /** Changing any bit of a proof invalidates it, even if its block is cached. */
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void noBitOfAProofMayDiffer(@ForAll @IntRange(min = 0, max = 10_000) int bit) {
     Entry good = proven(3);
     assertThat(verdict(good)).isNull();
@@ -144,7 +144,7 @@ class ProofVerifierTest {
     assertThat(verifier.verify(Frame.of(List.of(withProof(good, proof)))).sound()).isEmpty();
   }
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void garbageIsRefused(
       @ForAll @Size(max = 400) byte[] garbage, @ForAll @ByteRange(min = 0, max = 1) byte version) {
     if (garbage.length > 0) {

@@ -10,7 +10,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class AckTest {
-  @Property
+  @Property(seed = "1")
   void wordAndRangeQueriesAgreeWithSingleEntries(
       @ForAll long seed, @ForAll @IntRange(max = 4) int words) {
     Random random = new Random(seed);
@@ -31,7 +31,7 @@ class AckTest {
     }
   }
 
-  @Property
+  @Property(seed = "1")
   void detectsWithdrawnEntries(@ForAll long seed, @ForAll @IntRange(max = 3) int words) {
     Random random = new Random(seed);
     long held = random.nextInt(200);

@@ -106,7 +106,7 @@ public class QuackTrackerTest {
   }
 
   /** Runs of one entry and more, of which the lists show any part. */
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "1")
   void agreesWithCountingEntryByEntry(@ForAll long seed) {
     Random random = new Random(seed);
     Cluster cluster = cluster(random.ints(1 + random.nextInt(7), 1, 5).toArray());

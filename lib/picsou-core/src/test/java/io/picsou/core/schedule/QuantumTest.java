@@ -19,7 +19,7 @@ class QuantumTest {
   /** A replica's ideal position in the quantum. */
   private record Slot(BigDecimal at, int replica) {}
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void agreesWithSortingAllSlots(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 400) int length) {
     Cluster cluster = Links.cluster("A", Links.stakes(new Random(seed), 9));
@@ -43,7 +43,7 @@ class QuantumTest {
     }
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void givesEachReplicaItsExactShareRoundedUpOrDown(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = Quantum.MAX_STRIPES) int length) {
     Cluster cluster = Links.cluster("A", Links.stakes(new Random(seed), 20));
@@ -62,7 +62,7 @@ class QuantumTest {
   }
 
   /** At every point of a quantum, each replica has had about its share, so none waits for long. */
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "1")
   void spreadsEachReplicaEvenly(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 5_000) int length) {
     Cluster cluster = Links.cluster("A", Links.stakes(new Random(seed), 9));

@@ -24,7 +24,7 @@ class ScheduleTest {
         .containsExactly(0, 1, 2, 3, 1, 2, 3, 0);
   }
 
-  @Property
+  @Property(seed = "1")
   void sharesEvenlyAndMeetsEveryone(
       @ForAll @IntRange(min = 1, max = 19) int senders,
       @ForAll @IntRange(min = 1, max = 19) int receivers) {
@@ -46,7 +46,7 @@ class ScheduleTest {
     assertThat(pairs).hasSize(senders * receivers);
   }
 
-  @Property
+  @Property(seed = "1")
   void rotatesResendsWhereEveryoneIsEqual(
       @ForAll @IntRange(min = 1, max = 19) int size,
       @ForAll @IntRange(max = 9_999) int stripe,
@@ -71,7 +71,7 @@ class ScheduleTest {
    * With any faults within the thresholds, a correct sender is paired with a correct receiver
    * within the bound.
    */
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void meetsACorrectPairWithinTheBound(@ForAll long seed) {
     Random random = new Random(seed);
     Link link = Links.random(random, 9);
@@ -92,7 +92,7 @@ class ScheduleTest {
   }
 
   /** The adversary knows the schedule, and corrupts the replicas of the earliest attempts. */
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void meetsACorrectPairWithinTheBoundThoughTheFirstAreFaulty(@ForAll long seed) {
     Random random = new Random(seed);
     Link link = Links.random(random, 9);
@@ -118,7 +118,7 @@ class ScheduleTest {
     assertThat(attempt).isLessThan(bound(link));
   }
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void repeatsAfterOneRound(@ForAll long seed) {
     Random random = new Random(seed);
     Link link = Links.random(random, 9);

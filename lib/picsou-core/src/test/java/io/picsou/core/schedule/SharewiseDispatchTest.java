@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SharewiseDispatchTest {
   private static final long LARGE = 1_000_000_000_000L;
 
-  @Property
+  @Property(seed = "1")
   void isTheRotationWhereEveryoneIsEqual(
       @ForAll @IntRange(min = 1, max = 19) int size, @ForAll @IntRange(max = 9_999) int stripe) {
     Link link = Links.equal(size, size);
@@ -35,7 +35,7 @@ class SharewiseDispatchTest {
         .isEqualTo(1 << 20);
   }
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void givesBothSidesTheirSharesInEveryQuantum(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 300) int length) {
     Random random = new Random(seed);
@@ -54,7 +54,7 @@ class SharewiseDispatchTest {
     assertThat(received).isEqualTo(QuantumTest.literalHamilton(link.receiving(), length));
   }
 
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "1")
   void pairsEveryStripeOfASenderWithEveryStripeOfAReceiver(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int length) {
     Link link = Links.random(new Random(seed), 7);
@@ -78,7 +78,7 @@ class SharewiseDispatchTest {
    * Large stakes give long quanta. Replicas with a substantial share must be paired with all others
    * long before the quantum ends.
    */
-  @Property(tries = 20)
+  @Property(tries = 20, seed = "1")
   void isFairAndMixesInALongQuantumToo(@ForAll long seed) {
     Random random = new Random(seed);
     Link link = Links.of(large(random), large(random));

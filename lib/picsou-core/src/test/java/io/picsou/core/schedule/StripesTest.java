@@ -38,7 +38,7 @@ class StripesTest {
     assertThat(rounded.stripe(2_049, 1_000)).isEqualTo(1_024);
   }
 
-  @Property
+  @Property(seed = "1")
   void neverExceedTheirBounds(
       @ForAll @LongRange(min = 1, max = 1L << 50) long sequence,
       @ForAll @IntRange(min = 24, max = 1 << 26) int bytes,
@@ -56,7 +56,7 @@ class StripesTest {
     assertThat(length == 1 || length * bytes <= stripeBytes).isTrue();
   }
 
-  @Property
+  @Property(seed = "1")
   void ofOneLengthConsistOfWholeShorterOnes(
       @ForAll @LongRange(min = 1, max = 1L << 50) long sequence,
       @ForAll @IntRange(min = 24, max = 1 << 20) int bytes) {

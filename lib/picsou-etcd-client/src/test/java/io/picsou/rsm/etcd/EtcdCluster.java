@@ -87,10 +87,15 @@ public final class EtcdCluster implements AutoCloseable {
    */
   public static Path program(String name) {
     String folder = System.getProperty("picsou.etcd", System.getenv("PICSOU_ETCD"));
-    Path chosen = folder == null ? null : Path.of(folder, name);
-    return chosen != null && Files.isExecutable(chosen)
-        ? chosen
-        : InstalledProgram.find("etcd", name);
+    if (folder == null) {
+      return InstalledProgram.find("etcd", name);
+    }
+    if (!Files.isExecutable(Path.of(folder, "etcd")) || Files.isDirectory(Path.of(folder, "etcd"))) {
+      throw new IllegalArgumentException("-Dpicsou.etcd or PICSOU_ETCD names '" + folder + "', which is not a folder with etcd");
+    }
+    // A folder may have only the server, which works with the tools of other releases.
+    Path chosen = Path.of(folder, name);
+    return Files.isExecutable(chosen) ? chosen : InstalledProgram.find("etcd", name);
   }
 
   public int size() {

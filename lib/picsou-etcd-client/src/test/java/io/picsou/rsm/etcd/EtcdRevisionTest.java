@@ -16,12 +16,12 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 class EtcdRevisionTest {
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void survivesEncoding(@ForAll("revisions") EtcdRevision revision) {
     assertThat(EtcdRevision.decode(revision.encode())).isEqualTo(revision);
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void aTruncatedPayloadIsRefusedOrShorter(@ForAll("revisions") EtcdRevision revision) {
     byte[] whole = revision.encode();
     for (int length = 1; length < whole.length; length++) {

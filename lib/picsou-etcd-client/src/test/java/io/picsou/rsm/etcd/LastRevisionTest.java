@@ -69,14 +69,14 @@ class LastRevisionTest {
     assertThat(same(List.of(DELETE), revision(7, PUT))).isFalse();
   }
 
-  @Property
+  @Property(seed = "1")
   void survivesAsText(@ForAll @LongRange(min = 1) long revision, @ForAll long digest) {
     LastRevision last = new LastRevision(revision, digest);
     assertThat(LastRevision.isText(last.toString())).isTrue();
     assertThat(LastRevision.stored(revision, last.toString())).isEqualTo(last);
   }
 
-  @Property
+  @Property(seed = "1")
   void anyOtherTextMeansAnUnknownDigest(@ForAll String text) {
     assertThat(LastRevision.stored(7, text)).isEqualTo(new LastRevision(7, 0));
   }

@@ -151,6 +151,7 @@ class RestoredSourceIT {
   }
 
   @Test
+  @Tag("newer-etcd")
   void aBumpedRestoreStopsTheLog() {
     assumeTrue(Etcdctl.canBumpRevision(), "needs etcd 3.4.27, 3.5.10 or later");
     restore(backup, true, "--bump-revision=1000000000", "--mark-compacted");

@@ -105,7 +105,7 @@ class FailingDiskTest {
     }
   }
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void appliedEntriesAreOnTheDiskWhateverHappens(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     long confirmed = 0;

@@ -46,7 +46,7 @@ class LogCrashTest {
     Files.delete(directory);
   }
 
-  @Property(tries = 1)
+  @Property(tries = 1, seed = "1")
   void aCrashAtAnyByteLeavesTheIntactPrefix(@ForAll long seed) throws Exception {
     List<Entry> entries = Logs.entries(1, ENTRIES, new Random(seed));
     byte[] whole = written(entries);
@@ -60,7 +60,7 @@ class LogCrashTest {
     }
   }
 
-  @Property(tries = 2)
+  @Property(tries = 2, seed = "1")
   void aZeroFilledTailIsTorn(@ForAll long seed) throws Exception {
     List<Entry> entries = Logs.entries(1, ENTRIES, new Random(seed));
     byte[] whole = written(entries);
@@ -74,7 +74,7 @@ class LogCrashTest {
     }
   }
 
-  @Property(tries = 2)
+  @Property(tries = 2, seed = "1")
   void aFlippedBitIsReportedAndNeverRead(@ForAll long seed) throws Exception {
     List<Entry> entries = Logs.entries(1, ENTRIES, new Random(seed));
     byte[] whole = written(entries);
@@ -93,7 +93,7 @@ class LogCrashTest {
     }
   }
 
-  @Property(tries = 1)
+  @Property(tries = 1, seed = "1")
   void aFlippedBitInTheHeaderIsReported() throws Exception {
     byte[] whole = written(Logs.entries(1, 2, new Random(1)));
     for (int bit = 0; bit < LogHeader.BYTES * 8; bit++) {
@@ -112,7 +112,7 @@ class LogCrashTest {
     }
   }
 
-  @Property(tries = 30)
+  @Property(tries = 30, seed = "1")
   void anIntactRecordInTheWrongPlaceIsDamage(@ForAll long seed) throws Exception {
     Random random = new Random(seed);
     List<Entry> entries = Logs.entries(1, ENTRIES, random);

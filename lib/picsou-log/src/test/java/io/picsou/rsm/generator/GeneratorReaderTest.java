@@ -20,7 +20,7 @@ import net.jqwik.api.constraints.LongRange;
 class GeneratorReaderTest {
   private static final Duration NOW = Duration.ZERO;
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void framesHoldTheEntriesOfTheirSequences(
       @ForAll @IntRange(max = 300) int payloadBytes,
       @ForAll @IntRange(max = 10_000) int after,
@@ -40,7 +40,7 @@ class GeneratorReaderTest {
     }
   }
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void checksumsAreRightWhateverTheSequence(
       @ForAll @IntRange(max = 300) int payloadBytes, @ForAll @LongRange(min = 0) long after)
       throws Exception {

@@ -42,7 +42,7 @@ class BaselineLinkTest {
     return Arbitraries.of(Strategy.ATA, Strategy.OTU);
   }
 
-  @Property(tries = 40)
+  @Property(tries = 40, seed = "1")
   void oneShotSendsOneCopyToThePartner(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 7) int senders,
@@ -61,7 +61,7 @@ class BaselineLinkTest {
     }
   }
 
-  @Property(tries = 60)
+  @Property(tries = 60, seed = "1")
   void oneShotLosesWhatTheNetworkLoses(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 7) int senders,
@@ -82,7 +82,7 @@ class BaselineLinkTest {
     assertThat(link.quacked(0)).isEqualTo(3_000);
   }
 
-  @Property(tries = 40)
+  @Property(tries = 40, seed = "1")
   void allToAllSendsACopyFromEachToEach(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 7) int senders,
@@ -92,7 +92,7 @@ class BaselineLinkTest {
     assertThat(link.forwarded).isZero();
   }
 
-  @Property(tries = 40)
+  @Property(tries = 40, seed = "1")
   void leaderToLeaderSendsOneCopyAndForwardsIt(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 7) int senders,
@@ -102,7 +102,7 @@ class BaselineLinkTest {
     assertThat(link.forwarded).isEqualTo(5_000L * (receivers - 1));
   }
 
-  @Property(tries = 40)
+  @Property(tries = 40, seed = "1")
   void otuSendsToOneMoreThanMayFail(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 7) int senders,
@@ -114,7 +114,7 @@ class BaselineLinkTest {
         .isBetween(5_000L * (receivers - 1), 5_000 * copies * (receivers - 1));
   }
 
-  @Property(tries = 90)
+  @Property(tries = 90, seed = "1")
   void deliversEverythingInOrderOverALossyNetwork(
       @ForAll long seed,
       @ForAll("repairing") Strategy strategy,
@@ -132,7 +132,7 @@ class BaselineLinkTest {
     assertDelivered(link, 2_000);
   }
 
-  @Property(tries = 80)
+  @Property(tries = 80, seed = "1")
   void survivesCrashedReplicasOnBothSides(
       @ForAll long seed,
       @ForAll("promising") Strategy strategy,
@@ -156,7 +156,7 @@ class BaselineLinkTest {
     assertDelivered(link, 4_000, (replicas - 1) / 2);
   }
 
-  @Property(tries = 90)
+  @Property(tries = 90, seed = "1")
   void continuesAfterEveryReplicaWasKilledAndRestarted(
       @ForAll long seed,
       @ForAll("repairing") Strategy strategy,
@@ -183,7 +183,7 @@ class BaselineLinkTest {
    * The receiver is down for longer than any replica retains entries, so only the source log has
    * them.
    */
-  @Property(tries = 40)
+  @Property(tries = 40, seed = "1")
   void aReceiverThatWasDownForLongCatchesUp(
       @ForAll long seed, @ForAll("repairing") Strategy strategy) {
     ScriptedLink link = link(strategy, seed, 4, 4, options(4, 256));
@@ -202,7 +202,7 @@ class BaselineLinkTest {
     assertThat(link.fromHistory).as(link::toString).isPositive();
   }
 
-  @Property(tries = 20)
+  @Property(tries = 20, seed = "1")
   void leaderToLeaderStallsWithoutItsLeaders(@ForAll long seed, @ForAll boolean sending) {
     ScriptedLink link = link(Strategy.LL, seed, 4, 4, options(4, 256));
     link.commit(500);
@@ -220,7 +220,7 @@ class BaselineLinkTest {
   }
 
   /** A dead leader costs timeouts once, and not for every run. */
-  @Property(tries = 10)
+  @Property(tries = 10, seed = "1")
   void otuRecoversQuicklyUnderTheNextLeader(@ForAll long seed) {
     ScriptedLink link = link(Strategy.OTU, seed, 4, 4, ROOMY);
     link.startAll();

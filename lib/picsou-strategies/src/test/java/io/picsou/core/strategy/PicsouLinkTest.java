@@ -24,7 +24,7 @@ import net.jqwik.api.constraints.IntRange;
 class PicsouLinkTest {
   private static final long SECOND = 1_000 * ScriptedLink.MILLIS;
 
-  @Property(tries = 60)
+  @Property(tries = 60, seed = "1")
   void sendsEachEntryAcrossOnceWhenNothingFails(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 7) int senders,
@@ -43,7 +43,7 @@ class PicsouLinkTest {
     assertDelivered(link, 5_000);
   }
 
-  @Property(tries = 60)
+  @Property(tries = 60, seed = "1")
   void resendsNothingForSendersThatStartLate(
       @ForAll long seed, @ForAll @IntRange(min = 2, max = 6) int senders) {
     ScriptedLink link = link(seed, senders, 4, options(4, 256));
@@ -64,7 +64,7 @@ class PicsouLinkTest {
     assertDelivered(link, 3_000);
   }
 
-  @Property(tries = 60)
+  @Property(tries = 60, seed = "1")
   void deliversEverythingInOrderOverALossyNetwork(
       @ForAll long seed,
       @ForAll @IntRange(min = 2, max = 7) int senders,
@@ -81,7 +81,7 @@ class PicsouLinkTest {
     assertDelivered(link, phi < 8 ? 300 : 2_000);
   }
 
-  @Property(tries = 60)
+  @Property(tries = 60, seed = "1")
   void survivesCrashedReplicasOnBothSides(
       @ForAll long seed, @ForAll @IntRange(min = 3, max = 9) int replicas) {
     ScriptedLink link = link(seed, replicas, replicas, options(4, 256));
@@ -103,7 +103,7 @@ class PicsouLinkTest {
     assertDelivered(link, 4_000, (replicas - 1) / 2);
   }
 
-  @Property(tries = 60)
+  @Property(tries = 60, seed = "1")
   void continuesAfterEveryReplicaWasKilledAndRestarted(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 5) int replicas) {
     ScriptedLink link = link(seed, replicas, replicas, options(4, 256));
@@ -125,7 +125,7 @@ class PicsouLinkTest {
   }
 
   /** A sender that keeps pausing for half of the time is late, and its share is not lost. */
-  @Property(tries = 5)
+  @Property(tries = 5, seed = "1")
   void waitsForASenderThatPauses(@ForAll long seed) {
     ScriptedLink link = link(seed, 4, 4, options(4, 256, 1 << 20));
     link.startAll();
@@ -150,7 +150,7 @@ class PicsouLinkTest {
   }
 
   /** A dead sender must cost only the resends of its share, and not one timeout per window. */
-  @Property(tries = 5)
+  @Property(tries = 5, seed = "1")
   void keepsItsThroughputWithDeadReplicas(@ForAll long seed) {
     LinkOptions options = options(4, 256, 1 << 20);
     ScriptedLink link = link(seed, 4, 4, options);
@@ -171,7 +171,7 @@ class PicsouLinkTest {
    * Long stripes of small entries leave long gaps, and the default φ-list must cover many of them.
    * The last stripe has a live sender, because a loss at the end of the log waits for a timeout.
    */
-  @Property(tries = 2)
+  @Property(tries = 2, seed = "1")
   void keepsItsThroughputWithDeadReplicasAtDefaultOptions(@ForAll long seed) {
     ScriptedLink link = link(seed, 4, 4, LinkOptions.defaults());
     link.payloadBytes = sequence -> 100;
@@ -190,7 +190,7 @@ class PicsouLinkTest {
   }
 
   /** If one large entry fills a small window, no later entry reveals its loss. */
-  @Property(tries = 20)
+  @Property(tries = 20, seed = "1")
   void keepsItsThroughputWithDeadReplicasAndEntriesOfAllSizes(@ForAll long seed) {
     ScriptedLink link = link(seed, 4, 4, LinkOptions.defaults());
     link.payloadBytes = sequence -> sequence % 1_000 < 999 ? 200 : 1_000_000;
@@ -206,7 +206,7 @@ class PicsouLinkTest {
   }
 
   /** Entries that a dead replica should have sent or forwarded arrive as quickly as the others. */
-  @Property(tries = 20)
+  @Property(tries = 20, seed = "1")
   void doesNotWaitForReplicasThatAreKnownToBeDead(@ForAll long seed) {
     ScriptedLink link = linkWithDeadReplicas(seed);
     long shortest = link.options.minReorderWindow().toNanos();
@@ -217,7 +217,7 @@ class PicsouLinkTest {
     }
   }
 
-  @Property(tries = 8)
+  @Property(tries = 8, seed = "1")
   void sendsNothingToDeadReplicas(@ForAll long seed) {
     ScriptedLink link = linkWithDeadReplicas(seed);
     link.commit(60_000); // more than a dead receiver's window
@@ -235,7 +235,7 @@ class PicsouLinkTest {
     assertThat(link.forwarded - forwarded).as("to two living peers").isEqualTo(2 * 1_600);
   }
 
-  @Property(tries = 8)
+  @Property(tries = 8, seed = "1")
   void usesReplicasAgainAfterTheyRestart(@ForAll long seed) {
     ScriptedLink link = linkWithDeadReplicas(seed);
     link.restart(Peer.sender(2));

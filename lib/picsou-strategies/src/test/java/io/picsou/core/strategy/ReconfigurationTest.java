@@ -32,7 +32,7 @@ class ReconfigurationTest {
 
   /** Replicas switch at different times, some crash around it, some join and some leave. */
   @Tag("slow")
-  @Property(tries = 40)
+  @Property(tries = 40, seed = "1")
   void deliversEverythingOnceAcrossReconfigurations(@ForAll long seed) {
     Random random = new Random(seed);
     Link current = link(random, 0, 0);

@@ -131,7 +131,7 @@ class CompareIT {
       assertThat(round.perLink()).hasSize(2).allMatch(rate -> rate > 0);
       assertThat(round.wire().crossBytes() / round.wire().copies())
           .as("compressed bytes per published entry")
-          .isBetween(1.0, (double) Payloads.kubernetes().bytes());
+          .isBetween(1.0, Payloads.kubernetes().bytes() / 2.0);
       assertThat(round.cpuSeconds()).containsOnlyKeys("all");
       await().untilAsserted(() -> assertThat(admin.listTopics().names().get()).isEmpty());
     }

@@ -16,7 +16,7 @@ class FrameQueueTest {
   private static final int CAPACITY = 4 * FrameQueue.MAX_FRAME_BYTES;
 
   /** A positive number adds a frame of that size, and any other number removes a frame. */
-  @Property(tries = 100)
+  @Property(tries = 100, seed = "1")
   void isAQueue(
       @ForAll @Size(max = 200) List<@IntRange(min = -30_000, max = 66_048) Integer> steps) {
     FrameQueue queue = new FrameQueue(CAPACITY);

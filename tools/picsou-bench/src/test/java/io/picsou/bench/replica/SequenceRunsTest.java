@@ -41,7 +41,7 @@ class SequenceRunsTest {
     assertThatThrownBy(() -> runs.add(9, 8)).hasMessageContaining("9 to 8");
   }
 
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void aCursorAgreesWithASet(
       @ForAll @Size(max = 60) List<@LongRange(min = 1, max = 90) Long> members,
       @ForAll @Size(min = 1, max = 9) List<@LongRange(min = 1, max = 20) Long> lengths) {

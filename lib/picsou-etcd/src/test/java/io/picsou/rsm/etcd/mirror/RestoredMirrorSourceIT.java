@@ -135,6 +135,7 @@ class RestoredMirrorSourceIT {
   }
 
   @Test
+  @Tag("newer-etcd")
   void aBumpedRestoreIsNoCompaction() throws Exception {
     assumeTrue(Etcdctl.canBumpRevision(), "needs etcd 3.4.27, 3.5.10 or later");
     backUpAndOrder();

@@ -27,7 +27,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 class BatchCodecTest {
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void messagesSurviveARoundTrip(@ForAll("messages") List<Message> messages) {
     Epochs epochs = new Epochs(3, 4);
     Wire.Batch batch = BatchCodec.encode(epochs, messages, new AckEncoder());

@@ -13,7 +13,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 class PhiCodecTest {
-  @Property(tries = 300)
+  @Property(tries = 300, seed = "1")
   void survivesARoundTrip(@ForAll long seed, @ForAll @IntRange(min = 1, max = 600) int meanRun) {
     Random random = new Random(seed);
     long[] words = new long[random.nextInt(100)];

@@ -27,7 +27,7 @@ class CommitOffsetsTest {
     assertThat(runs.offsetAfter(70_000)).isEqualTo(70_000);
   }
 
-  @Property
+  @Property(seed = "1")
   void returnsTheOffsetAfterTheLastRecordUpToTheSequence(
       @ForAll @Size(min = 1, max = 50) List<@IntRange(min = 1, max = 3) Integer> jumps,
       @ForAll @Size(max = 10) List<@IntRange(min = 0, max = 20) Integer> advances) {

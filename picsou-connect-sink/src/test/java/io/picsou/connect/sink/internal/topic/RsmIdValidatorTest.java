@@ -33,7 +33,7 @@ class RsmIdValidatorTest {
         Arbitraries.of("01", "1", "true", "null", "1e3", "[a]", "2024-01-01", "{\"a\":1}", "NaN"));
   }
 
-  @Property
+  @Property(seed = "1")
   void everyIdSurvives(@ForAll("ids") String id) {
     for (HeaderConverter converter :
         new HeaderConverter[] {SIMPLE, new StringConverter(), json()}) {
@@ -47,7 +47,7 @@ class RsmIdValidatorTest {
     }
   }
 
-  @Property
+  @Property(seed = "1")
   void differentIdsAreDifferent(@ForAll("ids") String id, @ForAll("ids") String other) {
     String problem = new RsmIdValidator(other).check(pass(SIMPLE, EntryHeaders.rsm(id)));
 
@@ -57,7 +57,7 @@ class RsmIdValidatorTest {
   }
 
   /** Topics of the first release have only the plain ID. */
-  @Property
+  @Property(seed = "1")
   void recordsWithThePlainIdAloneAreAccepted(@ForAll("ids") String id) {
     ConnectHeaders headers = pass(SIMPLE, Map.of(EntryHeaders.RSM, id));
 
@@ -73,7 +73,7 @@ class RsmIdValidatorTest {
     assertThat(new RsmIdValidator("001").check(pass(SIMPLE, EntryHeaders.rsm("01")))).isNotNull();
   }
 
-  @Property
+  @Property(seed = "1")
   void sequencesSurvive(@ForAll @LongRange(min = 1) long sequence) {
     ConnectHeaders headers = pass(SIMPLE, Map.of(EntryHeaders.SEQUENCE, Long.toString(sequence)));
 
@@ -81,7 +81,7 @@ class RsmIdValidatorTest {
         .isEqualTo(sequence);
   }
 
-  @Property
+  @Property(seed = "1")
   void theEntrysOwnHeadersSurvive(@ForAll byte[] value) {
     ConnectHeaders headers =
         pass(

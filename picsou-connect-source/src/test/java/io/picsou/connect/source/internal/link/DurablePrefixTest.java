@@ -15,7 +15,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 class DurablePrefixTest {
-  @Property
+  @Property(seed = "1")
   void isTheContiguousPrefixOfTheReportedEntries(@ForAll("reports") List<Long> reports) {
     DurablePrefix prefix = new DurablePrefix(10);
     Set<Long> seen = new HashSet<>();
@@ -32,7 +32,7 @@ class DurablePrefixTest {
   }
 
   /** Records may have several entries, and there may be a gap before one. */
-  @Property
+  @Property(seed = "1")
   void countsWholeRecords(@ForAll("widths") List<Integer> widths, @ForAll Random order) {
     DurablePrefix prefix = new DurablePrefix(10);
     List<Long> ends = new ArrayList<>(List.of(10L));

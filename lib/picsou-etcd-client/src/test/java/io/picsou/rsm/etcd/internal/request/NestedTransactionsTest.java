@@ -14,7 +14,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class NestedTransactionsTest {
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void keepsOrderAndLimit(
       @ForAll @IntRange(max = 3000) int count, @ForAll @IntRange(min = 127, max = 200) int limit) {
     List<RequestOp> operations = operations(count);

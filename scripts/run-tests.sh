@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# run-tests.sh NAME MAVEN_OPTION... runs `mvn verify`, and prints one line for each test class, the failures and a total.
+# Maven's whole output goes to target/NAME.log.
+set -euo pipefail
+unset CDPATH
+cd "$(dirname "$0")/.."
+. scripts/lib.sh
+
+log=target/$1.log
+shift
+
+# Fails if no test has passed, because a selection that matches nothing is a mistake.
+summarize() {
+  local line passed=0 failed=0 skipped=0 in_error=false
+  local counts='Tests run: ([0-9]+), Failures: ([0-9]+), Errors: ([0-9]+), Skipped: ([0-9]+)'
+  while IFS= read -r line; do
+    if [[ "$line" =~ $counts$ ]]; then
+      failed=$((failed + BASH_REMATCH[2] + BASH_REMATCH[3]))
+      skipped=$((skipped + BASH_REMATCH[4]))
+      passed=$((passed + BASH_REMATCH[1] - BASH_REMATCH[2] - BASH_REMATCH[3] - BASH_REMATCH[4]))
+      continue
+    fi
+    # The message and the stack trace of a failure continue up to Maven's next line.
+    case "$line" in
+      *'[ERROR]'*) in_error=true ;;
+      *'[INFO]'* | *'[WARNING]'*) in_error=false ;;
+    esac
+    if "$in_error"; then
+      echo "$line"
+    elif [[ "$line" =~ $counts ]]; then
+      echo "${line#*] }"
+    fi
+  done
+  echo "$passed passed, $failed failed, $skipped skipped"
+  [ "$passed" -gt 0 ]
+}
+
+mkdir -p target
+say "Maven's output goes to $log, and that of each test class to MODULE/target/*-reports"
+mvn -B -ntp -T2 verify "$@" 2>&1 | tee "$log" | summarize || die "the tests have not passed; see $log"
