@@ -44,6 +44,12 @@
       <artifactId>jqwik</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Reads the archive of real Algorand blocks. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Certificates of tests. -->
     <dependency>
       <groupId>io.netty</groupId>

@@ -7,7 +7,6 @@ import io.picsou.connect.source.EtcdSourceTask;
 import io.picsou.connect.source.FileSourceTask;
 import io.picsou.connect.source.ResilientDbSourceTask;
 import io.picsou.rsm.algorand.FakeAlgod;
-import io.picsou.rsm.algorand.RecordedData;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import java.io.IOException;
@@ -39,7 +38,7 @@ class GoldenRecordsIT {
   @ParameterizedTest
   @MethodSource(Golden.RELEASES)
   void theAlgorandSourceResumes(Path release) throws IOException {
-    try (FakeAlgod node = FakeAlgod.start(RecordedData.rounds(), 3)) {
+    try (FakeAlgod node = FakeAlgod.start(Samples.algorandRounds(), 3)) {
       Map<String, String> settings = Tasks.with(node.settings(), "rsm.id", "a");
 
       assertResumes(new AlgorandSourceTask(), settings, records(release, "algorand"));

@@ -10,7 +10,6 @@ import io.picsou.connect.source.FileSourceTask;
 import io.picsou.connect.source.ResilientDbSourceTask;
 import io.picsou.core.protocol.Peer;
 import io.picsou.rsm.algorand.FakeAlgod;
-import io.picsou.rsm.algorand.RecordedData;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.transport.Wire;
@@ -82,7 +81,7 @@ public final class Recorder {
   }
 
   private void chains() throws IOException {
-    try (FakeAlgod node = FakeAlgod.start(RecordedData.rounds(), 3)) {
+    try (FakeAlgod node = FakeAlgod.start(Samples.algorandRounds(), 3)) {
       source("algorand", new AlgorandSourceTask(), Tasks.with(node.settings(), "rsm.id", "a"), 3);
     }
     Map<String, String> settings = Tasks.with(Samples.RESILIENTDB, "rsm.id", "a");

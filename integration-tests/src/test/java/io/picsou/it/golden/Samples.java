@@ -15,6 +15,7 @@ import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
+import io.picsou.rsm.algorand.MadeChain;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.file.FileApplier;
 import io.picsou.transport.EndpointOptions;
@@ -58,6 +59,11 @@ final class Samples {
       entries(version).forEach(entry -> log.apply(Frame.of(List.of(entry))));
       log.flush();
     }
+  }
+
+  /** Returns an Algorand node's responses for rounds 0 to 3, with and without transactions. */
+  static List<byte[]> algorandRounds() {
+    return MadeChain.of(2, 3).answers();
   }
 
   /** Returns messages of all kinds, with both encodings of a φ-list. */

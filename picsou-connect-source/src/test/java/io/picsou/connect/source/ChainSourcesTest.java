@@ -103,13 +103,13 @@ class ChainSourcesTest {
 
   @Test
   void validateTheMetadataInOffsets() {
-    String hash = "7iETbAkbHk1hPv6SM7X9/PcKw9uZbBmEgjJmUjLK+tQ=";
+    String hash = "4OHi4+Tl5ufo6err7O3u7/Dx8vP09fb3+Pn6+/z9/v8=";
     Map<String, Object> offset = Map.of("seq", 7L, "genesis_hash", hash, "block_hash", hash);
     alter("algorand", offset);
     alter("algorand", Map.of("seq", 7L));
     alter("query", Map.of("seq", 7L, "hash", "bnVsbDc="));
     alter("query", Map.of("seq", 7L, "hash", "bnVsbDc=", "first_batch", hash, "last_batch", hash));
-    assertThatThrownBy(() -> alter("algorand", Map.of("seq", 7L, "block_hash", "7iET")))
+    assertThatThrownBy(() -> alter("algorand", Map.of("seq", 7L, "block_hash", "4OHi")))
         .isInstanceOf(ConnectException.class)
         .hasMessageContaining("wrong \"block_hash\"");
     assertThatThrownBy(() -> alter("query", Map.of("seq", 7L, "block_hash", hash)))

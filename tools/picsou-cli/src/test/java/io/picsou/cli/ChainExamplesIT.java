@@ -8,7 +8,6 @@ import io.picsou.local.LocalPorts;
 import io.picsou.rsm.algorand.FakeAlgod;
 import io.picsou.rsm.algorand.MadeChain;
 import io.picsou.rsm.algorand.OtherVotes;
-import io.picsou.rsm.algorand.RecordedData;
 import io.picsou.rsm.etcd.CuttingProxy;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.resilientdb.FakeReplica;
@@ -100,7 +99,10 @@ class ChainExamplesIT {
     }
   }
 
-  private void copyChain(List<byte[]> answers, IntFunction<byte[]> block) throws Exception {
+  @Test
+  void algorand() throws Exception {
+    MadeChain chain = MadeChain.of(1, 300);
+    List<byte[]> answers = chain.answers();
     int last = answers.size() - 1;
     try (FakeAlgod one = FakeAlgod.start(answers, last / 2);
         FakeAlgod two = FakeAlgod.start(OtherVotes.of(answers), last / 2);
@@ -109,28 +111,15 @@ class ChainExamplesIT {
       places.put("http://127.0.0.1:8080", proxy.endpoint());
       places.put("http://127.0.0.1:8081", two.endpoint());
       run("algorand");
-      assertReceived(last / 2, block);
+      assertReceived(last / 2, chain::block);
 
       one.moveTo(last);
       two.moveTo(last);
       two.cutShort(2);
       run("algorand");
-      assertReceived(last, block);
+      assertReceived(last, chain::block);
       assertThat(proxy.cuts()).isPositive();
     }
-  }
-
-  @Test
-  void algorand() throws Exception {
-    MadeChain chain = MadeChain.of(1, 300);
-    copyChain(chain.answers(), chain::block);
-  }
-
-  @Test
-  void algorandWithRecordedRounds() throws Exception {
-    List<byte[]> answers = RecordedData.rounds();
-    assertThat(answers).hasSize(RecordedData.LAST + 1);
-    copyChain(answers, round -> RecordedData.block(answers.get(round)));
   }
 
   @Test

@@ -115,6 +115,16 @@ class AlgorandLogReaderIT {
   }
 
   @Test
+  void aNodeWithOtherVotesGivesTheSameEntries() {
+    List<byte[]> answers = OtherVotes.of(chain.answers());
+    assertThat(answers.get(LAST)).isNotEqualTo(chain.answers().get(LAST));
+    node.become(FakeAlgod.GENESIS, answers);
+    open();
+    readTo(LAST);
+    assertRead(1, LAST);
+  }
+
+  @Test
   void entriesStartAfterTheBaseRound() {
     node.deleteBelow(61);
     open("algorand.base.round", "60");
@@ -202,6 +212,14 @@ class AlgorandLogReaderIT {
     node.become("b3RoZXI=", MadeChain.of(2, LAST).answers());
     open();
     assertFails("genesis hash b3RoZXI=", FakeAlgod.GENESIS, "rsm.id");
+  }
+
+  @Test
+  void detectsAFirstBlockOfAnotherNetwork() {
+    node.become("b3RoZXI=", chain.answers());
+    open();
+    assertFails("genesis hash " + FakeAlgod.GENESIS, "b3RoZXI=");
+    assertThat(read).isEmpty();
   }
 
   @Test
@@ -301,6 +319,18 @@ class AlgorandLogReaderIT {
   @Test
   void refusesABlockWithOnlySoftVotes() {
     assertRefusesRound30((block, certificate) -> certificate.put("step", 1), "votes of step 1");
+  }
+
+  @Test
+  void readsANetworkThatUpgradesFromFlatCommitments() {
+    MadeChain upgraded = MadeChain.upgraded(1, LAST / 2, LAST);
+    node.become(FakeAlgod.GENESIS, upgraded.answers());
+    open();
+    readTo(LAST);
+    assertThat(read).hasSize(LAST);
+    for (Entry entry : read) {
+      assertThat(entry.payload()).isEqualTo(upgraded.block((int) entry.sequence()));
+    }
   }
 
   @Test

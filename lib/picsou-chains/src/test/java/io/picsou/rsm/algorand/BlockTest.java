@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BlockTest {
   private static final int LAST = 5;
@@ -28,6 +31,14 @@ class BlockTest {
       assertThat(block.matchesCommitment()).isTrue();
       previous = block.hash();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {127, 128, 255, 256, 65_535, 65_536, 4_294_967_295L, 4_294_967_296L})
+  void readsRoundsOfEveryWidth(long round) throws IOException {
+    byte[] answer = MessagePackWriter.of(Map.of("block", Map.of("rnd", round)));
+
+    assertThat(Block.parse(answer).round()).isEqualTo(round);
   }
 
   @Property(tries = 200)

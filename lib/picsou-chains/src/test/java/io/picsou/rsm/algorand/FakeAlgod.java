@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class FakeAlgod implements AutoCloseable {
   public static final String TOKEN = "a".repeat(64);
-  public static final String GENESIS = "7iETbAkbHk1hPv6SM7X9/PcKw9uZbBmEgjJmUjLK+tQ=";
+  public static final String GENESIS = "4OHi4+Tl5ufo6err7O3u7/Dx8vP09fb3+Pn6+/z9/v8=";
 
   private static final int PART = 10;
 

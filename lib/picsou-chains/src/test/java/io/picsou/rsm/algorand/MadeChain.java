@@ -13,11 +13,16 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * A generated chain, as a node would serve it. Its blocks have 4 to 22 fields. Some have
- * transactions, to which the headers commit with a Merkle tree.
+ * A generated chain, as a node would serve it. Its blocks have 5 to 24 fields, and some have
+ * transactions. It shares no encoding or hashing code with the reader.
+ *
+ * <p>The golden files hold blocks from {@link #of}, so its result for a seed must not change.
  */
 public final class MadeChain {
   private static final String NAME = "made-v1";
+  private static final String VERSION = "a consensus version with a name as long as a URL";
+  private static final long START_TIME = 1_700_000_000L;
+  private static final byte[] NIL = {(byte) 0xc0};
   private static final byte[] GENESIS = Base64.getDecoder().decode(FakeAlgod.GENESIS);
 
   private final Random random;
@@ -25,6 +30,7 @@ public final class MadeChain {
   private final List<Map<String, Object>> blocks = new ArrayList<>();
   private final List<Map<String, Object>> certificates = new ArrayList<>();
   private byte[] previous;
+  private int firstMerkleRound;
 
   private MadeChain(long seed) {
     this.random = new Random(seed);
@@ -32,30 +38,41 @@ public final class MadeChain {
 
   /** Generates the rounds from the genesis block, round 0, up to {@code last}. */
   public static MadeChain of(long seed, int last) {
-    return of(seed, last, 1_700_000_000L);
+    return of(seed, last, START_TIME);
   }
 
   static MadeChain of(long seed, int last, long startTime) {
+    return new MadeChain(seed).extendTo(last, startTime);
+  }
+
+  /**
+   * Generates a chain whose first headers commit to the flat list of transactions, as consensus
+   * versions up to 25 do. All other chains use Merkle trees from the start.
+   */
+  static MadeChain upgraded(long seed, int firstMerkleRound, int last) {
     MadeChain chain = new MadeChain(seed);
-    for (int round = 0; round <= last; round++) {
-      chain.append(round, startTime + round);
-    }
-    return chain;
+    chain.firstMerkleRound = firstMerkleRound;
+    return chain.extendTo(last, START_TIME);
   }
 
   /** Generates a chain that shares the rounds up to {@code common} with {@link #of}. */
   static MadeChain forked(long seed, int common, int last) {
     MadeChain chain = of(seed, common);
     chain.random.setSeed(~seed);
-    for (int round = common + 1; round <= last; round++) {
-      chain.append(round, 1_700_000_000L + round);
+    return chain.extendTo(last, START_TIME);
+  }
+
+  private MadeChain extendTo(int last, long startTime) {
+    for (int round = blocks.size(); round <= last; round++) {
+      append(round, startTime + round);
     }
-    return chain;
+    return this;
   }
 
   private void append(int round, long time) {
     Map<String, Object> block = new TreeMap<>();
-    block.putAll(Map.of("gen", NAME, "gh", GENESIS, "seed", bytes(32), "ts", time));
+    block.putAll(
+        Map.of("gen", NAME, "gh", GENESIS, "proto", VERSION, "seed", bytes(32), "ts", time));
     if (round > 0) {
       block.put("rnd", round);
       block.put("prev", previous);
@@ -68,7 +85,9 @@ public final class MadeChain {
     for (int more = random.nextBoolean() ? random.nextInt(20) : 0; more > 0; more--) {
       leaves.add(addPayment(transactions));
     }
-    if (!leaves.isEmpty()) {
+    if (round < firstMerkleRound) {
+      block.put("txn", hash("PF", leaves.isEmpty() ? NIL : MessagePackWriter.of(transactions)));
+    } else if (!leaves.isEmpty()) {
       block.put("txn", root(leaves, Integer.highestOneBit(2 * leaves.size() - 1)));
     }
     previous = hash("BH", MessagePackWriter.of(block));
@@ -86,7 +105,10 @@ public final class MadeChain {
 
   /** Adds a transaction as a block stores it, and returns its leaf of the Merkle tree. */
   private byte[] addPayment(List<Map<String, Object>> transactions) {
-    Map<String, Object> stored = Map.of("amt", 1 + random.nextInt(99), "note", bytes(80));
+    // Amounts have every width of an integer, and the length of some notes takes two bytes.
+    long amount = 1L << random.nextInt(40);
+    byte[] note = bytes(random.nextInt(10) == 0 ? 300 : 50);
+    Map<String, Object> stored = Map.of("amt", amount, "note", note);
     Map<String, Object> signed = new TreeMap<>(stored);
     Map<String, Object> inBlock = new TreeMap<>(Map.of("txn", stored, "sig", bytes(8)));
     signed.put("gh", GENESIS);

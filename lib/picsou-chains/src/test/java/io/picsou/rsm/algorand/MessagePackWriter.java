@@ -20,7 +20,7 @@ final class MessagePackWriter {
 
   private void write(Object value) {
     if (value instanceof Map<?, ?> map) {
-      head(0x80, 15, 0xde, map.size());
+      head(0x80, 0xde, map.size());
       new TreeMap<>(map)
           .forEach(
               (key, each) -> {
@@ -28,15 +28,18 @@ final class MessagePackWriter {
                 write(each);
               });
     } else if (value instanceof List<?> list) {
-      head(0x90, 15, 0xdc, list.size());
+      head(0x90, 0xdc, list.size());
       list.forEach(this::write);
     } else if (value instanceof String text) {
       byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-      head(0xa0, 31, 0xda, bytes.length);
+      if (bytes.length < 32) {
+        out.write(0xa0 + bytes.length);
+      } else {
+        shortest(0xd9, bytes.length);
+      }
       out.writeBytes(bytes);
     } else if (value instanceof byte[] bytes) {
-      out.write(0xc4);
-      number(bytes.length, 1);
+      shortest(0xc4, bytes.length);
       out.writeBytes(bytes);
     } else if (value instanceof Boolean truth) {
       out.write(truth ? 0xc3 : 0xc2);
@@ -45,8 +48,8 @@ final class MessagePackWriter {
     }
   }
 
-  private void head(int shortForm, int most, int longForm, int size) {
-    if (size <= most) {
+  private void head(int shortForm, int longForm, int size) {
+    if (size < 16) {
       out.write(shortForm + size);
     } else {
       out.write(longForm);
@@ -58,9 +61,18 @@ final class MessagePackWriter {
     if (value >= 0 && value < 0x80) {
       out.write((int) value);
     } else {
-      out.write(0xcf);
-      number(value, 8);
+      shortest(0xcc, value);
     }
+  }
+
+  /** Writes a number in 1, 2, 4 or 8 bytes. The types of these widths are consecutive. */
+  private void shortest(int firstType, long value) {
+    int step = 0;
+    while (step < 3 && (value >>> (Byte.SIZE << step)) != 0) {
+      step++;
+    }
+    out.write(firstType + step);
+    number(value, 1 << step);
   }
 
   private void number(long value, int bytes) {

@@ -1,7 +1,10 @@
 package io.picsou.rsm.algorand;
 
+import static io.picsou.rsm.algorand.TransactionCommitmentTest.assertOnlyTheOriginalMatches;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
@@ -11,15 +14,52 @@ import io.picsou.rsm.RsmException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads blocks that were recorded from real nodes. */
+@Tag("slow")
+@Tag("ci")
 class RecordedBlocksIT {
+  private static final String SKIPPED =
+      "Real Algorand blocks are not tested, because -Dpicsou.algorand=FOLDER is not set."
+          + " See docs/algorand.md.";
+
+  private static List<byte[]> rounds;
+  private static String genesis;
+
+  @BeforeAll
+  static void readRounds() throws IOException {
+    if (System.getProperty(RecordedData.PROPERTY) == null) {
+      // Maven counts skipped tests, but does not print their reasons.
+      System.err.println("[WARNING] " + SKIPPED);
+      return;
+    }
+    rounds = RecordedData.rounds();
+    genesis = Base64.getEncoder().encodeToString(Block.parse(rounds.get(1)).header().genesisHash());
+  }
+
+  @BeforeEach
+  void skipWithoutTheFolder() {
+    assumeTrue(rounds != null, SKIPPED);
+  }
+
+  /** Starts a node that reports the genesis hash of the recorded network. */
+  private static FakeAlgod serve(List<byte[]> answers) throws IOException {
+    FakeAlgod node = FakeAlgod.start(answers, answers.size() - 1);
+    node.become(genesis, answers);
+    return node;
+  }
+
   /** Reads a number of entries, stopping early on an error or a timeout. */
   private static List<Entry> read(CommittedLogReader reader, int count)
       throws InterruptedException {
@@ -34,9 +74,8 @@ class RecordedBlocksIT {
 
   @Test
   void everyRoundIsReadAsTheNodeHasIt() throws Exception {
-    List<byte[]> rounds = RecordedData.rounds();
-    try (FakeAlgod one = FakeAlgod.start(rounds, RecordedData.LAST);
-        FakeAlgod two = FakeAlgod.start(OtherVotes.of(rounds), RecordedData.LAST);
+    try (FakeAlgod one = serve(rounds);
+        FakeAlgod two = serve(OtherVotes.of(rounds));
         CommittedLogReader first = new AlgorandLog().open(one.settings(), LogPosition.START);
         CommittedLogReader second = new AlgorandLog().open(two.settings(), LogPosition.START)) {
       List<Entry> entries = read(first, RecordedData.LAST);
@@ -48,6 +87,45 @@ class RecordedBlocksIT {
       assertThat(Frame.of(read(second, RecordedData.LAST)).bytes())
           .isEqualTo(Frame.of(entries).bytes());
     }
+  }
+
+  @Test
+  void everyRoundMatchesOnlyItsOwnTransactions() throws IOException {
+    for (byte[] answer : rounds.subList(1, rounds.size())) {
+      assertOnlyTheOriginalMatches(Block.parse(answer));
+    }
+  }
+
+  @Test
+  void hashesAndCountsAreThoseOfTheNetwork() throws IOException {
+    List<String> lines =
+        new String(RecordedData.file("rounds/hashes.txt"), US_ASCII).lines().toList();
+    assertThat(lines).hasSize(64);
+    for (int round = 0; round < lines.size(); round++) {
+      Block block = Block.parse(rounds.get(round));
+      String hash = HexFormat.of().formatHex(block.hash());
+      assertThat(round + " " + hash + " " + block.transactions().size())
+          .isEqualTo(lines.get(round));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "block.base64",
+        "stpf_block.block",
+        "v2_algod_GetBlock_header.base64",
+        "v2_algod_GetBlock_heartbeat.base64",
+        "v2_algod_GetBlock_transaction.base64"
+      })
+  void blocksOfOtherConsensusVersions(String name) throws IOException {
+    assertOnlyTheOriginalMatches(Block.parse(RecordedData.file("answers/" + name)));
+  }
+
+  @Test
+  void aHeaderWithoutItsTransactionsDoesNotMatch() throws IOException {
+    assertThat(Block.parse(RecordedData.file("answers/block-header.base64")).matchesCommitment())
+        .isFalse();
   }
 
   @ParameterizedTest
@@ -62,22 +140,22 @@ class RecordedBlocksIT {
 
   @Test
   void detectsBlocksOfAnotherChain() throws Exception {
-    List<byte[]> rounds = new ArrayList<>(RecordedData.rounds().subList(0, 4));
+    List<byte[]> answers = new ArrayList<>(rounds.subList(0, 4));
     for (int round = 4; round <= 5; round++) {
-      rounds.add(RecordedData.file("other-chain/00" + round + ".msgpack"));
+      answers.add(RecordedData.file("other-chain/00" + round + ".msgpack"));
     }
-    assertRefused(rounds, LogPosition.START, "Round 4 ", "does not follow round 3");
+    assertRefused(answers, LogPosition.START, "Round 4 ", "does not follow round 3");
   }
 
   @Test
   void detectsAFirstBlockOfAnotherNetwork() throws Exception {
     byte[] other = RecordedData.file("other-chain/001.msgpack");
-    assertRefused(List.of(other, other), LogPosition.START, "genesis hash", FakeAlgod.GENESIS);
+    assertRefused(List.of(other, other), LogPosition.START, "genesis hash", genesis);
   }
 
   private static void assertRefused(List<byte[]> answers, LogPosition after, String... words)
       throws IOException {
-    try (FakeAlgod node = FakeAlgod.start(answers, answers.size() - 1);
+    try (FakeAlgod node = serve(answers);
         CommittedLogReader reader = new AlgorandLog().open(node.settings(), after)) {
       assertThatThrownBy(() -> read(reader, answers.size()))
           .isInstanceOf(RsmException.class)

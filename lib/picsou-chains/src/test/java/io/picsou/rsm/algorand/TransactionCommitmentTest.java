@@ -1,6 +1,5 @@
 package io.picsou.rsm.algorand;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks real and generated blocks against their headers. */
+/** Checks generated blocks against their headers. */
 class TransactionCommitmentTest {
   private static final byte[] PAYMENT = MessagePackWriter.of(Map.of("txn", Map.of("amt", 99)));
 
   /** The block passes, but not with any one transaction changed, added, removed or moved. */
-  private static void assertOnlyTheOriginalMatches(Block block) {
+  static void assertOnlyTheOriginalMatches(Block block) {
     assertThat(block.matchesCommitment()).as("round %d", block.round()).isTrue();
     int count = block.transactions().size();
     assertRefused(block, list -> list.add(PAYMENT));
@@ -52,37 +51,22 @@ class TransactionCommitmentTest {
   }
 
   @Test
-  void everyRecordedRound() throws IOException {
-    List<byte[]> rounds = RecordedData.rounds();
-    assertThat(rounds).hasSize(RecordedData.LAST + 1);
-    for (byte[] answer : rounds.subList(1, rounds.size())) {
+  void aHeaderWithoutItsTransactionsDoesNotMatch() throws IOException {
+    MadeChain chain = MadeChain.upgraded(1, 20, 40);
+    for (int round = 0; round <= 40; round++) {
+      Block whole = Block.parse(chain.answers().get(round));
+      Block header = Block.parse(chain.answer(round, (block, certificate) -> block.remove("txns")));
+
+      assertThat(header.hash()).isEqualTo(whole.hash());
+      assertThat(header.matchesCommitment()).isEqualTo(whole.transactions().isEmpty());
+    }
+  }
+
+  @Property(tries = 30, seed = "1")
+  void flatListsOfAnySize(@ForAll long seed) throws IOException {
+    for (byte[] answer : MadeChain.upgraded(seed, Integer.MAX_VALUE, 5).answers()) {
       assertOnlyTheOriginalMatches(Block.parse(answer));
     }
-  }
-
-  @Test
-  void hashesAndCountsAreThoseOfTheNetwork() throws IOException {
-    List<byte[]> rounds = RecordedData.rounds();
-    List<String> lines = new String(RecordedData.file("hashes.txt"), ISO_8859_1).lines().toList();
-    assertThat(lines).hasSize(64);
-    for (int round = 0; round < lines.size(); round++) {
-      Block block = Block.parse(rounds.get(round));
-      String hash = HexFormat.of().formatHex(block.hash());
-      assertThat(round + " " + hash + " " + block.transactions().size())
-          .isEqualTo(lines.get(round));
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"heartbeat", "state-proof", "state-proof-2", "empty", "version-23"})
-  void blocksOfOtherConsensusVersions(String name) throws IOException {
-    assertOnlyTheOriginalMatches(Block.parse(RecordedData.file("single/" + name + ".msgpack")));
-  }
-
-  @Test
-  void aHeaderWithoutItsTransactionsDoesNotMatch() throws IOException {
-    assertThat(Block.parse(RecordedData.file("single/header-only.msgpack")).matchesCommitment())
-        .isFalse();
   }
 
   @Property(tries = 30, seed = "1")
