@@ -4,6 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.picsou.bench.connect.ConnectBench;
 import io.picsou.bench.connect.ConnectRound;
+import io.picsou.bench.connect.EtcdBench;
+import io.picsou.bench.connect.EtcdOptions;
+import io.picsou.bench.connect.EtcdResult;
 import io.picsou.bench.connect.Load;
 import io.picsou.bench.connect.Profiler;
 import io.picsou.bench.connect.Replicator;
@@ -40,7 +43,8 @@ import picocli.CommandLine.Spec;
           + " MirrorMaker 2.",
       "All use the same producer and consumer settings. Uncounted rounds warm up the JIT"
           + " compiler first, which takes a few minutes. Each round is reported on standard"
-          + " error."
+          + " error.",
+      "With --etcd, it benchmarks the whole path from one etcd cluster to another instead."
     })
 final class ConnectCommand implements Callable<Integer> {
   private static final long MAX_RECORDS = 2_000_000;
@@ -59,6 +63,20 @@ final class ConnectCommand implements Callable<Integer> {
   private static final int WARM_UP_DIVISOR = 3;
 
   private static final int BYTES = 100;
+  private static final int ETCD_BYTES = 500;
+
+  private static final List<String> ETCD_OPTIONS =
+      List.of("--members", "--loads", "--seconds", "--give-up");
+  private static final List<String> TOPIC_OPTIONS =
+      List.of(
+          "--source",
+          "--entries",
+          "--load",
+          "--linger-ms",
+          "--workers",
+          "--pair-mbit",
+          "--line-mbit",
+          "--rtt-ms");
 
   /** The warm-up continues while a round is this many times as fast as the best before it. */
   private static final double SPEED_UP = 1.1;
@@ -67,7 +85,9 @@ final class ConnectCommand implements Callable<Integer> {
       names = "--systems",
       paramLabel = "NAME",
       split = ",",
-      description = "The systems to compare: ${COMPLETION-CANDIDATES}. Default: PICSOU,MIRRORMAKER")
+      description =
+          "The systems to compare: ${COMPLETION-CANDIDATES}. Default: PICSOU,MIRRORMAKER, and with"
+              + " --etcd also MAKE_MIRROR")
   private Set<Replicator> systems = EnumSet.of(Replicator.PICSOU, Replicator.MIRRORMAKER);
 
   @Option(
@@ -81,7 +101,8 @@ final class ConnectCommand implements Callable<Integer> {
   @Option(
       names = "--bytes",
       paramLabel = "N",
-      description = "Size of a generated entry's payload. Default: " + BYTES)
+      description =
+          "Size of a generated entry's payload. Default: " + BYTES + ", with --etcd " + ETCD_BYTES)
   private Integer bytes;
 
   @Option(
@@ -148,13 +169,13 @@ final class ConnectCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Number of warm-up rounds. Default: until no system gets a tenth faster, at most"
-              + " 10; with --load or a bandwidth limit, one short round")
+              + " 10; with --load or a bandwidth limit, one short round; with --etcd, one")
   private Integer warmUp;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Directory for the brokers' data. Default: the system's temporary directory")
+      description = "Directory for the servers' data. Default: the system's temporary directory")
   private Path data;
 
   @Option(
@@ -164,6 +185,44 @@ final class ConnectCommand implements Callable<Integer> {
           "Add an uncounted round, and write Java Flight Recorder profiles of one worker of"
               + " each side to this directory.")
   private Path profile;
+
+  @Option(
+      names = "--etcd",
+      description =
+          "Replicate etcd to etcd through workers with exactly-once support. Reports the age of the"
+              + " copy, CPU times, and the pause after a worker is killed.")
+  private boolean etcd;
+
+  @Option(
+      names = "--members",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "With --etcd, the number of members on each side. Default: ${DEFAULT-VALUE}")
+  private int members;
+
+  @Option(
+      names = "--loads",
+      paramLabel = "N",
+      split = ",",
+      defaultValue = "5,100,0",
+      description = "With --etcd, the writes per second, where 0 is full speed. Default: 5,100,0")
+  private List<Integer> loads;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "10",
+      description = "With --etcd, the duration of each load in a round. Default: ${DEFAULT-VALUE}")
+  private int seconds;
+
+  @Option(
+      names = "--give-up",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description =
+          "With --etcd, how long a copy may take to catch up after the last write. Default:"
+              + " ${DEFAULT-VALUE}")
+  private int giveUpSeconds;
 
   @Spec private CommandSpec spec;
 
@@ -181,6 +240,18 @@ final class ConnectCommand implements Callable<Integer> {
   }
 
   private void checkArguments() {
+    for (String option : etcd ? TOPIC_OPTIONS : ETCD_OPTIONS) {
+      checkArgument(!isGiven(option), "%s %s --etcd", option, etcd ? "does not apply to" : "needs");
+    }
+    checkArgument(rounds >= 1, "--rounds must be at least 1");
+    checkArgument(warmUp == null || warmUp >= 0, "--warm-up must not be negative");
+    if (etcd) {
+      checkArgument(
+          EtcdBench.SYSTEMS.containsAll(systems), "--systems must be among %s", EtcdBench.SYSTEMS);
+      etcdOptions().check();
+      return;
+    }
+    checkArgument(!systems.contains(Replicator.MAKE_MIRROR), "MAKE_MIRROR needs --etcd");
     checkArgument(
         workers == null || (workers >= 1 && workers <= Topology.MAX_WORKERS),
         "--workers must be 1 to " + Topology.MAX_WORKERS);
@@ -194,13 +265,27 @@ final class ConnectCommand implements Callable<Integer> {
         bytes == null || (bytes >= 1 && bytes <= MAX_ENTRY_BYTES),
         "--bytes must be 1 to " + MAX_ENTRY_BYTES);
     checkArgument(load >= 0, "--load must not be negative");
-    checkArgument(rounds >= 1, "--rounds must be at least 1");
-    checkArgument(warmUp == null || warmUp >= 0, "--warm-up must not be negative");
     checkArgument(
         entryCount(Replicator.PICSOU) >= MIN_ENTRIES, "--entries must be at least " + MIN_ENTRIES);
     checkArgument(
         profile == null || !topology().isShaped(),
         "--profile cannot reach workers on a shaped network");
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  private EtcdOptions etcdOptions() {
+    return new EtcdOptions(
+        members,
+        bytes == null ? ETCD_BYTES : bytes,
+        loads,
+        seconds,
+        warmUp == null ? 1 : warmUp,
+        rounds,
+        giveUpSeconds,
+        profile);
   }
 
   private Topology topology() {
@@ -245,6 +330,9 @@ final class ConnectCommand implements Callable<Integer> {
     Thread hook = new Thread(Thread.currentThread()::interrupt, "interrupt-benchmark");
     Runtime.getRuntime().addShutdownHook(hook);
     try {
+      if (etcd) {
+        return runEtcd();
+      }
       run();
       return ExitCode.OK;
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -258,6 +346,31 @@ final class ConnectCommand implements Callable<Integer> {
         Runtime.getRuntime().removeShutdownHook(hook);
       }
     }
+  }
+
+  private int runEtcd() throws IOException, InterruptedException {
+    PrintWriter err = spec.commandLine().getErr();
+    List<EtcdResult> results = new ArrayList<>();
+    for (Replicator system : isGiven("--systems") ? List.copyOf(systems) : EtcdBench.SYSTEMS) {
+      err.println("starting " + system);
+      EtcdBench bench =
+          new EtcdBench(
+              system,
+              etcdOptions(),
+              (name, round) -> err.println(EtcdText.round(name, system, round)));
+      Path directory = TemporaryFiles.create(data, "picsou-connect");
+      try {
+        EtcdResult result = bench.run(directory);
+        results.add(result);
+        err.println(EtcdText.outcome(result));
+      } finally {
+        TemporaryFiles.delete(directory);
+      }
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.print(EtcdText.report(results));
+    out.flush();
+    return results.stream().anyMatch(EtcdResult::failed) ? ExitCode.SOFTWARE : ExitCode.OK;
   }
 
   private void run() throws IOException, InterruptedException {

@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /** Formats the results of {@code picsou bench connect} as tables with one row for each system. */
 final class ConnectText {
-  private static final String NONE = "-";
+  static final String NONE = "-";
   private static final String RATE_ROW = "%-21s %12s %12s %12s %14s %12s%n";
   private static final String LAG_ROW = "%-21s %12s %12s %12s %14s %12s %12s%n";
   private static final String WIRE_ROW = "%-21s %12s %12s %12s%n";
@@ -102,7 +102,7 @@ final class ConnectText {
   }
 
   /** Returns null if no round has the metric. */
-  private static Spread spread(List<ConnectRound> rounds, Function<ConnectRound, Number> metric) {
+  static <T> Spread spread(List<T> rounds, Function<T, Number> metric) {
     List<Double> values =
         rounds.stream().map(metric).filter(Objects::nonNull).map(Number::doubleValue).toList();
     return values.isEmpty() ? null : Spread.of(values.stream());

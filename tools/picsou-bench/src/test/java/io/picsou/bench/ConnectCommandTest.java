@@ -19,6 +19,15 @@ class ConnectCommandTest {
     "--source=history --bytes=5, --bytes does not apply",
     "--linger-ms=-1, --linger-ms must not be negative",
     "--bytes=0, --bytes must be 1 to",
+    "--members=3, --members needs --etcd",
+    "--systems=MAKE_MIRROR, MAKE_MIRROR needs --etcd",
+    "--etcd --rtt-ms=60, --rtt-ms does not apply to --etcd",
+    "--etcd --systems=PACKED, --systems must be among",
+    "--etcd --members=0, --members must be 1 to 9",
+    "--etcd --bytes=7, --bytes must be 8 to",
+    "--etcd --loads=-1, --loads must be",
+    "--etcd --seconds=0, --seconds must be at least 1",
+    "--etcd --give-up=0, --give-up must be at least 1",
     "--entries=9, --entries must be at least 10",
     "--rtt-ms=60 --profile=out, --profile cannot reach workers on a shaped network"
   })

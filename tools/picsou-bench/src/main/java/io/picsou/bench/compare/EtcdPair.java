@@ -5,6 +5,7 @@ import io.picsou.bench.compare.CompareOptions.Workload;
 import io.picsou.bench.compare.Deployment.Cost;
 import io.picsou.bench.etcd.EtcdClient;
 import io.picsou.bench.etcd.EtcdLoad;
+import io.picsou.bench.etcd.EtcdServers;
 import io.picsou.bench.etcd.KeyScanner;
 import io.picsou.bench.etcd.UpdateGenerator;
 import io.picsou.bench.replica.EtcdPlan;
@@ -34,18 +35,6 @@ import java.util.stream.IntStream;
 final class EtcdPair implements RsmPair {
   /** Entry k is revision k + 1, because a new cluster is empty at revision 1. */
   private static final long BASE_REVISION = 1;
-
-  /**
-   * The timeouts are long so that a member that waits for a CPU does not cause an election. The
-   * quota is large because the history is never compacted.
-   */
-  private static final List<String> FLAGS =
-      List.of(
-          "--heartbeat-interval=500",
-          "--election-timeout=5000",
-          "--quota-backend-bytes=" + (8L << 30),
-          "--logger=zap",
-          "--log-level=error");
 
   private final CompareOptions options;
   private final RsmPair logs;
@@ -77,7 +66,7 @@ final class EtcdPair implements RsmPair {
                 .mapToObj(id -> sites.replica(name, id))
                 .toList();
         Path files = directory.resolve("etcd-" + name);
-        pair.clusters.add(new EtcdMembers(EtcdMembers.program(), files, hosts, "http", FLAGS));
+        pair.clusters.add(EtcdServers.of(files, hosts));
         pair.clusters.get(i).start();
       }
       for (EtcdMembers cluster : pair.clusters) {

@@ -53,12 +53,22 @@ public final class ConnectBench implements AutoCloseable {
   private static final List<String> SHAPED_JVM =
       List.of("-Xmx1g", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1");
 
+  /** No topic is replicated within a side. */
+  private static final Map<String, String> BROKER =
+      Map.of(
+          "min.insync.replicas", "1",
+          "transaction.state.log.replication.factor", "1",
+          "transaction.state.log.min.isr", "1",
+          "transaction.state.log.num.partitions", "1");
+
   /** One side's Kafka cluster and workers. */
   private record Side(String bootstrap, Admin admin, ConnectCluster connect) {}
 
   private final Topology topology;
   private final Network network;
   private final Path directory;
+  private final boolean exactlyOnce;
+  private final List<Long> brokerPids = new ArrayList<>();
 
   /** What {@link #close} must do, last started first. */
   private final Deque<Runnable> cleanups = new ArrayDeque<>();
@@ -67,10 +77,11 @@ public final class ConnectBench implements AutoCloseable {
   private Side receiving;
   private int rounds;
 
-  private ConnectBench(Topology topology, Network network, Path directory) {
+  private ConnectBench(Topology topology, Network network, Path directory, boolean exactlyOnce) {
     this.topology = topology;
     this.network = network;
     this.directory = directory;
+    this.exactlyOnce = exactlyOnce;
   }
 
   /**
@@ -81,7 +92,12 @@ public final class ConnectBench implements AutoCloseable {
    */
   public static ConnectBench start(Topology topology, Network network, Path directory)
       throws IOException, InterruptedException {
-    ConnectBench bench = new ConnectBench(topology, network, directory);
+    return start(topology, network, directory, /* exactlyOnce= */ false);
+  }
+
+  static ConnectBench start(Topology topology, Network network, Path directory, boolean exactlyOnce)
+      throws IOException, InterruptedException {
+    ConnectBench bench = new ConnectBench(topology, network, directory, exactlyOnce);
     try {
       bench.startSides();
       return bench;
@@ -129,9 +145,10 @@ public final class ConnectBench implements AutoCloseable {
                 defaults.directory(),
                 places,
                 topology.isShaped() ? SHAPED_JVM : defaults.jvm(),
-                Map.of("min.insync.replicas", "1"), // No topic is replicated within a side.
+                BROKER,
                 defaults.startTimeout()));
     cleanups.push(kafka::close);
+    brokerPids.addAll(kafka.pids());
     return kafka.bootstrap();
   }
 
@@ -140,7 +157,8 @@ public final class ConnectBench implements AutoCloseable {
     jvm.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
     Jvm kafka = Jvm.withJars(LocalKafkaOptions.in(directory).libs(), jvm);
     List<Host> hosts = topology.workerHosts(side).stream().map(network::host).toList();
-    ConnectCluster connect = new ConnectCluster(side, hosts, bootstrap, kafka, plugins, directory);
+    ConnectCluster connect =
+        new ConnectCluster(side, hosts, bootstrap, kafka, plugins, directory, exactlyOnce);
     cleanups.push(connect.workers()::close);
     connect.workers().start();
     Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
@@ -154,6 +172,22 @@ public final class ConnectBench implements AutoCloseable {
    */
   public Profiler profiler(Path output) throws IOException {
     return new Profiler(output, firstPid(sending), firstPid(receiving));
+  }
+
+  List<Long> brokerPids() {
+    return List.copyOf(brokerPids);
+  }
+
+  ConnectCluster sendingCluster() {
+    return sending.connect();
+  }
+
+  ConnectCluster receivingCluster() {
+    return receiving.connect();
+  }
+
+  ConnectCluster clusterOf(Connector connector) {
+    return connector.sending() ? sendingCluster() : receivingCluster();
   }
 
   private static long firstPid(Side side) {
@@ -176,9 +210,9 @@ public final class ConnectBench implements AutoCloseable {
   }
 
   /** Any receiver may run on any worker, so all workers use the same range of ports. */
-  private Replicator.Endpoints newEndpoints() {
-    int first = LocalPorts.range(topology.workers());
-    String ports = ":" + first + "-" + (first + topology.workers() - 1);
+  Replicator.Endpoints newEndpoints(int receivers) {
+    int first = LocalPorts.range(receivers);
+    String ports = ":" + first + "-" + (first + receivers - 1);
     String places =
         topology.workerHosts(Topology.RECEIVING).stream()
             .map(host -> network.host(host).address() + ports)
@@ -206,9 +240,8 @@ public final class ConnectBench implements AutoCloseable {
       this.profiler = profiler;
       this.topic = "round-" + rounds++;
       int partitions = system.partitions(topology);
-      createTopic(sending, topic, partitions);
-      createTopic(receiving, system.target(topic), partitions);
-      this.connectors = system.connectors(topic, topology, newEndpoints());
+      createTopics(topic, system.target(topic), partitions);
+      this.connectors = system.connectors(topic, topology, newEndpoints(topology.workers()));
       this.feed = new TopicFeed(system, topology, sending.bootstrap(), topic, load);
       this.arrivals =
           new TopicTimestamps(system, receiving.bootstrap(), system.target(topic), partitions);
@@ -326,10 +359,6 @@ public final class ConnectBench implements AutoCloseable {
       }
     }
 
-    private ConnectCluster clusterOf(Connector connector) {
-      return connector.sending() ? sending.connect() : receiving.connect();
-    }
-
     @Override
     public void close() throws IOException {
       feed.close();
@@ -344,6 +373,13 @@ public final class ConnectBench implements AutoCloseable {
       sending.admin().deleteTopics(List.of(topic));
       receiving.admin().deleteTopics(List.of(system.target(topic)));
     }
+  }
+
+  /** Creates a topic on the sending side, and the topic for its copy on the receiving side. */
+  void createTopics(String source, String target, int partitions)
+      throws IOException, InterruptedException {
+    createTopic(sending, source, partitions);
+    createTopic(receiving, target, partitions);
   }
 
   /**

@@ -43,8 +43,11 @@ final class ConnectCluster {
       String bootstrapServers,
       Jvm jvm,
       Path plugins,
-      Path directory) {
-    workers = new ConnectWorkers(directory, hosts, jvm, settings(name, bootstrapServers, plugins));
+      Path directory,
+      boolean exactlyOnce) {
+    Map<String, String> settings = settings(name, bootstrapServers, plugins);
+    settings.put("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled");
+    workers = new ConnectWorkers(directory, hosts, jvm, settings);
     List<WorkerAddress> addresses = workers.urls().stream().map(WorkerAddress::parse).toList();
     client = new ConnectClient(addresses, NO_SECURITY, REQUEST_TIMEOUT);
   }

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A system that replicates a log from topic to topic, and the connectors that it needs. The source
+ * A system that replicates a log, and the connectors that it needs from topic to topic. The source
  * topic always has one entry in each record.
  */
 public enum Replicator {
@@ -20,7 +20,9 @@ public enum Replicator {
   /**
    * MirrorMaker 2 with a partition for each pair of a broker and a worker, and so without order.
    */
-  MIRRORMAKER_UNORDERED;
+  MIRRORMAKER_UNORDERED,
+  /** {@code etcdctl make-mirror}, which replicates only etcd, and has no topics or connectors. */
+  MAKE_MIRROR;
 
   static final String BYTE_ARRAY_CONVERTER =
       "org.apache.kafka.connect.converters.ByteArrayConverter";
@@ -79,6 +81,7 @@ public enum Replicator {
       case PACKED, PICSOU -> topology.workers();
       case MIRRORMAKER -> 1;
       case MIRRORMAKER_UNORDERED -> topology.sourceBrokers() * topology.workers();
+      case MAKE_MIRROR -> throw new IllegalStateException(this + " has no topics");
     };
   }
 
@@ -102,7 +105,7 @@ public enum Replicator {
    * crosses between the sides is therefore the source topic's batches, compressed as they were
    * written.
    */
-  private Map<String, String> mirrorMaker(String topic, Topology topology, Endpoints endpoints) {
+  Map<String, String> mirrorMaker(String topic, Topology topology, Endpoints endpoints) {
     Map<String, String> settings = new HashMap<>();
     settings.put("connector.class", "org.apache.kafka.connect.mirror.MirrorSourceConnector");
     settings.put("source.cluster.alias", "a");

@@ -7,5 +7,9 @@
  * io.picsou.bench.connect.Replicator} copy it to another. {@code TopicTimestamps} then reads the
  * brokers' append times from both topics, from which {@link io.picsou.bench.connect.ConnectRound}
  * computes throughput, lag and latency.
+ *
+ * <p>{@link io.picsou.bench.connect.EtcdBench} measures the whole path between two etcd clusters.
+ * Its {@code EtcdReplication} is either {@code EtcdConnectors} on the same brokers and workers, or
+ * {@code MakeMirror}.
  */
 package io.picsou.bench.connect;

@@ -1,5 +1,6 @@
 package io.picsou.bench.etcd;
 
+import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -14,13 +15,19 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * one thread.
  */
 public final class EtcdLoad implements AutoCloseable {
-  /** The maximum number of updates in flight for each cluster. */
+  /** The default limit of updates in flight for each cluster. */
   static final int OUTSTANDING = 256;
 
   private static final long STOP_TIMEOUT_SECONDS = 70;
 
+  /** Creates update n for one cluster, immediately before it is sent. */
+  interface Updates {
+    TxnRequest of(int cluster, long n);
+  }
+
   private final List<List<EtcdClient>> clusters;
-  private final UpdateGenerator updates;
+  private final Updates updates;
+  private final int maxInFlight;
   private final double perSecond;
   private final Semaphore permits;
   private final AtomicLongArray revisions;
@@ -37,11 +44,16 @@ public final class EtcdLoad implements AutoCloseable {
    * @param perSecond the updates per second, or 0 for as many as the clusters accept
    */
   public EtcdLoad(List<List<String>> endpoints, UpdateGenerator updates, double perSecond) {
+    this(endpoints, updates::of, perSecond, OUTSTANDING);
+  }
+
+  EtcdLoad(List<List<String>> endpoints, Updates updates, double perSecond, int maxInFlight) {
+    this.maxInFlight = maxInFlight;
     this.clusters =
         endpoints.stream().map(each -> each.stream().map(EtcdClient::new).toList()).toList();
     this.updates = updates;
     this.perSecond = perSecond;
-    this.permits = new Semaphore(OUTSTANDING * clusters.size());
+    this.permits = new Semaphore(maxInFlight * clusters.size());
     this.revisions = new AtomicLongArray(clusters.size());
     thread.setDaemon(true);
   }
@@ -149,7 +161,7 @@ public final class EtcdLoad implements AutoCloseable {
           "etcd has not accepted all updates %d s after they were due"
               .formatted(STOP_TIMEOUT_SECONDS));
     }
-    int all = OUTSTANDING * clusters.size();
+    int all = maxInFlight * clusters.size();
     if (!permits.tryAcquire(all, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new IOException(
           "etcd has not answered an update for %d s".formatted(STOP_TIMEOUT_SECONDS));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /** Reads the keys and values of a cluster in key order, one page at a time. Not thread-safe. */
 public final class KeyScanner {
@@ -22,9 +23,10 @@ public final class KeyScanner {
 
   private final EtcdClient client;
   private final long revision;
-  private final ByteString skippedPrefix;
+  private final ByteString end;
+  private final Predicate<ByteString> included;
   private final Deque<KeyValue> page = new ArrayDeque<>();
-  private ByteString next = NO_END;
+  private ByteString next;
   private boolean more = true;
 
   /**
@@ -36,7 +38,19 @@ public final class KeyScanner {
   public KeyScanner(EtcdClient client, long revision, String skippedPrefix) {
     this.client = client;
     this.revision = revision;
-    this.skippedPrefix = ByteString.copyFromUtf8(skippedPrefix);
+    this.next = NO_END;
+    this.end = NO_END;
+    ByteString skipped = ByteString.copyFromUtf8(skippedPrefix);
+    this.included = key -> !key.startsWith(skipped);
+  }
+
+  /** Prepares a scan of the current keys in a range, whose end is exclusive. */
+  KeyScanner(EtcdClient client, ByteString first, ByteString end) {
+    this.client = client;
+    this.revision = 0;
+    this.next = first;
+    this.end = end;
+    this.included = key -> true;
   }
 
   /** Returns the next key, or null after the last one. */
@@ -52,13 +66,11 @@ public final class KeyScanner {
         client.range(
             RangeRequest.newBuilder()
                 .setKey(next)
-                .setRangeEnd(NO_END)
+                .setRangeEnd(end)
                 .setRevision(revision)
                 .setLimit(PAGE_KEYS)
                 .build());
-    response.getKvsList().stream()
-        .filter(kv -> !kv.getKey().startsWith(skippedPrefix))
-        .forEach(page::add);
+    response.getKvsList().stream().filter(kv -> included.test(kv.getKey())).forEach(page::add);
     more = response.getMore();
     if (more) {
       next = response.getKvs(response.getKvsCount() - 1).getKey().concat(NO_END);

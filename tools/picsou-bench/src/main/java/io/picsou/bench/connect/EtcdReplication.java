@@ -1,0 +1,23 @@
+package io.picsou.bench.connect;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** The processes that copy one etcd cluster to another. */
+interface EtcdReplication extends AutoCloseable {
+  /** Starts replicating between clusters with these client URLs, without waiting for a copy. */
+  void start(List<String> source, List<String> target) throws IOException, InterruptedException;
+
+  /** Returns the current ID of each process, by name. */
+  Map<String, Long> pids();
+
+  /** Kills the process that writes to the target, and starts it again without waiting for it. */
+  void crash() throws IOException;
+
+  /** Fails with the reason if a process has exited or a task has failed. */
+  void checkHealthy() throws IOException, InterruptedException;
+
+  @Override
+  void close();
+}
