@@ -504,7 +504,6 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <forkCount>2</forkCount>
             <argLine>${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

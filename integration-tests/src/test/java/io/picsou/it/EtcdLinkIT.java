@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs {@link EtcdLink} as users do: the example connectors with exactly-once support.
- */
+/** Runs {@link EtcdLink} as users do: the example connectors with exactly-once support. */
 @Tag("slow")
 @Tag("ci")
 class EtcdLinkIT {

@@ -19,10 +19,12 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connects an etcd source task to an etcd sink task through an in-memory topic. */
+@Tag("slow")
 class EtcdSnapshotIT {
   private static final TopicPartition TOPIC = new TopicPartition("a", 0);
   private static final int KEYS = 400;

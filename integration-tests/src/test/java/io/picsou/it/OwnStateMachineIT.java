@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicates the example state machine of docs/own-state-machine.md over a link. */
+@Tag("slow")
+@Tag("ci")
 class OwnStateMachineIT {
   private static final Path WORK = TestFiles.workDirectory(OwnStateMachineIT.class);
 
@@ -67,7 +69,6 @@ class OwnStateMachineIT {
             () -> assertThat(example.copy()).exists().hasSameBinaryContentAs(example.source()));
   }
 
-  @Tag("slow")
   @Test
   void replicatesWithPicsouRun() throws Exception {
     Path work = Files.createDirectories(WORK.resolve("run"));

@@ -10,6 +10,7 @@ import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.settings.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks upper bounds of the rate only, which a busy machine cannot break. */
 @Timeout(60)
+@Tag("slow")
 class BandwidthLimitIT {
   private static final Duration WAIT = Duration.ofSeconds(30);
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,7 @@ class CompressionIT {
 
   /** A missing directory fails the loading of the library, as one that is mounted noexec does. */
   @Test
+  @Tag("slow")
   void aProcessWithoutTheNativeLibrarySaysSoOnceAndSendsPlainBatches(@TempDir Path directory)
       throws Exception {
     Path log = directory.resolve("log");

@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -76,6 +77,7 @@ class ConnectionIT {
   }
 
   @Test
+  @Tag("slow")
   void aSecondReplicaWithTheSameIdIsRefusedUntilTheFirstIsGone() {
     try (ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, challenging, 0)) {
       SenderEndpoint first = SenderEndpoint.open(link, 0, options, 0);

@@ -78,6 +78,7 @@ class HostNamesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"no_such_host:1", "http://b/path", "b", "a..b:1"})
+  @Tag("slow")
   void oneBadAddressDoesNotAffectTheOtherReceivers(String address2) throws Exception {
     assertDelivers(
         link(address2),

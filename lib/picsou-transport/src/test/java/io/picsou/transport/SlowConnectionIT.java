@@ -13,11 +13,13 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks that a receiver tells a slow connection from a dead one. */
 @Timeout(60)
+@Tag("slow")
 class SlowConnectionIT {
   private final Link link = Loopback.link("slow", 1, 1);
   private final int port = HostPort.parse(link.receiving().replicas().get(0).address()).port();

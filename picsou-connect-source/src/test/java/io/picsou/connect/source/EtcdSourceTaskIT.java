@@ -16,6 +16,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -120,6 +121,7 @@ class EtcdSourceTaskIT {
   }
 
   @Test
+  @Tag("slow")
   void aWipedClusterCausesASnapshotOrAnError() throws Exception {
     put("a", "b");
     Map<String, Object> last = read(null, 2).get(1);

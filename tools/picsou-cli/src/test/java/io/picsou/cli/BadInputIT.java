@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -102,6 +103,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag("slow")
   void aTornTailIsWaitedForAtTheSource() throws Exception {
     torn.awaitDelivered(all, ENTRIES, ENTRIES);
     awaitOutput("torn tail");
@@ -109,6 +111,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag("slow")
   void aPeerOfAnotherLinkIsRefusedAndDoesNotBlockOthers() throws Exception {
     assertRefusedAndAllDelivered(otherLink, "picsou.link.id differs");
   }
@@ -131,6 +134,7 @@ class BadInputIT {
   }
 
   @Test
+  @Tag("slow")
   void aTargetThatLostAcknowledgedEntriesIsReportedAndDoesNotBlockOthers() throws Exception {
     FileLink link = new FileLink(directory, "link");
     try (PicsouProcess run = run(directory, List.of(link), "--until-idle=2")) {
@@ -156,6 +160,7 @@ class BadInputIT {
 
   /** Senders without receivers, receivers without senders, and a source without its log. */
   @Test
+  @Tag("slow")
   void unreachablePeersAndLogsAreReportedAfterTheTimeout() throws Exception {
     FileLink senders = new FileLink(directory, "senders").without("b");
     FileLink receivers = new FileLink(directory, "receivers").without("a");

@@ -86,6 +86,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("slow")
   void runsFromAnArchiveWithoutMavenOrSources() throws Exception {
     Files.delete(root.resolve("tools/picsou-cli/target/class-path"));
     Path lib = Files.createDirectory(root.resolve("lib"));

@@ -8,10 +8,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command as a user runs it, with real clusters. */
+@Tag("slow")
+@Tag("ci")
 class MirrorCommandIT {
   @TempDir private Path directory;
   private EtcdCluster from;

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two instances as services, with all their options in a file: one works, the other takes over. */
+@Tag("slow")
 class MirrorServiceIT {
   private static final Pattern ADDRESS = Pattern.compile("listening at (\\S+)");
 

@@ -30,16 +30,17 @@ class SimulationTest {
   private static final Campaign EVERYTHING = Campaign.everything();
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void aFixedRangeOfSeedsIsClean() throws InterruptedException {
     assertClean(1, 150);
   }
 
   /**
-   * The range differs in each run, and CI derives it from the commit. Add seeds that fail here to
-   * failed-seeds.txt. {@code -Dpicsou.histories} sets the number of seeds, and {@code
-   * -Dpicsou.first} the first one.
+   * The range differs in each run. Add seeds that fail here to failed-seeds.txt. {@code
+   * -Dpicsou.histories} sets the number of seeds, and {@code -Dpicsou.first} the first one.
    */
-  @Tag("random")
+  @Tag("slow")
   @Test
   void aFreshRangeOfSeedsIsClean() throws InterruptedException {
     long first = Long.getLong("picsou.first", Math.floorMod(System.nanoTime(), 1_000_000_000L));
@@ -75,6 +76,7 @@ class SimulationTest {
       Outcome first = Simulation.run(EVERYTHING.scenario(seed));
       Outcome second = Simulation.run(EVERYTHING.scenario(seed));
 
+      assertThat(first.violation()).as(first.scenario()::describe).isNull();
       assertThat(second.trace()).isEqualTo(first.trace());
       assertThat(second.totals()).isEqualTo(first.totals());
       assertThat(traces.add(first.trace())).as("a new history").isTrue();

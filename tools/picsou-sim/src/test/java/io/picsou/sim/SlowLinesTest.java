@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the throughput of a link with default settings on slow lines, in virtual time. */
+@Tag("slow")
 class SlowLinesTest {
   private static final long MEGABYTE = 1_000_000;
   private static final long FOR_EVER = 1_000 * SECOND;
@@ -74,7 +75,6 @@ class SlowLinesTest {
   }
 
   /** With four replicas, the slow one may be Byzantine, and trickle on purpose. */
-  @Tag("slow")
   @ParameterizedTest(name = "{0} replicas, {1} bit/s")
   @CsvSource({"3, 1000000", "3, 40000", "4, 1000000", "4, 40000"})
   void aSlowPathOrSenderCostsAboutAsMuchAsADeadSenderAtMost(int replicas, long bits) {
@@ -89,7 +89,6 @@ class SlowLinesTest {
   }
 
   /** Without the recovered path or sender, the link would have about half of its throughput. */
-  @Tag("slow")
   @Test
   void aPathOrSenderIsUsedAgainWhenItRecovers() {
     SlowLines link = new SlowLines(3, 4 * MEGABIT, 10_000, 300 * MEGABYTE);

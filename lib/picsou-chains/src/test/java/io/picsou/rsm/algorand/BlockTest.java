@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BlockTest {
   private static final int LAST = 5;
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void extractsTheBlockAndHashesItsHeader(@ForAll long seed) throws IOException {
     MadeChain chain = MadeChain.of(seed, LAST);
     byte[] previous = {};
@@ -41,7 +41,7 @@ class BlockTest {
     assertThat(Block.parse(answer).round()).isEqualTo(round);
   }
 
-  @Property(tries = 200)
+  @Property(tries = 200, seed = "1")
   void detectsATruncatedResponse(@ForAll long seed, @ForAll @IntRange(max = 999) int part) {
     byte[] answer = MadeChain.of(seed, LAST).answers().get(LAST);
     byte[] start = Arrays.copyOf(answer, answer.length * part / 1000);
@@ -50,7 +50,7 @@ class BlockTest {
   }
 
   /** Corrupt input fails a check, or throws an exception that the reader handles. */
-  @Property(tries = 2000)
+  @Property(tries = 2000, seed = "1")
   void failsCleanlyOnCorruptInput(@ForAll long seed) {
     Random random = new Random(seed);
     byte[] answer = MadeChain.of(seed % 10, 1).answers().get(1).clone();

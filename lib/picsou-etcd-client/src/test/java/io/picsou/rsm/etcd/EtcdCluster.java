@@ -90,8 +90,10 @@ public final class EtcdCluster implements AutoCloseable {
     if (folder == null) {
       return InstalledProgram.find("etcd", name);
     }
-    if (!Files.isExecutable(Path.of(folder, "etcd")) || Files.isDirectory(Path.of(folder, "etcd"))) {
-      throw new IllegalArgumentException("-Dpicsou.etcd or PICSOU_ETCD names '" + folder + "', which is not a folder with etcd");
+    if (!Files.isExecutable(Path.of(folder, "etcd"))
+        || Files.isDirectory(Path.of(folder, "etcd"))) {
+      throw new IllegalArgumentException(
+          "-Dpicsou.etcd or PICSOU_ETCD names '" + folder + "', which is not a folder with etcd");
     }
     // A folder may have only the server, which works with the tools of other releases.
     Path chosen = Path.of(folder, name);

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Three appliers of one log take over from each other at random, while a client writes to the
  * target. No applier may mistake a replicated key for a foreign one, or forget a foreign key.
  */
-@Tag("random")
+@Tag("slow")
 class ApplierTakeoverIT {
   private static final long FIRST = Long.getLong("picsou.first", 1);
   private static final int HISTORIES = 4 * Integer.getInteger("picsou.rounds", 1);

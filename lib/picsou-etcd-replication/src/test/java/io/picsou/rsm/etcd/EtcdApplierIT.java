@@ -132,6 +132,7 @@ class EtcdApplierIT {
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void mergesChangesOfOneKeyOnlyIfItLagsAndMayMerge(boolean mayMerge) throws InterruptedException {
     String key = "hot/" + mayMerge;
     List<EtcdRevision> revisions =
@@ -213,6 +214,7 @@ class EtcdApplierIT {
 
   /** As if both clusters had been exchanged by mistake. */
   @Test
+  @Tag("slow")
   void doesNotOverwriteAForeignKey() throws InterruptedException {
     client.put("theirs/before", "1");
     EtcdConfig config = ReaderRun.config(cluster.endpoint(0));

@@ -61,6 +61,7 @@ class EtcdLogReaderIT {
   }
 
   @Test
+  @Tag("slow")
   void connectionsCutAtRandomLoseAndRepeatNothing() throws Exception {
     long last = write(8000);
     List<Entry> truth = ReaderRun.entries(cluster.endpoint(0), 0, last);

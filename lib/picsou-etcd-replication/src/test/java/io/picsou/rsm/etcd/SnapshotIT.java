@@ -125,6 +125,7 @@ class SnapshotIT {
   }
 
   @Test
+  @Tag("slow")
   void completesWhileEtcdKeepsCompacting() throws Exception {
     fill(500, 5_000);
     AtomicBoolean done = new AtomicBoolean();
@@ -253,6 +254,7 @@ class SnapshotIT {
 
   /** Somebody tidies up below {@code picsou/}, or asks for snapshots all the time. */
   @Test
+  @Tag("slow")
   void completesAlthoughItsMarkerIsRemovedMidway() {
     fill(300, 3_000);
     compact();
@@ -276,6 +278,7 @@ class SnapshotIT {
 
   /** The offset is from before a snapshot that was begun with the old settings. */
   @Test
+  @Tag("slow")
   void resumesAfterItsKeyFilterHasChanged() {
     fill(5, 10);
     copy.start();
@@ -353,6 +356,7 @@ class SnapshotIT {
 
   /** They are written while the log is applied, so the sink knows whose they are. */
   @Test
+  @Tag("slow")
   void keepsForeignKeys() {
     fill(5, 10);
     copy.start();

@@ -18,11 +18,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Several replicas read one cluster that is compacted and restored, and coordinate their snapshots
  * through it. A failure can be reproduced from its seed.
  */
+@Tag("slow")
+@Tag("ci")
 class SnapshotModelTest {
   private static final int STEPS = 400;
   private static final int MAX_REPLICAS = 3;

@@ -17,8 +17,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Models of two clusters replicate to each other, while clients write to both. */
+@Tag("slow")
 class TwoWayModelTest {
   private static final EtcdConfig CONFIG = ReaderRun.config("a:1");
   private static final ByteString APPLIED_PREFIX = bytes(CONFIG.appliedPrefix());

@@ -11,6 +11,7 @@ import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterTry;
 import net.jqwik.api.lifecycle.BeforeTry;
 
@@ -106,6 +107,7 @@ class FailingDiskTest {
   }
 
   @Property(tries = 200, seed = "1")
+  @Tag("slow")
   void appliedEntriesAreOnTheDiskWhateverHappens(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     long confirmed = 0;

@@ -13,12 +13,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a writer repeatedly with SIGKILL, and checks that every confirmed entry survives. */
 @Timeout(120)
+@Tag("slow")
 class KilledWriterIT {
   private static final int KILLS = 5;
 

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.function.Predicate;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterProperty;
 import net.jqwik.api.lifecycle.BeforeProperty;
 
@@ -47,6 +48,7 @@ class LogCrashTest {
   }
 
   @Property(tries = 1, seed = "1")
+  @Tag("slow")
   void aCrashAtAnyByteLeavesTheIntactPrefix(@ForAll long seed) throws Exception {
     List<Entry> entries = Logs.entries(1, ENTRIES, new Random(seed));
     byte[] whole = written(entries);

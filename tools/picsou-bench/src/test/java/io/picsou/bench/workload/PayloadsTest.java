@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ class PayloadsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 100_000})
+  @Tag("slow")
   void randomPayloadsAreIncompressibleTogether(int bytes) throws IOException {
     int total = 4_000_000;
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,8 @@ class HandoverTest {
     "012, 0, 34, 123, 'a0:1,a1:1,a2:1,b0:1'",
     "012, 012, 345, 345, 'a0:1,a1:1,a2:1,b0:1,b1:1,b2:1'"
   })
+  @Tag("slow")
+  @Tag("ci")
   void everyInterruptionIsSurvived(String a, String b, String newA, String newB, String removed)
       throws InterruptedException {
     boolean interrupted = true;
@@ -104,6 +107,7 @@ class HandoverTest {
   }
 
   @Test
+  @Tag("slow")
   void randomChangesAreInterruptedAgainAndAgain() throws InterruptedException {
     List<String> members = List.of("0", "1", "012", "234", "01234");
     for (int seed = 0; seed < 40; seed++) {

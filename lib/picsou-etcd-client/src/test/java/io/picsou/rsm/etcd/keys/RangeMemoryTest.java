@@ -17,6 +17,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -128,6 +129,7 @@ class RangeMemoryTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("shapes")
+  @Tag("slow")
   void readsAllKeysWithFewRequestsAndShortWalks(String name, Stream<ByteString> shape)
       throws InterruptedException {
     Keys keys = new Keys(shape);

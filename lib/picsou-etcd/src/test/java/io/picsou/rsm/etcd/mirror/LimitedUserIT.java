@@ -22,6 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The source lets the mirror's user read the keys below one prefix only. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class LimitedUserIT {
   @TempDir Path directory;
   private TwoClusters both;
@@ -100,7 +101,6 @@ class LimitedUserIT {
     }
   }
 
-  @Tag("slow")
   @Test
   void aRunningMirrorContinuesWhenTheSourceEnablesAuthentication() throws Exception {
     try (MirrorRun mirror = MirrorRun.start(below("shop/"))) {
@@ -127,7 +127,6 @@ class LimitedUserIT {
         .hasMessageContaining("permission denied");
   }
 
-  @Tag("slow")
   @Test
   void needsOnlyItsKeysAndItsCheckpointInTheTarget() throws Exception {
     askForUsers();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * number of rounds, {@code -Dpicsou.seed} the first seed, and {@code -Dpicsou.faults} the
  * comma-separated values of {@link Fault} to choose from.
  */
-@Tag("random")
+@Tag("slow")
 class RoundsIT {
   private static final int ROUNDS = Integer.getInteger("picsou.rounds", 1);
   private static final long SEED = Long.getLong("picsou.seed", 6);

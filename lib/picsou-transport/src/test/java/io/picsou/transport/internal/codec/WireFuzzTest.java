@@ -23,11 +23,13 @@ import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Checks that any input is either decoded or rejected, with bounded memory. It measures all
  * allocations of the thread, including garbage, which is an upper bound of the peak.
  */
+@Tag("slow")
 class WireFuzzTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final int MULTIPLE = 32;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *   <li>From every state, documented commands lead to a healthy pair.
  * </ol>
  */
+@Tag("slow")
+@Tag("ci")
 class PlannerModelTest {
   private static final int DEPTH = Integer.getInteger("picsou.depth", 3);
   private static final Request START = replicate(Consent.NONE, 0);

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
  *   <li>From every state, documented commands and their advice lead to a healthy pair.
  * </ol>
  */
+@Tag("slow")
 class RandomWalkModelTest {
   private static final int WALKS = Integer.getInteger("picsou.walks", 4_000);
   private static final int MAX_EVENTS = 60;

@@ -18,12 +18,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs a mirror against random sources that compact, restart, and are restored or wiped. The mirror
  * keeps only its stored evidence between two runs.
  */
+@Tag("slow")
 class HistoryGateModelTest {
   private static final int SEEDS = 3_000;
   private static final int STEPS = 80;

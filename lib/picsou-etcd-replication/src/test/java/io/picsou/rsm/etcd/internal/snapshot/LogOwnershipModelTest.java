@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Connectors with random settings use one name in one cluster. Their readers are interleaved
  * between reading the state and writing it. A failure can be reproduced from its seed.
  */
+@Tag("slow")
 class LogOwnershipModelTest {
   private static final SinkKeys KEYS = new SinkKeys(EtcdConfig.DEFAULT_APPLIED_PREFIX, "a");
   private static final String FIRST = "first";

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +97,7 @@ class LargeTransactionsIT {
 
   @ParameterizedTest
   @ValueSource(ints = {16, 31, 32, 129})
+  @Tag("slow")
   void everyBatchSizeFitsTheLimitOfOperations(int maxTxnOps) throws Exception {
     cluster = EtcdCluster.start(directory, 1, "--max-txn-ops=" + maxTxnOps);
     openWriter(EtcdConfig.TXN_OPS, Integer.toString(maxTxnOps));

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -101,6 +102,7 @@ class PromotionIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void keysOutliveTheirTtlOnAStandbyAndExpireAfterThePromotion(By by) throws Exception {
     try (Pair pair = new Pair(directory, by)) {
       pair.start();
@@ -203,6 +205,8 @@ class PromotionIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
+  @Tag("ci")
   void keepsTheOrderOfCandidatesHoweverOftenItIsInterrupted(By by) throws Exception {
     try (Pair pair = new Pair(directory, by)) {
       List<Integer> candidates = new ArrayList<>(IntStream.range(0, 300).boxed().toList());
