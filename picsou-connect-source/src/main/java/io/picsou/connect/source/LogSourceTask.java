@@ -10,6 +10,7 @@ import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.TaskMetrics;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,9 +96,9 @@ abstract class LogSourceTask extends ReplicaSourceTask {
   }
 
   @Override
-  final List<SourceRecord> nextRecords() throws InterruptedException {
+  final List<SourceRecord> nextRecords(Duration timeout) throws InterruptedException {
     CommittedLogReader current = reader;
-    Frame frame = current == null ? null : next(current);
+    Frame frame = current == null ? null : next(current, timeout);
     if (frame == null) {
       return List.of();
     }
@@ -118,8 +119,8 @@ abstract class LogSourceTask extends ReplicaSourceTask {
   }
 
   /** Returns the next frame, with at most {@code maxRecords} entries, or null. */
-  private Frame next(CommittedLogReader current) throws InterruptedException {
-    Frame frame = remainder == null ? read(current) : remainder;
+  private Frame next(CommittedLogReader current, Duration timeout) throws InterruptedException {
+    Frame frame = remainder == null ? read(current, timeout) : remainder;
     if (frame == null || frame.count() <= maxRecords) {
       remainder = null;
       return frame;
@@ -128,9 +129,9 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     return frame.slice(frame.first(), frame.first() + maxRecords - 1);
   }
 
-  private Frame read(CommittedLogReader current) throws InterruptedException {
+  private Frame read(CommittedLogReader current, Duration timeout) throws InterruptedException {
     try {
-      Frame frame = current.read(maxBytes, POLL_WAIT);
+      Frame frame = current.read(maxBytes, timeout);
       if (frame != null) {
         onRead(frame);
         lastRead = frame.last();

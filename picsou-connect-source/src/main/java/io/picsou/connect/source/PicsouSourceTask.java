@@ -83,13 +83,13 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
   }
 
   @Override
-  List<SourceRecord> nextRecords() throws InterruptedException {
+  List<SourceRecord> nextRecords(Duration timeout) throws InterruptedException {
     if (stopped.getCount() == 0 || !hasCapacity()) {
       return List.of();
     }
     Receiver current = openReceiver();
     try {
-      return pollBatch(current);
+      return pollBatch(current, timeout);
     } catch (IllegalStateException e) {
       if (stopped.getCount() == 0) {
         return List.of();
@@ -141,12 +141,11 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
     }
   }
 
-  private List<SourceRecord> pollBatch(Receiver current) throws InterruptedException {
+  private List<SourceRecord> pollBatch(Receiver current, Duration timeout)
+      throws InterruptedException {
     List<SourceRecord> batch = new ArrayList<>();
     long bytes = 0;
-    for (Frame frame = current.poll(POLL_WAIT);
-        frame != null;
-        frame = current.poll(Duration.ZERO)) {
+    for (Frame frame = current.poll(timeout); frame != null; frame = current.poll(Duration.ZERO)) {
       if (frame.first() > delivered + 1 && frame.isStart()) {
         logGap(frame.first());
       }

@@ -8,6 +8,7 @@ import io.picsou.connect.source.internal.checks.SendChecks;
 import io.picsou.connect.source.internal.monitor.ProducerWatchdog;
 import io.picsou.connect.source.internal.records.RecordEncoder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -24,13 +25,30 @@ abstract class ReplicaSourceTask extends SourceTask implements SourceHealth {
   int maxBytes;
   int maxRecords;
 
-  /** Both are null outside a Connect worker, where there are no converters and no producer. */
+  /**
+   * These three are null outside a Connect worker, where there are no converters and no producer.
+   */
   private volatile SendChecks checks;
 
   private volatile ProducerWatchdog watchdog;
 
-  /** Returns the next records, or none after {@link #POLL_WAIT}. */
-  abstract List<SourceRecord> nextRecords() throws InterruptedException;
+  private volatile PollPacer pacer;
+
+  /** A failure that the next poll throws, because this one has to return the records before it. */
+  private RuntimeException deferredFailure;
+
+  /** Waits for an entry, and returns the records of all that are waiting, or none on a timeout. */
+  abstract List<SourceRecord> nextRecords(Duration timeout) throws InterruptedException;
+
+  /** The clock that paces polls. Tests override it. */
+  long nanoTime() {
+    return System.nanoTime();
+  }
+
+  /** Returns whether the task runs in a Connect worker, and not in {@code picsou run}. */
+  final boolean isInWorker() {
+    return context.getClass().getName().startsWith("org.apache.kafka.connect.runtime.");
+  }
 
   /** Prepares the writing of records. A subclass calls it when it starts. */
   final void startWriting(
@@ -39,7 +57,10 @@ abstract class ReplicaSourceTask extends SourceTask implements SourceHealth {
     encoder = new RecordEncoder(config, rsm, replica, packedBytes);
     maxBytes = config.getInt(RecordSettings.MAX_BYTES);
     maxRecords = config.getInt(RecordSettings.MAX_RECORDS);
-    if (context.getClass().getName().startsWith("org.apache.kafka.connect.runtime.")) {
+    if (isInWorker()) {
+      pacer =
+          new PollPacer(
+              Duration.ofMillis(config.getInt(RecordSettings.MIN_INTERVAL)), this::nanoTime);
       checks = new SendChecks(config);
       boolean inspection = config.getBoolean(RecordSettings.WORKER_INSPECTION);
       watchdog = ProducerWatchdog.start(context, props, replica, inspection);
@@ -54,13 +75,54 @@ abstract class ReplicaSourceTask extends SourceTask implements SourceHealth {
   @Override
   public final List<SourceRecord> poll() throws InterruptedException {
     List<SourceRecord> records =
-        watchdog == null ? nextRecords() : watchdog.poll(this::nextCheckedRecords);
+        watchdog == null ? nextRecords(POLL_WAIT) : watchdog.poll(this::nextCheckedRecords);
     return records.isEmpty() ? null : records;
   }
 
   private List<SourceRecord> nextCheckedRecords() throws InterruptedException {
     checks.throwFailure();
-    return checks.beforeSending(nextRecords());
+    if (deferredFailure != null) {
+      RuntimeException failure = deferredFailure;
+      deferredFailure = null;
+      throw failure;
+    }
+    List<SourceRecord> batch = new ArrayList<>(nextRecords(POLL_WAIT));
+    if (!batch.isEmpty()) {
+      linger(batch);
+      pacer.onBatch();
+    }
+    return checks.beforeSending(batch);
+  }
+
+  /**
+   * Adds records to a batch until it is full or due. Sleeping instead would slow down a snapshot.
+   */
+  private void linger(List<SourceRecord> batch) throws InterruptedException {
+    long bytes = bytes(batch);
+    try {
+      while (bytes < maxBytes && batch.size() < maxRecords) {
+        Duration timeout = pacer.linger();
+        List<SourceRecord> more = timeout.isZero() ? List.of() : nextRecords(timeout);
+        if (more.isEmpty()) {
+          return;
+        }
+        batch.addAll(more);
+        bytes += bytes(more);
+      }
+    } catch (RuntimeException e) {
+      deferredFailure = e;
+    }
+  }
+
+  private static long bytes(List<SourceRecord> records) {
+    return records.stream().mapToLong(each -> MessageLimit.bytes(each.key(), each.value())).sum();
+  }
+
+  @Override
+  public final void commit() {
+    if (pacer != null) {
+      pacer.onCommit();
+    }
   }
 
   /**

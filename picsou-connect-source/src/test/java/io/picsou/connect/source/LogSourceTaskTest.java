@@ -13,11 +13,13 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.header.Header;
+import org.apache.kafka.connect.runtime.FakeWorkerContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
 class LogSourceTaskTest {
   private RsmException failure;
+  private int readsBeforeFailure;
   private int closed;
   private long first = 1;
 
@@ -50,6 +52,47 @@ class LogSourceTaskTest {
     assertThat(task.poll()).extracting(LogSourceTaskTest::gap).containsExactly("2", null);
   }
 
+  @Test
+  void aPollAfterATransactionCollectsEntriesUntilItIsFull() throws Exception {
+    LogSourceTask task = afterATransaction();
+
+    assertThat(task.poll()).hasSize(6);
+    task.stop();
+  }
+
+  @Test
+  void aFailureWhileCollectingLosesNoEntry() throws Exception {
+    LogSourceTask task = afterATransaction();
+    failure = new RsmException("unreachable", true, null);
+    readsBeforeFailure = 2;
+
+    assertThat(task.poll()).hasSize(4);
+    failure = null;
+    assertThatThrownBy(task::poll).isInstanceOf(RetriableException.class);
+    assertThat(task.poll()).hasSize(2);
+    task.stop();
+  }
+
+  private LogSourceTask afterATransaction() throws InterruptedException {
+    LogSourceTask task = new Fake();
+    task.initialize(new FakeWorkerContext(Map.of(), new StoredOffsets().offsetStorageReader()));
+    task.start(
+        Map.of(
+            "name",
+            "n",
+            "topic",
+            "log",
+            "rsm.id",
+            "a",
+            "file.path",
+            "unused",
+            "poll.max.records",
+            "6"));
+    assertThat(task.poll()).hasSize(2);
+    task.commit();
+    return task;
+  }
+
   private static Object gap(SourceRecord record) {
     Header header = record.headers().lastWithName("picsou.gap");
     return header == null ? null : header.value();
@@ -79,11 +122,16 @@ class LogSourceTaskTest {
     }
 
     @Override
+    long nanoTime() {
+      return 0;
+    }
+
+    @Override
     CommittedLogReader open(AbstractConfig config, Map<String, Object> offset) {
       return new CommittedLogReader() {
         @Override
         public Frame read(int maxBytes, Duration timeout) {
-          if (failure != null) {
+          if (failure != null && readsBeforeFailure-- <= 0) {
             throw failure;
           }
           return PicsouSourceTaskTest.run(first, first + 1);

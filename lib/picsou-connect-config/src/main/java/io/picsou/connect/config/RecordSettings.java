@@ -17,6 +17,7 @@ public final class RecordSettings {
   public static final String TOPIC = "topic";
   public static final String MAX_BYTES = "poll.max.bytes";
   public static final String MAX_RECORDS = "poll.max.records";
+  public static final String MIN_INTERVAL = "poll.min.interval.ms";
   public static final String PACKED = "records.packed";
   public static final String WORKER_INSPECTION = "picsou.worker.inspection";
   public static final String LINK_ID = "topic.link.id";
@@ -77,7 +78,22 @@ public final class RecordSettings {
                     + " records, and to fail when its producer is permanently blocked. If false,"
                     + " name the converters in the connector's configuration, and monitor the"
                     + " stall metric.");
-    return new SettingsGroup(GROUP, defineLinkId(def), RecordSettings::checkOutput);
+    return new SettingsGroup(
+        GROUP, defineLinkId(defineMinInterval(def)), RecordSettings::checkOutput);
+  }
+
+  /** Adds the setting that limits the rate of a source task's transactions. */
+  public static ConfigDef defineMinInterval(ConfigDef def) {
+    return def.define(
+        MIN_INTERVAL,
+        ConfigDef.Type.INT,
+        100,
+        Range.between(0, 1_000),
+        Importance.MEDIUM,
+        "With exactly-once support, each poll is a Kafka transaction. A poll collects records until"
+            + " this time has passed since the previous one, or until it is full. That saves CPU"
+            + " time, and delays a record by at most this time. A record that follows a pause is"
+            + " not delayed.");
   }
 
   /**

@@ -75,7 +75,7 @@ public final class MessageLimit {
   }
 
   /** Returns the minimum size of a record, not counting its headers. */
-  static long bytes(Object key, Object value) {
+  public static long bytes(Object key, Object value) {
     return (long) MIN_OVERHEAD + length(key) + length(value);
   }
 

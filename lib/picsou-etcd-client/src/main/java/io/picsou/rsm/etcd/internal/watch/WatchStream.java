@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
  * One gRPC watch on a member, from a revision until its first failure. It never reconnects. It
- * buffers only a few responses, so a slow consumer causes backpressure on etcd instead of filling
+ * buffers only a few megabytes, so a slow consumer causes backpressure on etcd instead of filling
  * the heap. One thread polls it, but any thread may call {@link #close}.
  *
  * <p>etcd sends old revisions from its store in batches, and new ones as they happen. It reports a
@@ -29,13 +30,14 @@ import java.util.function.UnaryOperator;
  * its first batch from the store is trusted. A later batch needs a new stream.
  */
 public final class WatchStream implements AutoCloseable {
-  /** How many responses may be buffered: the confirmation of the watch, and one with events. */
-  private static final int MAX_BUFFERED = 2;
+  /**
+   * No further response is requested while this much is buffered. It is the default size of one
+   * poll.
+   */
+  private static final long MAX_BUFFERED_BYTES = 4 << 20;
 
-  /** The limit while responses are small, as those with a single new revision are. */
-  private static final int MAX_BUFFERED_SMALL = 16;
-
-  private static final int SMALL_BYTES = 64 << 10;
+  /** The estimated memory that a parsed response or event needs in addition to its encoded size. */
+  private static final int OVERHEAD_BYTES = 200;
 
   /** How many old revisions etcd sends at a time. */
   public static final long BATCH_REVISIONS = 1000;
@@ -51,11 +53,11 @@ public final class WatchStream implements AutoCloseable {
   private final long from;
   private final KeyInterval keys;
   private final RevisionAssembler assembler = new RevisionAssembler();
-  // Bounded by flow control, because responses are requested only as earlier ones are polled.
+  // Bounded by flow control, because responses are requested one by one, and only below the limit.
   private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
   private volatile ClientCallStreamObserver<WatchRequest> call;
   private volatile boolean closed;
-  private int requested = MAX_BUFFERED;
+  private final AtomicLong bufferedBytes = new AtomicLong();
   private boolean created;
   private boolean firstBatchDone;
   private boolean withinBatch;
@@ -124,8 +126,7 @@ public final class WatchStream implements AutoCloseable {
     }
     WatchResponse response = signal.response();
     created = true;
-    requested--;
-    requestUpTo(response.getSerializedSize() < SMALL_BYTES ? MAX_BUFFERED_SMALL : MAX_BUFFERED);
+    release(response);
     if (response.getCanceled() && !isFromCluster(response)) {
       // A proxy has refused the watch.
       return new Signal(null, WatchErrors.cancelled(response));
@@ -147,12 +148,17 @@ public final class WatchStream implements AutoCloseable {
     return !response.getCreated() || response.getHeader().getClusterId() != 0;
   }
 
-  /** Refills the flow control window once half of it is used. */
-  private void requestUpTo(int limit) {
-    if (requested <= limit / 2) {
-      call.request(limit - requested);
-      requested = limit;
+  /** Resumes the stream if the removal of a response takes the buffer below its limit. */
+  private void release(WatchResponse response) {
+    long bytes = memoryBytes(response);
+    long before = bufferedBytes.getAndAdd(-bytes);
+    if (before >= MAX_BUFFERED_BYTES && before - bytes < MAX_BUFFERED_BYTES) {
+      call.request(1);
     }
+  }
+
+  private static long memoryBytes(WatchResponse response) {
+    return response.getSerializedSize() + OVERHEAD_BYTES * (1L + response.getEventsCount());
   }
 
   /** Requests a progress notification, which is a response without events. */
@@ -204,13 +210,17 @@ public final class WatchStream implements AutoCloseable {
     @Override
     public void beforeStart(ClientCallStreamObserver<WatchRequest> started) {
       call = started;
-      started.disableAutoRequestWithInitial(MAX_BUFFERED);
+      started.disableAutoRequestWithInitial(1);
     }
 
     @Override
     public void onNext(WatchResponse response) {
       if (!closed) {
+        boolean hasRoom = bufferedBytes.addAndGet(memoryBytes(response)) < MAX_BUFFERED_BYTES;
         signals.add(new Signal(response, null));
+        if (hasRoom) {
+          call.request(1);
+        }
       }
     }
 
