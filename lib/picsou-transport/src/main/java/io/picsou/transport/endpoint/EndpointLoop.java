@@ -3,6 +3,7 @@ package io.picsou.transport.endpoint;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.netty.handler.ssl.SslContext;
+import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Peer;
@@ -149,6 +150,14 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     application = served;
     ConnectionOptions options = network.identity().options().connection();
     TlsFiles tls = network.identity().options().tls();
+    Link link = network.identity().link();
+    if (tls == null
+        && (link.sending().thresholds().r() > 0 || link.receiving().thresholds().r() > 0)) {
+      LOG.warn(
+          "link {} is configured to tolerate Byzantine replicas, but has no TLS, so one replica can"
+              + " impersonate all others. Set picsou.tls.cert, picsou.tls.key and picsou.tls.ca",
+          link.id());
+    }
     SslContext context = tls == null ? null : new TlsContexts(tls).client();
     network.dial(
         address -> GrpcFactory.channel(address, options, context, limiter), System.nanoTime());
