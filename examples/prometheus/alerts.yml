@@ -1,7 +1,23 @@
 # Alerts for Prometheus, on the metrics of jmx-exporter.yml and of `picsou mirror --listen`.
+# docs/monitoring.md says what to do about each.
 groups:
   - name: picsou
     rules:
+      # An unknown age is NaN, for which every comparison is false.
+      - alert: PicsouCopyOld
+        expr: min by (job, connector) (picsou_sink_copy_age_seconds >= 0) > 60
+        for: 1m
+        annotations:
+          summary: "The copy of {{ $labels.connector }} is {{ $value | humanizeDuration }} old. A failover now could lose the later writes."
+
+      - alert: PicsouCopyAgeUnknown
+        expr: >-
+          count by (job, connector) (picsou_sink_copy_age_seconds)
+          unless count by (job, connector) (picsou_sink_copy_age_seconds >= 0)
+        for: 15m
+        annotations:
+          summary: "The age of the copy of {{ $labels.connector }} is unknown, because it has no usable heartbeat."
+
       - alert: PicsouConnectorFailed
         expr: kafka_connect_failed_tasks > 0
         for: 1m
@@ -62,6 +78,12 @@ groups:
   # Give the instances of each mirror a job of their own.
   - name: picsou-mirror
     rules:
+      - alert: PicsouMirrorCopyOld
+        expr: min by (job) (picsou_mirror_copy_age_seconds >= 0) > 60
+        for: 1m
+        annotations:
+          summary: "The copy of {{ $labels.job }} is {{ $value | humanizeDuration }} old. A failover now could lose the later writes."
+
       - alert: PicsouMirrorLags
         expr: picsou_mirror_lag_seconds > 60
         for: 5m

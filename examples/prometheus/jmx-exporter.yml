@@ -1,11 +1,7 @@
 # Rules for Prometheus' JMX exporter in a Connect worker:
 #   KAFKA_OPTS=-javaagent:jmx_prometheus_javaagent.jar=9404:jmx-exporter.yml
 # docs/configuration.md says what the metrics mean: LagEntries of a sink is picsou_sink_lag_entries.
-includeObjectNames:
-  - io.picsou:*
-  - kafka.connect:type=connect-worker-metrics,connector=*
-  - kafka.connect:type=connect-worker-metrics
-  - kafka.connect:type=connector-metrics,connector=*
+# If the worker already has an exporter, insert all rules but the last before its own.
 rules:
   - pattern: 'io.picsou<type=(source|sink), connector="(.*)", partition=(\d+)><>(\w+): .*'
     attrNameSnakeCase: true
@@ -67,3 +63,6 @@ rules:
     labels:
       connector: $1
       status: $2
+
+  # All other metrics of Connect and its clients keep the exporter's default names.
+  - pattern: '.*'

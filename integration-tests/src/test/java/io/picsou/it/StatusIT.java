@@ -150,7 +150,7 @@ class StatusIT {
       throws IOException {
     String alerts = Files.readString(TestFiles.examples().resolve("prometheus/alerts.yml"));
     List<String> metrics =
-        Pattern.compile("\\b(?:kafka|picsou)_(?!mirror|stall)\\w+")
+        Pattern.compile("\\b(?:kafka|picsou)_(?!mirror|stall|sink_copy)\\w+")
             .matcher(alerts)
             .results()
             .map(each -> each.group())
@@ -159,6 +159,7 @@ class StatusIT {
         .hasSizeGreaterThan(4)
         .allSatisfy(metric -> assertThat(prometheus.series(metric)).as(metric).isPositive());
     assertThat(prometheus.series("picsou_sink_last_entry{connector=\"writer\"} == 1000")).isOne();
+    assertThat(prometheus.series("kafka_connect_source_task_metrics_source_record_poll_rate")).as("one of Connect's own metrics").isPositive();
     assertThat(prometheus.alerts()).isEmpty();
   }
 

@@ -111,10 +111,17 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
    */
   abstract EntryApplier open(AbstractConfig parsed, String rsm) throws InterruptedException;
 
+  /**
+   * Called when the task starts, before any record has arrived, with the arguments of {@link
+   * #open}.
+   */
+  void prepare(AbstractConfig parsed, String rsm) {}
+
   @Override
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
     startReading(props, config.getString(RsmSettings.ID));
+    prepare(config, decoder.rsm());
     context.timeout(POLL_TIMEOUT.toMillis());
   }
 

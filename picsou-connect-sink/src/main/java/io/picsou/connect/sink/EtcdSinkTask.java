@@ -4,14 +4,22 @@ import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /** Applies revisions to etcd. */
 public final class EtcdSinkTask extends ApplierSinkTask {
+  /** The age of the copy, which is NaN if it is unknown. The component name is the metric name. */
+  private record Age(double copyAgeSeconds) {}
+
   private final int rank;
+
+  /** Null until the name of the log is known. It outlives the applier, which may be reopened. */
+  private volatile CopyAge age;
 
   /**
    * Parsed only once, because the certificate files may be in the middle of a rotation when the
@@ -38,10 +46,18 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   }
 
   @Override
-  EntryApplier open(AbstractConfig config, String rsm) {
+  void prepare(AbstractConfig config, String rsm) {
     if (etcd == null) {
       etcd = new EtcdConfig(config);
     }
+    if (age == null && !rsm.isEmpty()) {
+      age = new CopyAge(etcd, new SinkKeys(etcd.appliedPrefix(), rsm).checkpoint());
+    }
+  }
+
+  @Override
+  EntryApplier open(AbstractConfig config, String rsm) {
+    prepare(config, rsm);
     EtcdApplier applier = EtcdApplier.prepare(etcd, rsm, TARGET_TIMEOUT);
     health =
         () ->
@@ -54,6 +70,14 @@ public final class EtcdSinkTask extends ApplierSinkTask {
 
   @Override
   List<Supplier<? extends Record>> metrics() {
-    return List.of(() -> health.get());
+    return List.of(() -> health.get(), () -> new Age(age == null ? Double.NaN : age.seconds()));
+  }
+
+  @Override
+  public void stop() {
+    super.stop();
+    if (age != null) {
+      age.close();
+    }
   }
 }

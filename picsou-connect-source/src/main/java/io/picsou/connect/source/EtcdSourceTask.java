@@ -37,9 +37,10 @@ public final class EtcdSourceTask extends LogSourceTask {
   @Override
   CommittedLogReader open(AbstractConfig config, Map<String, Object> offset) {
     Number shift = (Number) offset.get(EtcdSourceConnector.SHIFT);
+    EtcdConfig member = new EtcdConfig(config).member(replica());
     etcd =
         EtcdLogReader.open(
-            new EtcdConfig(config).member(replica()),
+            member,
             config.getString(RsmSettings.ID),
             config.originalsStrings().getOrDefault("name", ""),
             new EtcdOffset(
@@ -48,6 +49,10 @@ public final class EtcdSourceTask extends LogSourceTask {
                 (String) offset.get(EtcdSourceConnector.CLUSTER_ID),
                 (String) offset.get(EtcdSourceConnector.DIGEST)),
             MessageLimit.maxEntryBytes(config));
+    // picsou run can be told to end when its log is idle, which heartbeats would prevent.
+    if (member.heartbeatInterval().isPresent() || (isInWorker() && member.snapshotsEnabled())) {
+      etcd.startHeartbeats(member, config.getString(RsmSettings.ID));
+    }
     return etcd;
   }
 

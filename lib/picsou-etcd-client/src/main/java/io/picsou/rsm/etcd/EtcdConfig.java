@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -45,6 +46,7 @@ public final class EtcdConfig {
 
   public static final String SNAPSHOT_INTERVAL = "etcd.snapshot.interval.ms";
 
+  public static final String HEARTBEAT_INTERVAL = "etcd.heartbeat.interval.ms";
   public static final String LEASES = "etcd.leases";
 
   public static final String FOREIGN_KEYS = "etcd.foreign.keys";
@@ -208,6 +210,11 @@ public final class EtcdConfig {
   /** Returns whether a reader fails if its cluster was restored from a backup or wiped. */
   public boolean failsOnRestore() {
     return !config.getString(ON_RESTORE).equals(SettingValues.SNAPSHOT);
+  }
+
+  /** The value of {@link #HEARTBEAT_INTERVAL}, if it is set. */
+  public Optional<Duration> heartbeatInterval() {
+    return Optional.ofNullable(config.getLong(HEARTBEAT_INTERVAL)).map(Duration::ofMillis);
   }
 
   /** The value of {@link #LEASES}. */

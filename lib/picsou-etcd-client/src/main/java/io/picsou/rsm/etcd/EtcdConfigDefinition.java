@@ -105,6 +105,7 @@ final class EtcdConfigDefinition {
     settings.addFilter();
     settings.addReading();
     settings.addLeases();
+    settings.addHeartbeat();
     return def;
   }
 
@@ -183,6 +184,23 @@ final class EtcdConfigDefinition {
                 + "=snapshot, and write access to "
                 + EtcdConfig.APPLIED_PREFIX
                 + ".");
+  }
+
+  private void addHeartbeat() {
+    Validator interval =
+        LambdaValidator.with(EtcdConfigDefinition::checkHeartbeat, () -> "0, or at least 1000");
+    add(MEDIUM, EtcdConfig.HEARTBEAT_INTERVAL, Type.LONG, null, interval)
+        .documentedAs(
+            "Time between the heartbeats that the source writes to its cluster, from which the"
+                + " standby knows the age of its copy. 0 turns them off. If it is not set, a log"
+                + " that replicates leases in a Connect worker uses 5000, and any other log has no"
+                + " heartbeats. For a log without leases, upgrade all its sources before you set it.");
+  }
+
+  private static void checkHeartbeat(String key, Object value) {
+    if (value instanceof Long millis && millis != 0 && millis < 1_000) {
+      throw new ConfigException(key, value, "must be at least 1000, or 0 to turn heartbeats off");
+    }
   }
 
   static ConfigDef addApplier(ConfigDef def) {

@@ -96,6 +96,9 @@ public final class LogCopy implements AutoCloseable {
     try (EtcdLogReader reader =
         EtcdLogReader.open(source, log, connector, offset, maxRecordBytes)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
+      if (source.heartbeatInterval().isPresent()) {
+        reader.startHeartbeats(source, log);
+      }
       carry(reader, applier, places);
     } catch (InterruptedException | RuntimeException | Error e) {
       failure = e;

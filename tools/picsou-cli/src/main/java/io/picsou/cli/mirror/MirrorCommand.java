@@ -4,13 +4,17 @@ import io.picsou.cli.failover.EtcdLogin;
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.cli.process.Interruption;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.mirror.Mirror;
 import io.picsou.rsm.etcd.mirror.MirrorCheck;
+import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.rsm.etcd.mirror.MirrorOptions;
 import io.picsou.rsm.etcd.mirror.MirrorSettings;
 import io.picsou.runner.InvalidConfigurationException;
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.config.ConfigException;
@@ -84,6 +88,15 @@ public final class MirrorCommand implements Callable<Integer> {
               + " rescue file, and make it equal to FROM. fail: stop, so that TO keeps its data,"
               + " until the mirror is started with --replace. Default: follow")
   private String onRestore;
+
+  @Option(
+      names = "--heartbeat-interval",
+      paramLabel = "SECONDS",
+      defaultValue = "5",
+      description =
+          "How often to store in TO up to which time its copy is complete. With 0, the age of the copy is"
+              + " unknown. Default: ${DEFAULT-VALUE}")
+  private int heartbeatSeconds;
 
   @Mixin private RescueOptions rescue;
 
@@ -192,8 +205,14 @@ public final class MirrorCommand implements Callable<Integer> {
   }
 
   private MirrorSettings settings() {
+    if (heartbeatSeconds < 0) {
+      throw new ParameterException(spec.commandLine(), "--heartbeat-interval must not be negative");
+    }
+    MirrorEnd source = sourceLogin.connect("FROM", from);
+    Map<String, String> withHeartbeat = new HashMap<>(source.settings());
+    withHeartbeat.put(EtcdConfig.HEARTBEAT_INTERVAL, Long.toString(heartbeatSeconds * 1_000L));
     return new MirrorSettings(
-        sourceLogin.connect("FROM", from),
+        new MirrorEnd(withHeartbeat, source.names()),
         targetLogin.connect("TO", to),
         prefix,
         toPrefix == null ? prefix : toPrefix,

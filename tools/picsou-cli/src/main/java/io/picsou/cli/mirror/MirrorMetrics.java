@@ -36,6 +36,10 @@ final class MirrorMetrics {
         "1 while the source or the target cluster is unreachable, else 0.",
         current.outage() == null ? 0 : 1);
     counter("picsou_mirror_keys_written", "Keys put or deleted in the target.", current.written());
+    gauge(
+        "picsou_mirror_copy_age_seconds",
+        "The target has all writes of the source that are older than this; NaN if unknown.",
+        current.copyAgeSeconds());
     // A standby instance does not know the progress of the active one.
     if (current.phase() == Phase.COPYING || current.phase() == Phase.FOLLOWING) {
       progress(current);

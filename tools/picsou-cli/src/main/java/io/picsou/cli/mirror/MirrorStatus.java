@@ -104,8 +104,8 @@ public final class MirrorStatus implements AutoCloseable {
             current.lagRevisions(),
             current.lagSeconds());
     return switch (current.phase()) {
-      case STARTING, WAITING -> state(current) + outage(current);
-      case COPYING, FOLLOWING -> state(current) + metrics + outage(current);
+      case STARTING, WAITING -> state(current) + age(current) + outage(current);
+      case COPYING, FOLLOWING -> state(current) + metrics + age(current) + outage(current);
     };
   }
 
@@ -117,6 +117,11 @@ public final class MirrorStatus implements AutoCloseable {
       case COPYING -> copying(current);
       case FOLLOWING -> "following: at revision " + current.revision();
     };
+  }
+
+  private static String age(MirrorProgress current) {
+    double age = current.copyAgeSeconds();
+    return Double.isNaN(age) ? "" : String.format(Locale.ROOT, "; the copy is %,.1f s old", age);
   }
 
   static String outage(MirrorProgress current) {

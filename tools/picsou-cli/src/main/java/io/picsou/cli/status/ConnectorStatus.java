@@ -51,6 +51,10 @@ record ConnectorStatus(
     return kind.equals(RECEIVER);
   }
 
+  boolean isEtcdSink() {
+    return kind.equals("EtcdSink");
+  }
+
   boolean isSink() {
     return kind.endsWith("Sink");
   }

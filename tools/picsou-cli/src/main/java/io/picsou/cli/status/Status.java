@@ -144,6 +144,22 @@ record Status(List<ConnectorStatus> connectors, List<Bean> metrics, List<String>
         .orElseGet(connector.committed()::newestEntry);
   }
 
+  /** Returns the age of each etcd sink's copy. */
+  List<CopyStatus> copies() {
+    return connectors.stream().filter(ConnectorStatus::isEtcdSink).map(this::copy).toList();
+  }
+
+  CopyStatus copy(ConnectorStatus sink) {
+    return CopyStatus.of(sink.name(), metrics(sink).toList());
+  }
+
+  /** Returns whether the connector that reads the log of a sink or receiver has answered too. */
+  boolean showsSourceOf(ConnectorStatus connector) {
+    return connectors.stream()
+        .filter(other -> isUpstream(other, connector))
+        .anyMatch(other -> !other.isReceiver() || showsSourceOf(other));
+  }
+
   /** Whether the JMX of a task's worker has answered. */
   boolean shows(ConnectorStatus connector, ConnectorStatus.Task task) {
     Map<String, String> tags =

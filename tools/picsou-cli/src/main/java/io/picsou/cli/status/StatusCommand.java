@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Reports whether Picsou's connectors on Kafka Connect workers run and keep up.",
+      "Reports whether Picsou's connectors on Kafka Connect workers run and keep up, and how old each copy of etcd is.",
       "Without --jmx it sees only what has failed.",
       "The exit code is 1 if a connector does not run, if one lags, or if a worker does not"
           + " answer."
@@ -36,10 +36,13 @@ import picocli.CommandLine.Spec;
       "0:everything keeps up",
       "1:something has failed, lags or does not answer",
       "2:invalid usage or configuration",
-      "3:nothing has failed, but --jmx does not cover all workers"
+      "3:nothing has failed, but --jmx does not cover all workers, or the age of a copy is unknown"
     })
 public final class StatusCommand implements Callable<Integer> {
   private static final int EXIT_UNKNOWN = 3;
+
+  /** Two heartbeat intervals, so that an idle primary does not count as lag. */
+  private static final int MIN_DEFAULT_AGE_SECONDS = 10;
 
   /**
    * The format of the {@code --json} output.
@@ -48,6 +51,7 @@ public final class StatusCommand implements Callable<Integer> {
    */
   private record Json(
       Boolean keepsUp,
+      List<CopyStatus> copies,
       List<String> problems,
       List<String> unknown,
       List<Connector> connectors,
@@ -126,6 +130,15 @@ public final class StatusCommand implements Callable<Integer> {
   private double maxSeconds;
 
   @Option(
+      names = "--max-age-seconds",
+      paramLabel = "SECONDS",
+      description =
+          "With --jmx: report a copy of etcd that is older than this. It must exceed the heartbeat"
+              + " interval. Default: --max-lag-seconds, but at least "
+              + MIN_DEFAULT_AGE_SECONDS)
+  private Double maxAgeSeconds;
+
+  @Option(
       names = "--give-up",
       paramLabel = "SECONDS",
       defaultValue = "10",
@@ -147,7 +160,9 @@ public final class StatusCommand implements Callable<Integer> {
     List<ConnectorStatus> connectors = query.run(byRest);
     List<Bean> metrics = query.run(byJmx);
     Status status = new Status(connectors, metrics, query.unreachable());
-    Verdict verdict = Verdict.of(status, new Verdict.Limits(maxEntries, maxSeconds));
+    double maxAge =
+        maxAgeSeconds == null ? Math.max(maxSeconds, MIN_DEFAULT_AGE_SECONDS) : maxAgeSeconds;
+    Verdict verdict = Verdict.of(status, new Verdict.Limits(maxEntries, maxSeconds, maxAge));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(JsonMapper.builder().build().writeValueAsString(json(status, verdict)));
@@ -216,6 +231,7 @@ public final class StatusCommand implements Callable<Integer> {
     boolean known = verdict.everythingKeepsUp() || !verdict.problems().isEmpty();
     return new Json(
         known ? (Boolean) verdict.everythingKeepsUp() : null,
+        status.copies(),
         verdict.problems(),
         verdict.unknown(),
         connectors,

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Prints a status as a headline, a list of problems, and tables of connectors and links. */
+/**
+ * Prints a status as the age of each copy, a headline, a list of problems, and tables of connectors
+ * and links.
+ */
 final class StatusText {
   private final PrintWriter out;
 
@@ -15,6 +18,7 @@ final class StatusText {
   }
 
   void print(Status status, Verdict verdict) {
+    status.copies().forEach(copy -> out.println(printable(copy.sentence())));
     out.println(headline(verdict));
     Stream.of(verdict.problems(), verdict.unknown())
         .flatMap(List::stream)

@@ -25,8 +25,9 @@ record Verdict(List<String> problems, List<String> unknown) {
    *
    * @param entries the maximum lag in entries
    * @param seconds the maximum lag in seconds, and the maximum time since a task's last success
+   * @param ageSeconds the maximum age of a copy
    */
-  record Limits(long entries, double seconds) {}
+  record Limits(long entries, double seconds, double ageSeconds) {}
 
   static Verdict of(Status status, Limits limits) {
     List<String> problems = new ArrayList<>(status.unreachable());
@@ -48,6 +49,16 @@ record Verdict(List<String> problems, List<String> unknown) {
         .filter(bean -> bean.type().equals(WorkerJmx.STALL))
         .forEach(bean -> problems.add(stalled(bean)));
     status.metrics().forEach(bean -> addMissingPeers(status, bean, problems));
+    for (CopyStatus copy : status.copies()) {
+      if (copy.ageSeconds() != null && copy.ageSeconds() > limits.ageSeconds()) {
+        problems.add(
+            String.format(
+                Locale.ROOT,
+                "The copy of %s is older than %,.0f s.",
+                copy.connector(),
+                limits.ageSeconds()));
+      }
+    }
     return new Verdict(problems, unknown(status));
   }
 
@@ -128,6 +139,11 @@ record Verdict(List<String> problems, List<String> unknown) {
           task -> unseen.computeIfAbsent(task.worker(), w -> new TreeSet<>()).add(each.name()));
       if (hidden.isEmpty() && each.runs() && status.slowest(each) == null) {
         unknown.add(each.name() + " reports no metrics yet.");
+      } else if (lacksHeartbeat(status, each) && !status.showsSourceOf(each)) {
+        unknown.add(
+            each.name()
+                + " has no usable heartbeat, so a slow link would go unnoticed. Name the primary's"
+                + " workers too, or see docs/monitoring.md.");
       }
     }
     unseen.forEach(
@@ -136,6 +152,14 @@ record Verdict(List<String> problems, List<String> unknown) {
                 "To see how far worker %s is with %s, add its JMX address to --jmx."
                     .formatted(worker, String.join(", ", names))));
     return unknown;
+  }
+
+  /** Workers of older releases have no such metric, and are judged by their lag alone. */
+  private static boolean lacksHeartbeat(Status status, ConnectorStatus connector) {
+    Bean bean = status.slowest(connector);
+    return bean != null
+        && bean.metrics().containsKey(CopyStatus.METRIC)
+        && status.copy(connector).ageSeconds() == null;
   }
 
   private static String stalled(Bean stall) {

@@ -64,7 +64,7 @@ class StatusTest {
 
   private static List<String> problems(Map<String, Object> metrics) {
     Status status = new Status(List.of(SINK), List.of(sink(0, 9, metrics)), List.of());
-    return Verdict.of(status, new Verdict.Limits(100, 60)).problems();
+    return Verdict.of(status, new Verdict.Limits(100, 60, 60)).problems();
   }
 
   @Test
@@ -101,7 +101,7 @@ class StatusTest {
         new Status(List.of(READER, RECEIVER, SINK), List.of(receiver(100), sink), List.of());
 
     assertThat(status.lag(SINK)).isEqualTo(60);
-    assertThat(Verdict.of(status, new Verdict.Limits(100, 60)).problems())
+    assertThat(Verdict.of(status, new Verdict.Limits(100, 60, 60)).problems())
         .containsExactly("sink is 60 entries or 70.0 s behind.");
   }
 
@@ -124,7 +124,7 @@ class StatusTest {
     StringWriter text = new StringWriter();
 
     new StatusText(new PrintWriter(text))
-        .print(status, Verdict.of(status, new Verdict.Limits(100, 60)));
+        .print(status, Verdict.of(status, new Verdict.Limits(100, 60, 60)));
 
     assertThat(text.toString())
         .containsPattern("sender 0 .* 12.3x +0 of 0")
@@ -136,7 +136,7 @@ class StatusTest {
     Bean sender = new Bean("sender", Map.of("link", "l", "replica", "0"), Map.of("LagEntries", 0L));
     Status status = new Status(List.of(READER), List.of(sender, PEER), List.of());
 
-    assertThat(Verdict.of(status, new Verdict.Limits(100, 60)).problems())
+    assertThat(Verdict.of(status, new Verdict.Limits(100, 60, 60)).problems())
         .containsExactly("sender 0 of link l is connected to 0 of 1 receivers.");
   }
 
@@ -147,8 +147,8 @@ class StatusTest {
     List<Bean> half = Stream.of(task("reader"), source("reader", 9)).toList();
     Status part = new Status(List.of(READER, RECEIVER), half, List.of());
 
-    assertThat(Verdict.of(whole, new Verdict.Limits(100, 60)).everythingKeepsUp()).isTrue();
-    assertThat(Verdict.of(part, new Verdict.Limits(100, 60)).unknown())
+    assertThat(Verdict.of(whole, new Verdict.Limits(100, 60, 60)).everythingKeepsUp()).isTrue();
+    assertThat(Verdict.of(part, new Verdict.Limits(100, 60, 60)).unknown())
         .containsExactly(
             "To see how far worker w0:8083 is with receiver, add its JMX address to --jmx.");
   }
@@ -162,9 +162,51 @@ class StatusTest {
             Map.of("Seconds", 12.0, "Reason", "no such partition"));
     Status status = new Status(List.of(READER), List.of(stall), List.of());
 
-    assertThat(Verdict.of(status, new Verdict.Limits(1, 60)).problems())
+    assertThat(Verdict.of(status, new Verdict.Limits(1, 60, 60)).problems())
         .containsExactly(
             READER.name() + " has made no progress in partition 2 for 12 s: no such partition");
     assertThat(status.slowest(READER)).isNull();
+  }
+
+  @Test
+  void anOldCopyIsAProblemAlthoughNothingLags() {
+    assertThat(problems(Map.of("LagSeconds", 0.0, "CopyAgeSeconds", 60.0))).isEmpty();
+    assertThat(problems(Map.of("LagSeconds", 0.0, "CopyAgeSeconds", 210.0)))
+        .containsExactly("The copy of sink is older than 60 s.");
+  }
+
+  @Test
+  void theAgeOfACopyIsTheLowestThatAReplicaKnows() {
+    List<Bean> beans =
+        List.of(
+            sink(0, 9, Map.of("CopyAgeSeconds", Double.NaN)),
+            sink(1, 9, Map.of("CopyAgeSeconds", 90.0)),
+            sink(2, 9, Map.of("CopyAgeSeconds", 2.5)),
+            sink(3, 9, Map.of()));
+
+    assertThat(new Status(List.of(SINK), beans, List.of()).copies())
+        .containsExactly(new CopyStatus("sink", 2.5));
+  }
+
+  @Test
+  void withoutHeartbeatsOnlyBothSitesTogetherShowThatTheCopyKeepsUp() {
+    List<Bean> beans =
+        List.of(
+            task("reader"),
+            task("receiver"),
+            task("sink"),
+            source("reader", 9),
+            receiver(9),
+            sink(0, 9, Map.of("CopyAgeSeconds", Double.NaN)));
+    Status standby = new Status(List.of(RECEIVER, SINK), beans, List.of());
+    Status both = new Status(List.of(READER, RECEIVER, SINK), beans, List.of());
+    Verdict.Limits limits = new Verdict.Limits(100, 60, 60);
+
+    assertThat(standby.copies()).containsExactly(new CopyStatus("sink", null));
+    assertThat(Verdict.of(standby, limits).unknown())
+        .singleElement()
+        .asString()
+        .contains("no usable heartbeat");
+    assertThat(Verdict.of(both, limits).everythingKeepsUp()).isTrue();
   }
 }

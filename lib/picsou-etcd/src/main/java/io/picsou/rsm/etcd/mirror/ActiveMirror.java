@@ -15,7 +15,9 @@ import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
 import io.picsou.rsm.etcd.internal.history.MirrorHistory;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.history.RaftSample;
+import io.picsou.rsm.etcd.internal.lease.Heartbeat;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -27,6 +29,8 @@ import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The replication loop of the active mirror instance.
@@ -75,6 +79,7 @@ final class ActiveMirror implements AutoCloseable {
   private final RangeSynchronizer synchronizer;
   private final MirrorReadiness readiness;
   private final MirrorGate gate;
+  private final Optional<Duration> heartbeatInterval;
 
   /** The source's own replication, as of the checkpoint's revision. */
   private final ChainState chain;
@@ -134,6 +139,7 @@ final class ActiveMirror implements AutoCloseable {
     this.leaderLease = leaderLease;
     this.synchronizer = new RangeSynchronizer(settings, context, target);
     this.gate = gate;
+    this.heartbeatInterval = settings.source().config().heartbeatInterval();
     this.chain = new ChainState(source, range);
     this.readiness = new MirrorReadiness(settings, context);
   }
@@ -298,6 +304,7 @@ final class ActiveMirror implements AutoCloseable {
 
   private void follow(long goal) throws InterruptedException {
     context.setAppliedRevision(checkpoint.revision().revision());
+    context.resetRevisionTimes();
     try (RevisionPrefetcher prefetcher =
             new RevisionPrefetcher(settings, context, watch(), checkpoint.revision());
         RaftMonitor raft = new RaftMonitor(settings)) {
@@ -312,7 +319,7 @@ final class ActiveMirror implements AutoCloseable {
           recordDigest(prefetcher);
           copySlice(prefetcher);
         } else if (checkpoint.revision().revision() >= goal && !isSourceIncomplete()) {
-          write(new ChangeSet());
+          write(heartbeat(context.startMillis())); // The goal was read after the start.
           return;
         } else if (!prefetcher.await(POLL)) {
           recordDigest(prefetcher);
@@ -515,9 +522,35 @@ final class ActiveMirror implements AutoCloseable {
     context.recordWritten(changes.size());
   }
 
+  /**
+   * Returns the change that stores up to which time the copy is complete. It is empty unless one is
+   * due.
+   *
+   * @param millis a time at which the source had no revision after the checkpoint's, or 0
+   */
+  private ChangeSet heartbeat(long millis) throws InterruptedException {
+    ChangeSet changes = new ChangeSet();
+    boolean isComplete =
+        sourceVerified && checkpoint.complete() && !checkpoint.partial() && !isSourceIncomplete();
+    if (heartbeatInterval.isPresent() && isComplete && millis > 0) {
+      long interval = heartbeatInterval.get().toMillis();
+      long time = interval == 0 ? Heartbeat.OFF : millis;
+      long stored =
+          Objects.requireNonNullElse(target.leases().fact(SourceFact.TIME), Heartbeat.OFF);
+      if (time != stored && Math.abs(time - stored) >= interval) {
+        changes.leases().setFact(SourceFact.TIME, time);
+      }
+    }
+    return changes;
+  }
+
   /** Writes the checkpoint if it is due. Otherwise it periodically checks for other writers. */
   private void maintainTarget() throws InterruptedException {
-    if (leaderLease.id() != checkpoint.lease()
+    ChangeSet heartbeat =
+        heartbeat(context.revisionTimes().advanceTo(checkpoint.revision().revision()));
+    if (!heartbeat.isEmpty()) {
+      write(heartbeat);
+    } else if (leaderLease.id() != checkpoint.lease()
         || firstEvidence
         || target.hasStaleLeases()
         || target.checkpoint().partial() != (checkpoint.partial() || isSourceIncomplete())

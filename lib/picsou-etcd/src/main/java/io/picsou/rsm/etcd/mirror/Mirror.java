@@ -9,11 +9,13 @@ import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
 import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -51,6 +53,7 @@ public final class Mirror implements AutoCloseable {
   private final ScheduledExecutorService timer;
   private final LeaderLease leaderLease;
   private final MirrorRoles roles;
+  private final Optional<CopyAge> age;
 
   /** The reason that is given to the planner when the mirror next starts replicating. */
   private Trigger trigger = Trigger.START;
@@ -83,6 +86,13 @@ public final class Mirror implements AutoCloseable {
         Executors.newSingleThreadScheduledExecutor(MirrorContext.daemonThreads("mirror-clock"));
     var unused = timer.scheduleWithFixedDelay(this::pollSourceRevision, 0, 1, TimeUnit.SECONDS);
     this.leaderLease = new LeaderLease(settings.target().config());
+    ByteString checkpointKey = settings.range().stateKeys().checkpoint();
+    this.age =
+        settings
+            .source()
+            .config()
+            .heartbeatInterval()
+            .map(interval -> new CopyAge(settings.target().config(), checkpointKey));
     this.roles = new MirrorRoles(settings, options, context, source, target, leaderLease);
   }
 
@@ -92,7 +102,9 @@ public final class Mirror implements AutoCloseable {
    */
   private void pollSourceRevision() {
     try {
-      context.updateSourceRevision(revisionPoller.header().getRevision());
+      RevisionTimes times = context.revisionTimes();
+      context.updateSourceRevision(
+          times.sample(System.currentTimeMillis(), () -> revisionPoller.header().getRevision()));
     } catch (RsmException e) {
       context.setOutage(revisionPoller, e.getMessage());
     } catch (InterruptedException e) {
@@ -427,12 +439,13 @@ public final class Mirror implements AutoCloseable {
 
   /** Returns the current progress. */
   public MirrorProgress progress() {
-    return context.progress();
+    return context.progress(age.map(CopyAge::seconds).orElse(Double.NaN));
   }
 
   @Override
   public void close() {
     leaderLease.close();
+    age.ifPresent(CopyAge::close);
     timer.shutdownNow();
     revisionPoller.close();
     source.close();

@@ -46,6 +46,8 @@ final class MirrorContext {
   private volatile long appliedRevision;
   private volatile Backlog backlog = new Backlog(0);
   private volatile long polledSourceRevision;
+  private final long startMillis = System.currentTimeMillis();
+  private volatile RevisionTimes revisionTimes = new RevisionTimes(Long.MAX_VALUE);
   private final StandbyMonitor monitor = new StandbyMonitor(text -> log("warning: " + text));
 
   MirrorContext(BooleanSupplier stop, Consumer<String> log) {
@@ -88,6 +90,22 @@ final class MirrorContext {
   /** The source's revision as it was polled last; 0 before the first answer. */
   long sourceRevision() {
     return polledSourceRevision;
+  }
+
+  /** Returns when the mirror was created, in milliseconds since the epoch. */
+  long startMillis() {
+    return startMillis;
+  }
+
+  RevisionTimes revisionTimes() {
+    return revisionTimes;
+  }
+
+  /**
+   * Discards the samples of the source's revision, because a new watch may find another history.
+   */
+  void resetRevisionTimes() {
+    revisionTimes = new RevisionTimes(appliedRevision);
   }
 
   StandbyMonitor monitor() {
@@ -167,7 +185,7 @@ final class MirrorContext {
   }
 
   /** Returns the current progress. */
-  MirrorProgress progress() {
+  MirrorProgress progress(double copyAgeSeconds) {
     long applied = appliedRevision;
     Lag lag = backlog.behind(applied, System.nanoTime());
     StandbyHealth health = monitor.health();
@@ -182,6 +200,7 @@ final class MirrorContext {
         phase == Phase.COPYING ? remaining : null,
         health.revisionGap(),
         health.targetDatabaseBytes(),
-        health.sourceDatabaseBytes());
+        health.sourceDatabaseBytes(),
+        copyAgeSeconds);
   }
 }

@@ -15,6 +15,8 @@ package io.picsou.rsm.etcd.mirror;
  * @param revisionGap by how many revisions the source is ahead of the target's own revision
  * @param targetDatabaseBytes bytes in use in the target's database; 0 if unknown
  * @param sourceDatabaseBytes size of the source's database, at least 16 MiB; 0 if unknown
+ * @param copyAgeSeconds the target has all writes of the source that are older than this; NaN if
+ *     unknown, as it is unless the source's settings have {@code etcd.heartbeat.interval.ms}
  */
 public record MirrorProgress(
     Phase phase,
@@ -27,7 +29,37 @@ public record MirrorProgress(
     String left,
     long revisionGap,
     long targetDatabaseBytes,
-    long sourceDatabaseBytes) {
+    long sourceDatabaseBytes,
+    double copyAgeSeconds) {
+
+  /** Without the age of the copy. */
+  public MirrorProgress(
+      Phase phase,
+      long compared,
+      long written,
+      long revision,
+      long lagRevisions,
+      double lagSeconds,
+      String outage,
+      String left,
+      long revisionGap,
+      long targetDatabaseBytes,
+      long sourceDatabaseBytes) {
+    this(
+        phase,
+        compared,
+        written,
+        revision,
+        lagRevisions,
+        lagSeconds,
+        outage,
+        left,
+        revisionGap,
+        targetDatabaseBytes,
+        sourceDatabaseBytes,
+        Double.NaN);
+  }
+
   /** Without the readiness metrics. */
   public MirrorProgress(
       Phase phase,

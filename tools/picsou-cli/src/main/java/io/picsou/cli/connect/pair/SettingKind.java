@@ -16,12 +16,13 @@ public enum SettingKind {
       """
       connector.class connector.plugin.version exactly.once.support errors.*
       admin.override.* consumer.override.* producer.override.*
-      poll.max.bytes poll.max.records records.packed picsou.worker.inspection
+      poll.max.bytes poll.max.records poll.min.interval.ms records.packed picsou.worker.inspection
       etcd.endpoints etcd.user etcd.password
       etcd.ssl.ca.path etcd.ssl.certificate.path etcd.ssl.key.path
       etcd.request.timeout.ms etcd.unreachable.timeout.ms etcd.stall.timeout.ms
       etcd.retry.backoff.ms etcd.retry.backoff.max.ms etcd.max.message.bytes etcd.catchup.streams
       etcd.forward.applied etcd.on.compaction etcd.on.restore etcd.snapshot.interval.ms etcd.leases
+      etcd.heartbeat.interval.ms
       etcd.txn.max.ops etcd.txn.batch.bytes etcd.merge.when.lagging etcd.foreign.keys
       picsou.receiving.places picsou.receiving.local.places picsou.listen
       picsou.stripe picsou.stripe.bytes picsou.phi

@@ -1,9 +1,12 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Result;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -225,7 +228,9 @@ final class CatchUp {
       long lastStep = 0;
       while (!quiet.exceeds(QUIET_PERIOD)) {
         Checkpoint now = checkpoint(null);
-        if (now.position() != position || step(now) != lastStep) {
+        if (now.position() == position + 1 && isHeartbeat(now)) {
+          position++;
+        } else if (now.position() != position || step(now) != lastStep) {
           position = now.position();
           lastStep = step(now);
           quiet.reset();
@@ -241,6 +246,14 @@ final class CatchUp {
       }
     }
     replication.finishDrain(this::position);
+  }
+
+  /** Heartbeats keep moving a sink's checkpoint after the clients of its source have stopped. */
+  private boolean isHeartbeat(Checkpoint checkpoint) throws InterruptedException {
+    ByteString key = CopyAge.key(target.config(), checkpoint.key());
+    return !LeaseKeys.isMirror(checkpoint.key())
+        && target.etcd().get("reading the age of the copy", key, 0).getModRevision()
+            == checkpoint.writtenAt();
   }
 
   /** Reads the position in the target's checkpoint. */

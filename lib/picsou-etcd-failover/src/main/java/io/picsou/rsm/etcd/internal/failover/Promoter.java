@@ -11,12 +11,14 @@ import io.picsou.rsm.etcd.internal.promotion.Ownership;
 import io.picsou.rsm.etcd.internal.promotion.OwnershipLostException;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import io.picsou.rsm.etcd.internal.promotion.Standby;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /** Runs the steps that turn the target from a standby into the primary. Not thread-safe. */
@@ -73,7 +75,17 @@ final class Promoter {
 
   /** Prints how ready the target is, for a dry run. It then fails if {@link #check} would. */
   void reportReadiness(Request request, Checkpoint checkpoint) throws InterruptedException {
+    reportCopyAge(request, standby(request, checkpoint));
     promotion.report(standby(request, checkpoint), operator::say);
+  }
+
+  /** Says which writes a promotion without the primary can lose. It needs only the target. */
+  private void reportCopyAge(Request request, Standby standby) throws InterruptedException {
+    if (request instanceof Request.PromoteLost) {
+      ByteString key = CopyAge.key(target.config(), standby.checkpointKey());
+      operator.say(
+          CopyAge.describe(target.name(), CopyAge.read(target.etcd(), key), Instant.now()));
+    }
   }
 
   /**
@@ -154,6 +166,7 @@ final class Promoter {
     own();
     Branch branch = promoting.branch();
     Standby standby = standby(request, promoting.upstream().checkpoint(), branch.position());
+    reportCopyAge(request, standby);
     try {
       promotion.prepareClients(standby, ownership, operator::say);
     } catch (OwnershipLostException e) {

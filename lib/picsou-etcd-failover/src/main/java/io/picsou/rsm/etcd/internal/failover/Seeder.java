@@ -12,6 +12,7 @@ import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -57,6 +58,7 @@ record Seeder(
     }
     List<RequestOp> operations =
         new ArrayList<>(replication.resetCheckpointOperations(savedRevision));
+    operations.add(Requests.delete(CopyAge.key(target.config(), target.checkpointKey())));
     contents.records().stream()
         .filter(each -> !each.key().equals(target.recordKey()))
         .forEach(each -> operations.add(removeFromScope(each)));

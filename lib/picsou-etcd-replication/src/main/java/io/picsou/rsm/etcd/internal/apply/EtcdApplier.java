@@ -14,6 +14,8 @@ import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
 import io.picsou.rsm.etcd.internal.conflict.TwoWayConflictResolver;
 import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
@@ -80,6 +82,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    */
   private final boolean tracksAnyLog;
 
+  private final ByteString stateKey;
   private final EntryDecoder decoder;
   private final PendingEntries pending = new PendingEntries();
   private final MergePolicy mergePolicy;
@@ -120,6 +123,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     this.mergePolicy = new MergePolicy(config.mergesWhenLagging(), System.nanoTime());
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
     SinkKeys sinkKeys = new SinkKeys(config.appliedPrefix(), rsmId);
+    this.stateKey = sinkKeys.state();
     this.writer =
         new CheckpointedWriter(
             target, config, checkpoint.key(), sinkKeys.scanned(), scope, timeout);
@@ -212,6 +216,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       }
     }
     ChangeSet changes = changesOf(entry);
+    if (changes.leases().hasFact(SourceFact.TIME) && !acceptsHeartbeat()) {
+      changes.leases().unsetFact(SourceFact.TIME);
+    }
     if (!fits(changes)) {
       flush();
     } else if (pending.repeatsKey(changes) && !mergePolicy.tryMerge(System.nanoTime())) {
@@ -222,6 +229,18 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       lastAccepted = entry.sequence();
       pending.add(lastAccepted, changes);
     }
+  }
+
+  /**
+   * A heartbeat proves nothing during a snapshot that follows a gap, because the target still lacks
+   * earlier writes. One read is enough for a batch, which never spans a snapshot chunk.
+   */
+  private boolean acceptsHeartbeat() throws InterruptedException {
+    if (pending.changes().leases().hasFact(SourceFact.TIME)) {
+      return true;
+    }
+    ByteString state = target.get("reading the state of the copy", stateKey, 0).getValue();
+    return PartialEntry.State.of(state) != PartialEntry.State.INCOMPLETE;
   }
 
   /** Returns whether the changes can join the pending batch. */
@@ -307,11 +326,13 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     long deadline = System.nanoTime() + SLICE_NANOS;
     while (lastAccepted > applied) {
       long start = System.nanoTime();
-      boolean hasChanges = !pending.changes().isEmpty();
+      boolean hasChanges = pending.changes().size() > 0;
       Outcome outcome = revisions.writeNext(pending, lastAccepted);
       mergePolicy.onTransaction(keyRepeats, start, System.nanoTime());
       if (hasChanges) {
         idleTimer.wroteWithChanges();
+      } else {
+        idleTimer.restart();
       }
       switch (outcome) {
         case WRITTEN -> updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), lastAccepted);

@@ -1,9 +1,12 @@
 package io.picsou.rsm.etcd.internal.apply;
 
+import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.EtcdRevision;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +28,8 @@ public final class StandbyApplier implements EntryApplier {
 
   /** The minimum time between two reads of the checkpoint. */
   private static final long REFRESH_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+
+  private static final int EMPTY_PAYLOAD_BYTES = new EtcdRevision(List.of()).encode().length;
 
   private static final Logger LOG = LoggerFactory.getLogger(StandbyApplier.class);
 
@@ -57,6 +62,9 @@ public final class StandbyApplier implements EntryApplier {
 
   private long lastRefreshNanos;
 
+  /** Whether the last frame that this applier got as a standby changes any key. */
+  private boolean awaitsChanges = true;
+
   StandbyApplier(Shared applier, Duration takeoverTimeout, LongSupplier nanoTime) {
     this.applier = applier;
     this.takeoverTimeoutNanos = takeoverTimeout.toNanos();
@@ -87,6 +95,9 @@ public final class StandbyApplier implements EntryApplier {
   @Override
   public void apply(Frame frame) throws InterruptedException {
     awaitActiveApplier(applier.yieldedSequence());
+    if (!active) {
+      awaitsChanges = hasChanges(frame);
+    }
     awaitActiveApplier(frame.last());
     if (active) {
       try {
@@ -119,14 +130,34 @@ public final class StandbyApplier implements EntryApplier {
       throw new UnansweredException(
           "another replica applies the log, up to entry " + applier.applied());
     }
-    LOG.info(
-        "No other replica has applied entry {}; this replica takes over", applier.applied() + 1);
+    log("No other replica has applied entry {}; this replica takes over", applier.applied() + 1);
     active = true;
+  }
+
+  private static boolean hasChanges(Frame frame) {
+    for (Entry entry : frame.entries()) {
+      if (entry.payload().length > EMPTY_PAYLOAD_BYTES) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * The active applier defers entries without changes, such as the heartbeats of other logs, so a
+   * takeover for those is routine.
+   */
+  private void log(String message, long sequence) {
+    if (awaitsChanges) {
+      LOG.info(message, sequence);
+    } else {
+      LOG.debug(message, sequence);
+    }
   }
 
   private void standByIfOvertaken() {
     if (applier.wasOvertaken() && active) {
-      LOG.info("Another replica applies the log, up to entry {}; standing by", applier.applied());
+      log("Another replica applies the log, up to entry {}; standing by", applier.applied());
       active = false;
       observedProgress = applier.progress();
       lastProgressNanos = nanoTime.getAsLong();

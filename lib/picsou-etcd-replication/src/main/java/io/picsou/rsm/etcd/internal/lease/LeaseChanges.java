@@ -71,6 +71,16 @@ public final class LeaseChanges {
     facts.put(fact, number);
   }
 
+  /** Returns whether these changes record a fact. */
+  public boolean hasFact(SourceFact fact) {
+    return facts.containsKey(fact);
+  }
+
+  /** Cancels an earlier {@link #setFact}. */
+  public void unsetFact(SourceFact fact) {
+    facts.remove(fact);
+  }
+
   /** Adds later changes, which override the present ones. */
   public void addAll(LeaseChanges later) {
     later.keys.forEach(this::set);

@@ -22,7 +22,9 @@ public final class LeaseHeaders {
   /** Lists the payload's leased keys as {@code INDEX:LEASE:CREATE_REVISION,...}. */
   private static final String LEASES = "picsou.leases";
 
-  /** Holds a {@link TtlTable}. An entry with this header has no operations. */
+  /**
+   * Holds a {@link TtlTable} or a {@link Heartbeat}. An entry with this header has no operations.
+   */
   private static final String TTLS = "picsou.lease.ttls";
 
   /** Holds the source revision of the entry. */
@@ -109,7 +111,12 @@ public final class LeaseHeaders {
   public static void addNotes(Entry entry, LeaseChanges changes) {
     String ttls = text(entry, TTLS);
     if (ttls != null) {
-      TtlTable.decode(ttls).forEach(changes::setTtl);
+      Map<Long, Long> table = TtlTable.decode(ttls);
+      Long heartbeat = table.remove(Heartbeat.LEASE);
+      if (heartbeat != null) {
+        changes.setFact(SourceFact.TIME, Heartbeat.millis(heartbeat));
+      }
+      table.forEach(changes::setTtl);
     }
     String revision = text(entry, REVISION);
     if (revision != null) {

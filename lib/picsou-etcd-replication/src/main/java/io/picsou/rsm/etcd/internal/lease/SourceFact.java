@@ -11,7 +11,12 @@ public enum SourceFact {
   /** A revision that the source has reached. A mirror updates it while it lags. */
   REVISION,
   /** The size of the source's database in bytes. */
-  SIZE;
+  SIZE,
+  /**
+   * The standby has all writes that the source had acknowledged at this time, in milliseconds since
+   * the epoch. It is 0 once heartbeats are turned off.
+   */
+  TIME;
 
   private static final Pattern FORM = Pattern.compile("v1 (-?[0-9]{1,18})");
 

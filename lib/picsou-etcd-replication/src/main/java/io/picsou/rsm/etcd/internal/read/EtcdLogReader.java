@@ -13,6 +13,7 @@ import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.conflict.ReverseLinkProbe;
 import io.picsou.rsm.etcd.internal.lease.ReadAhead;
+import io.picsou.rsm.etcd.internal.readiness.PeriodicRequest;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.snapshot.LogAdmission;
@@ -98,6 +99,11 @@ public final class EtcdLogReader implements CommittedLogReader {
 
   private volatile String snapshotOutage;
   private volatile long lastRevision;
+
+  /** Whether the last read has found a watch that continues the log. */
+  private volatile boolean following;
+
+  private volatile PeriodicRequest heartbeats;
 
   private EtcdLogReader(
       EtcdConfig config, String rsmId, String connector, EtcdOffset after, long maxRecordBytes) {
@@ -226,6 +232,19 @@ public final class EtcdLogReader implements CommittedLogReader {
     return watch.newestRevision();
   }
 
+  /** Writes heartbeats until the reader is closed. The arguments are those of {@code open}. */
+  public void startHeartbeats(EtcdConfig config, String rsmId) {
+    heartbeats =
+        PeriodicRequest.start(
+            config,
+            "picsou-heartbeat",
+            ("Replication continues, but the standby cannot tell the age of its copy unless another source of log %s"
+                    + " writes heartbeats. Allow writes to %s, or set %s=0")
+                .formatted(rsmId, config.appliedPrefix(), EtcdConfig.HEARTBEAT_INTERVAL),
+            new HeartbeatWriter(
+                config, rsmId, () -> following ? lastRevision : 0, System::currentTimeMillis));
+  }
+
   @Override
   public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
     if (probeResponder != null) {
@@ -237,6 +256,7 @@ public final class EtcdLogReader implements CommittedLogReader {
     while (ready.bytes() < maxBytes && failure == null && fetch(Duration.ZERO)) {
       // Fetch everything that has already arrived.
     }
+    following = failure == null && watch.verifiedStream() != 0;
     List<EntryBuffer.Item> batch = ready.take(maxBytes);
     if (batch.isEmpty() && failure != null) {
       RsmException reported = failure;
@@ -450,6 +470,9 @@ public final class EtcdLogReader implements CommittedLogReader {
   public void close() {
     closed.countDown();
     watch.close();
+    if (heartbeats != null) {
+      heartbeats.close();
+    }
     if (snapshots != null) {
       snapshots.close();
       leases.close();

@@ -43,6 +43,7 @@ public final class LeaseReplicator implements AutoCloseable {
 
   private final String log;
   private final KeyIntervals replicatedKeys;
+  private final ByteString heartbeatKey;
   private final KvClient etcd;
   private final LeaseSwitch leaseSwitch;
   private final SourceMetadataPublisher publisher;
@@ -81,6 +82,7 @@ public final class LeaseReplicator implements AutoCloseable {
     this.log = log;
     this.replicatedKeys =
         config.replicatedKeys().without(ReservedKeys.of(config.appliedPrefix()).prefixes());
+    this.heartbeatKey = new SinkKeys(config.appliedPrefix(), log).heartbeat();
     this.etcd = new KvClient(config, TIMEOUT);
     this.leaseSwitch =
         new LeaseSwitch(etcd, new SinkKeys(config.appliedPrefix(), log).sourceName());
@@ -228,11 +230,13 @@ public final class LeaseReplicator implements AutoCloseable {
 
   /**
    * Returns the headers for the metadata that this log published in the revision, or null if leases
-   * are off.
+   * are off and the revision is not a heartbeat.
    */
   public List<Header> headers(RevisionEvents revision) {
     if (!isOn()) {
-      return null;
+      boolean isHeartbeat =
+          revision.events().stream().anyMatch(each -> each.getKv().getKey().equals(heartbeatKey));
+      return isHeartbeat ? publisher.headersOf(revision) : null;
     }
     return switchesOn
         ? List.of(LeaseHeaders.revision(revision.revision()))

@@ -16,6 +16,7 @@ import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.lease.TtlTable;
 import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
 import io.picsou.rsm.etcd.internal.readiness.StatusPoller;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.time.Duration;
@@ -73,8 +74,15 @@ final class SourceMetadataPublisher {
     this.leases = new LeaseClient(source);
     this.status = new StatusPoller(source::status);
     this.logName = logName;
-    this.ttlKey = ByteString.copyFromUtf8(appliedPrefix + "ttl/" + logName);
+    this.ttlKey = new SinkKeys(appliedPrefix, logName).ttls();
     this.sizeKey = ByteString.copyFromUtf8(appliedPrefix + "size/" + logName);
+  }
+
+  /** Returns a value of the TTL key that has another table, but the revision of the last value. */
+  static ByteString withTable(ByteString last, String table) {
+    ByteString prefix =
+        last.size() < PREFIX_BYTES ? valuePrefix(0) : last.substring(0, PREFIX_BYTES);
+    return prefix.concat(ByteString.copyFromUtf8(table));
   }
 
   private static ByteString valuePrefix(long revision) {

@@ -85,6 +85,16 @@ public record SinkKeys(String prefix, String log) {
     return key("history/");
   }
 
+  /** Returns the key that holds the latest TTLs of leases, in the source cluster. */
+  public ByteString ttls() {
+    return key("ttl/");
+  }
+
+  /** Returns the key that holds the time of the last heartbeat, in the source cluster. */
+  public ByteString heartbeat() {
+    return key("heartbeat/");
+  }
+
   /** Returns the key that holds the {@link RoleRecord}. */
   public ByteString role() {
     return key("role/");

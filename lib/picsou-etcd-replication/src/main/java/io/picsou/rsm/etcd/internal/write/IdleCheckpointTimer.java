@@ -46,4 +46,12 @@ public final class IdleCheckpointTimer {
     waiting = false;
     delayNanos = initialDelayNanos;
   }
+
+  /**
+   * Ends the current wait and keeps the delay, after a write of metadata such as a heartbeat. Once
+   * the delay exceeds their interval, heartbeats cause no further writes.
+   */
+  public void restart() {
+    waiting = false;
+  }
 }

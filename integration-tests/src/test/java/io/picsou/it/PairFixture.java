@@ -1,0 +1,118 @@
+package io.picsou.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.io.Closer;
+import io.picsou.cli.Picsou;
+import io.picsou.local.LocalPorts;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The servers of the recommended setup: two etcd clusters of one member, a broker, and a worker
+ * with exactly-once support and the built plugins. The pair replicates the keys under {@link
+ * #PREFIX}.
+ */
+final class PairFixture implements AutoCloseable {
+  static final String PREFIX = "app/";
+
+  final EtcdCluster a;
+  final EtcdCluster b;
+  final KafkaProcess kafka;
+  final ConnectProcess worker;
+  final int jmxPort = LocalPorts.next();
+  private final Path directory;
+  private final Closer servers = Closer.create();
+
+  /** Starts the servers, and writes a pair file with additional lines. It starts no connector. */
+  PairFixture(Path directory, String... settings) throws IOException {
+    this.directory = directory;
+    Path plugins = directory.resolve("plugins");
+    TestFiles.unpack(TestFiles.sourceArchive(), plugins);
+    TestFiles.unpack(TestFiles.sinkArchive(), plugins);
+    try {
+      a = EtcdCluster.start(directory.resolve("a"), 1);
+      servers.register(a::close);
+      b = EtcdCluster.start(directory.resolve("b"), 1);
+      servers.register(b::close);
+      kafka = KafkaProcess.start(directory.resolve("kafka"));
+      servers.register(kafka::close);
+      worker =
+          ConnectProcess.start(
+              directory,
+              "w",
+              kafka.bootstrap(),
+              plugins,
+              Map.of(),
+              KafkaJvm.USUAL.withJmx(jmxPort));
+      servers.register(worker::close);
+    } catch (RuntimeException e) {
+      servers.close();
+      throw e;
+    }
+    List<String> lines = new ArrayList<>(List.of(settings));
+    addSide("a", a, lines);
+    addSide("b", b, lines);
+    Files.write(pairFile(), lines);
+  }
+
+  private Path pairFile() {
+    return directory.resolve("pair.properties");
+  }
+
+  private void addSide(String name, EtcdCluster etcd, List<String> lines) {
+    String receiver = "localhost:" + LocalPorts.range(1);
+    lines.add(name + ".etcd.endpoints=" + etcd.endpoints());
+    lines.add(name + ".etcd.include.prefixes=" + PREFIX);
+    lines.add(name + ".workers=" + worker.address());
+    lines.add(name + ".picsou.receiving.places=" + receiver);
+    lines.add(name + ".picsou.listen=" + receiver);
+  }
+
+  static void put(EtcdCluster cluster, String key, String value) {
+    try (EtcdClient client = cluster.client(0)) {
+      client.put(key, value);
+    }
+  }
+
+  static Map<String, String> content(EtcdCluster cluster) {
+    try (EtcdClient client = cluster.client(0)) {
+      return client.content(PREFIX);
+    }
+  }
+
+  /** Runs {@code picsou connect}, checks its exit code, and returns its output. */
+  String connect(int exitCode, String command, String... arguments) {
+    List<String> all = new ArrayList<>(List.of("connect", command, pairFile().toString()));
+    all.addAll(List.of(arguments));
+    all.add("--rescue-dir=" + directory);
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    int actual =
+        Picsou.commandLine().setOut(writer).setErr(writer).execute(all.toArray(String[]::new));
+    assertThat(actual).as("%s%n%s", all, output).isEqualTo(exitCode);
+    return output.toString();
+  }
+
+  /** Runs {@code picsou status} with JMX, checks its exit code, and returns its output. */
+  String status(int exitCode, int maxAgeSeconds) {
+    return StatusRuns.status(
+        exitCode,
+        worker.address(),
+        "--jmx=localhost:" + jmxPort,
+        "--max-age-seconds=" + maxAgeSeconds);
+  }
+
+  @Override
+  public void close() throws IOException {
+    servers.close();
+  }
+}

@@ -1,0 +1,33 @@
+package io.picsou.rsm.etcd.internal.lease;
+
+import java.util.Map;
+
+/**
+ * The form in which a heartbeat travels through a log: a {@link TtlTable} that gives the lease ID 0
+ * the time in seconds since the epoch, as in {@code 0:1798441200}.
+ *
+ * <p>A header of its own would make the entries of old and new replicas differ during an upgrade.
+ * Sources of 1.0.0 and 1.1.0 copy this table into the same entry, and their sinks ignore it,
+ * because etcd never grants that lease ID.
+ */
+public final class Heartbeat {
+  /** The time of the last heartbeat of a log, which makes the age of its copies unknown. */
+  public static final long OFF = 0;
+
+  static final long LEASE = 0;
+
+  /** Stands for {@link #OFF}, because a table cannot hold 0. */
+  private static final long OFF_SECONDS = 1;
+
+  private Heartbeat() {}
+
+  /** Returns the table for a time in milliseconds since the epoch, which is rounded down. */
+  public static String encode(long millis) {
+    return TtlTable.encode(Map.of(LEASE, Math.max(OFF_SECONDS, millis / 1_000)));
+  }
+
+  /** Returns the time in milliseconds for the value of {@link #LEASE} in a table. */
+  static long millis(long seconds) {
+    return seconds == OFF_SECONDS ? OFF : seconds * 1_000;
+  }
+}

@@ -1,0 +1,112 @@
+package io.picsou.rsm.etcd.internal.read;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.lease.Heartbeat;
+import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.readiness.PeriodicRequest;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Writes the current time to the source cluster, where it becomes a {@link Heartbeat} in the log.
+ * All writes that etcd had acknowledged by that time precede it, so a standby that applies it has
+ * them.
+ *
+ * <p>Time is divided into periods of one interval. Each replica writes unless the heartbeat key
+ * already has a time of the current period, so the heartbeats continue for as long as one replica
+ * runs. Not thread-safe.
+ */
+final class HeartbeatWriter implements PeriodicRequest.Job {
+  private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(5);
+
+  private final SinkKeys keys;
+  private final long intervalMillis;
+
+  /** By default, a log without leases has no heartbeats, because older sources would omit them. */
+  private final boolean needsLeases;
+
+  private final LongSupplier verifiedRevision;
+  private final LongSupplier clockMillis;
+  private long finishedPeriod = -1;
+
+  /**
+   * Creates a writer without contacting etcd.
+   *
+   * @param verifiedRevision the last revision that was read, or 0 unless the cluster is known to
+   *     continue the log. Nothing is written to a cluster that may have been restored
+   */
+  HeartbeatWriter(
+      EtcdConfig config, String log, LongSupplier verifiedRevision, LongSupplier clockMillis) {
+    this.keys = new SinkKeys(config.appliedPrefix(), log);
+    this.intervalMillis = config.heartbeatInterval().orElse(DEFAULT_INTERVAL).toMillis();
+    this.needsLeases = config.heartbeatInterval().isEmpty();
+    this.verifiedRevision = verifiedRevision;
+    this.clockMillis = clockMillis;
+  }
+
+  @Override
+  public void run(KvClient etcd) throws InterruptedException {
+    long now = clockMillis.getAsLong();
+    long verified = verifiedRevision.getAsLong();
+    if (verified == 0 || period(now) == finishedPeriod) {
+      return;
+    }
+    RangeResponse response =
+        etcd.range(
+            "reading the last heartbeat",
+            RangeRequest.newBuilder().setKey(keys.heartbeat()).build());
+    if (response.getHeader().getRevision() < verified) {
+      return;
+    }
+    KeyValue last = Requests.firstKey(response);
+    Long lastMillis = SourceFact.decode(last.getValue());
+    if (isOn(etcd)) {
+      if (lastMillis == null || period(lastMillis) != period(now)) {
+        write(etcd, last, now);
+      }
+    } else if (lastMillis != null && !write(etcd, last, Heartbeat.OFF)) {
+      return;
+    }
+    finishedPeriod = period(now);
+  }
+
+  /** With an interval of 0 there is only one period, in which earlier heartbeats are revoked. */
+  private long period(long millis) {
+    return intervalMillis == 0 ? 0 : millis / intervalMillis;
+  }
+
+  private boolean isOn(KvClient etcd) throws InterruptedException {
+    if (!needsLeases) {
+      return intervalMillis > 0;
+    }
+    return etcd.get("reading the log's registration", keys.sourceName(), 0)
+        .getValue()
+        .equals(LeaseSwitch.ON);
+  }
+
+  /** Returns false if another replica was faster. */
+  private boolean write(KvClient etcd, KeyValue last, long millis) throws InterruptedException {
+    // If TTLs are published after this read, the worst result is that a replica publishes them
+    // again.
+    ByteString ttls = etcd.get("reading the TTLs of leases", keys.ttls(), 0).getValue();
+    ByteString time = millis == Heartbeat.OFF ? null : SourceFact.encode(millis);
+    TxnRequest request =
+        TxnRequest.newBuilder()
+            .addCompare(Requests.writtenAt(keys.heartbeat(), last.getModRevision()))
+            .addSuccess(Requests.putOrDelete(keys.heartbeat(), time))
+            .addSuccess(
+                Requests.put(
+                    keys.ttls(), SourceMetadataPublisher.withTable(ttls, Heartbeat.encode(millis))))
+            .build();
+    return etcd.call("writing a heartbeat", request).getSucceeded();
+  }
+}

@@ -1,0 +1,84 @@
+package io.picsou.rsm.etcd.internal.readiness;
+
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a job against an etcd cluster at the start of each second, on a thread and a connection of
+ * its own. It thus continues while replication is blocked, and its failures never stop replication.
+ * Thread-safe.
+ */
+public final class PeriodicRequest implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PeriodicRequest.class);
+  private static final long PERIOD_MILLIS = 1_000;
+
+  /** The pause after a refusal, so that a missing permission does not flood etcd's log. */
+  private static final long REFUSED_MILLIS = 30_000;
+
+  /** Sends the requests of one period. */
+  public interface Job {
+    void run(KvClient etcd) throws InterruptedException;
+  }
+
+  private final KvClient etcd;
+  private final String consequence;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private boolean refused;
+
+  private PeriodicRequest(EtcdConfig config, String consequence) {
+    this.etcd = new KvClient(config, config.getDuration(EtcdConfig.REQUEST_TIMEOUT));
+    this.consequence = consequence;
+  }
+
+  /**
+   * Starts the thread, which runs the job for the first time at once.
+   *
+   * @param consequence completes the warning that is logged when etcd begins to refuse the job
+   */
+  public static PeriodicRequest start(
+      EtcdConfig config, String threadName, String consequence, Job job) {
+    PeriodicRequest request = new PeriodicRequest(config, consequence);
+    Thread thread = new Thread(() -> request.repeat(job), threadName);
+    thread.setDaemon(true);
+    thread.start();
+    return request;
+  }
+
+  private void repeat(Job job) {
+    try {
+      long pauseMillis = 0;
+      while (!closed.await(pauseMillis, TimeUnit.MILLISECONDS)) {
+        attempt(job);
+        pauseMillis =
+            (refused ? REFUSED_MILLIS : PERIOD_MILLIS) - System.currentTimeMillis() % PERIOD_MILLIS;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void attempt(Job job) throws InterruptedException {
+    boolean wasRefused = refused;
+    try {
+      job.run(etcd);
+      refused = false;
+    } catch (RuntimeException e) {
+      // Replication itself reports an outage.
+      refused = !(e instanceof RsmException failure && failure.retriable());
+      if (refused && !wasRefused && closed.getCount() > 0) {
+        LOG.warn("{}. {}", e.getMessage(), consequence);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    etcd.close();
+  }
+}
