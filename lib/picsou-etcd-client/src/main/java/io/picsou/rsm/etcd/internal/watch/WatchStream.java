@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.watch;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchProgressRequest;
@@ -83,7 +84,9 @@ public final class WatchStream implements AutoCloseable {
     this.from = from;
     this.keys = keys;
     this.end = start() + BATCH_REVISIONS;
-    member.watch().watch(new Receiver());
+    // The receiver never blocks. On another thread, each response would cost two context switches
+    // before the next one is read, which is slower than etcd writes on a busy machine.
+    member.watch().withExecutor(MoreExecutors.directExecutor()).watch(new Receiver());
     call.onNext(WatchRequest.newBuilder().setCreateRequest(adjust.apply(request())).build());
   }
 
