@@ -159,7 +159,9 @@ class StatusIT {
         .hasSizeGreaterThan(4)
         .allSatisfy(metric -> assertThat(prometheus.series(metric)).as(metric).isPositive());
     assertThat(prometheus.series("picsou_sink_last_entry{connector=\"writer\"} == 1000")).isOne();
-    assertThat(prometheus.series("kafka_connect_source_task_metrics_source_record_poll_rate")).as("one of Connect's own metrics").isPositive();
+    assertThat(prometheus.series("kafka_connect_source_task_metrics_source_record_poll_rate"))
+        .as("one of Connect's own metrics")
+        .isPositive();
     assertThat(prometheus.alerts()).isEmpty();
   }
 

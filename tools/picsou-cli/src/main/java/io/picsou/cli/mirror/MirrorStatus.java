@@ -121,7 +121,7 @@ public final class MirrorStatus implements AutoCloseable {
 
   private static String age(MirrorProgress current) {
     double age = current.copyAgeSeconds();
-    return Double.isNaN(age) ? "" : String.format(Locale.ROOT, "; the copy is %,.1f s old", age);
+    return Double.isNaN(age) ? "" : String.format(Locale.ROOT, "; age %,.1f s", age);
   }
 
   static String outage(MirrorProgress current) {

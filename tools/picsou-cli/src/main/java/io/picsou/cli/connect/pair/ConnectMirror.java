@@ -59,6 +59,9 @@ public record ConnectMirror(
           Map.entry("producer.override.batch.size", "990000"),
           Map.entry("producer.override.linger.ms", "5"),
           Map.entry("producer.override.send.buffer.bytes", "-1"),
+          // Every source task reads the offsets topic. Otherwise each transaction would wake all of
+          // them.
+          Map.entry("consumer.override.fetch.min.bytes", "65536"),
           Map.entry("topic.creation.default.replication.factor", "-1"),
           Map.entry("topic.creation.default.cleanup.policy", "delete"),
           Map.entry("topic.creation.default.retention.ms", "604800000"),
