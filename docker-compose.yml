@@ -18,6 +18,7 @@ x-etcd: &etcd
 x-etcd-settings: &etcd-settings
   ETCDCTL_API: "3"
   ETCD_DATA_DIR: /tmp/etcd
+  ETCD_AUTO_COMPACTION_RETENTION: 1h
   ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
   ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
 

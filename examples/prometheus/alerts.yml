@@ -5,18 +5,19 @@ groups:
     rules:
       # An unknown age is NaN, for which every comparison is false.
       - alert: PicsouCopyOld
-        expr: min by (job, connector) (picsou_sink_copy_age_seconds >= 0) > 60
+        expr: max by (job, connector) (picsou_sink_copy_age_seconds >= 0) > 60
         for: 1m
         annotations:
           summary: "The copy of {{ $labels.connector }} is {{ $value | humanizeDuration }} old. A failover now could lose the later writes."
 
+      # Also for an hour after the metric has disappeared. A worker that loses its Kafka cluster stops all tasks.
       - alert: PicsouCopyAgeUnknown
         expr: >-
-          count by (job, connector) (picsou_sink_copy_age_seconds)
+          count by (job, connector) (count_over_time(picsou_sink_copy_age_seconds[1h]))
           unless count by (job, connector) (picsou_sink_copy_age_seconds >= 0)
-        for: 15m
+        for: 5m
         annotations:
-          summary: "The age of the copy of {{ $labels.connector }} is unknown, because it has no usable heartbeat."
+          summary: "The age of the copy of {{ $labels.connector }} is unknown, because the sink does not run or has no usable heartbeat."
 
       - alert: PicsouConnectorFailed
         expr: kafka_connect_failed_tasks > 0

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CopyAgeIT {
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int INTERVAL_SECONDS = 5;
 
   private static PairFixture pair;
@@ -64,8 +64,8 @@ class CopyAgeIT {
 
   @Test
   void kafkaDoesNotAcknowledge() throws Exception {
-    assertAgeFollows(pair.kafka::kill);
-    pair.kafka.restart();
+    assertAgeFollows(() -> pair.kafka.signal("STOP"));
+    pair.kafka.signal("CONT");
   }
 
   @Test

@@ -65,7 +65,7 @@ final class EtcdHistory {
         }
       }
     }
-    assertThat(checkpoints).isSorted().doesNotHaveDuplicates().endsWith(lastEntry);
+    assertThat(checkpoints).isSorted().doesNotHaveDuplicates().anyMatch(each -> each >= lastEntry);
   }
 
   /** Returns one entry for each revision, with the changes to the keys under a prefix. */

@@ -50,8 +50,8 @@ class EtcdLinkIT {
       // The log also has entries for the keys that the source itself writes.
       long last = link.lastEntry();
       link.awaitEverywhere(last, TIMEOUT);
-      assertThatThrownBy(() -> link.awaitEverywhere(100, Duration.ofSeconds(1)))
-          .hasMessageMatching("entry 100 is not .* applied up to " + last + "; failed tasks: \\[]");
+      assertThatThrownBy(() -> link.awaitEverywhere(10_000, Duration.ofSeconds(1)))
+          .hasMessageMatching("entry 10000 is not .* applied up to [1-9]\\d*; failed tasks: \\[]");
     }
   }
 

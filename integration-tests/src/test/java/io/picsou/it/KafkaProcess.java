@@ -3,6 +3,7 @@ package io.picsou.it;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.KafkaBrokers;
 import io.picsou.testkit.Unchecked;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,6 +81,14 @@ final class KafkaProcess implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
+    }
+  }
+
+  /** Sends a signal to the broker, such as STOP or CONT. */
+  void signal(String name) throws IOException, InterruptedException {
+    String pid = Long.toString(broker.process(0).pid());
+    if (new ProcessBuilder("kill", "-" + name, pid).start().waitFor() != 0) {
+      throw new IOException("the broker did not get SIG" + name);
     }
   }
 

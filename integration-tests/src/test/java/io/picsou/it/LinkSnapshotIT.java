@@ -143,7 +143,9 @@ class LinkSnapshotIT {
             () -> {
               List<String> first = received.get(0).records();
               assertThat(first).anyMatch(each -> each.contains(LAST));
-              assertThat(received).allSatisfy(each -> assertThat(each.records()).isEqualTo(first));
+              assertThat(received)
+                  .allSatisfy(
+                      each -> assertThat(each.records()).startsWith(first.toArray(String[]::new)));
             });
   }
 

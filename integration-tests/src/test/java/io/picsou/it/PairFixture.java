@@ -24,6 +24,9 @@ import java.util.Map;
 final class PairFixture implements AutoCloseable {
   static final String PREFIX = "app/";
 
+  /** A stalled broker or a busy machine must not make the worker give up its tasks. */
+  private static final Map<String, String> WORKER_SETTINGS = Map.of("session.timeout.ms", "35000");
+
   final EtcdCluster a;
   final EtcdCluster b;
   final KafkaProcess kafka;
@@ -51,7 +54,7 @@ final class PairFixture implements AutoCloseable {
               "w",
               kafka.bootstrap(),
               plugins,
-              Map.of(),
+              WORKER_SETTINGS,
               KafkaJvm.USUAL.withJmx(jmxPort));
       servers.register(worker::close);
     } catch (RuntimeException e) {

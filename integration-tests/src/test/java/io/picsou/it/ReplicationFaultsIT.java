@@ -129,10 +129,11 @@ class ReplicationFaultsIT {
       long beforeCut = sites.lastEntry();
       await().atMost(TIMEOUT).until(() -> checkpoint(b) >= beforeCut);
       sites.cutNetwork();
+      long atCut = sites.lastEntry();
       try (EtcdWorkload workload = writeUntil(a.revision() + REVISIONS / 3)) {
         workload.await(TIMEOUT_SECONDS);
       }
-      await("nothing crosses the cut").during(CUT).until(() -> checkpoint(b) == beforeCut);
+      await("nothing crosses the cut").during(CUT).until(() -> checkpoint(b) <= atCut);
       sites.healNetwork();
     }
 
@@ -142,6 +143,9 @@ class ReplicationFaultsIT {
       ReplicationAssertions.awaitWholeLog(new TopicLog(BOOTSTRAP, topic), last, false);
     }
     ReplicationAssertions.awaitSameContent(sites.a().endpoint(0), sites.b().endpoint(2));
+    try (EtcdClient b = new EtcdClient(sites.b().endpoint(0))) {
+      await().atMost(TIMEOUT).until(() -> checkpoint(b) >= last);
+    }
     EtcdHistory history = new EtcdHistory(sites.b().endpoint(0));
     history.assertTransactionsAreAtomic();
     history.assertEachEntryWasAppliedOnce(last);

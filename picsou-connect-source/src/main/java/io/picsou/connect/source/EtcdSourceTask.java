@@ -50,7 +50,7 @@ public final class EtcdSourceTask extends LogSourceTask {
                 (String) offset.get(EtcdSourceConnector.DIGEST)),
             MessageLimit.maxEntryBytes(config));
     // picsou run can be told to end when its log is idle, which heartbeats would prevent.
-    if (member.heartbeatInterval().isPresent() || (isInWorker() && member.snapshotsEnabled())) {
+    if (member.heartbeatInterval().isPresent() || isInWorker()) {
       etcd.startHeartbeats(member, config.getString(RsmSettings.ID));
     }
     return etcd;

@@ -13,14 +13,21 @@ import java.util.Locale;
 record CopyStatus(String connector, Double ageSeconds) {
   static final String METRIC = "CopyAgeSeconds";
 
-  /** All replicas read the same stored time, so the lowest age comes from the latest read. */
-  static CopyStatus of(String connector, List<Bean> replicas) {
+  /**
+   * Derives the age from the beans with a connector's name. Its replicas read the same stored time,
+   * so the lowest age comes from the latest read.
+   *
+   * @param isUnique false if several Connect clusters use that name. Their beans cannot be told
+   *     apart, so the worst one counts
+   */
+  static CopyStatus of(String connector, List<Bean> beans, boolean isUnique) {
+    // NaN sorts after all numbers.
+    Comparator<Double> order = isUnique ? Comparator.naturalOrder() : Comparator.reverseOrder();
     Double age =
-        replicas.stream()
-            .filter(bean -> bean.metrics().get(METRIC) != null)
-            .map(bean -> bean.seconds(METRIC))
+        beans.stream()
+            .map(bean -> bean.metrics().get(METRIC) == null ? Double.NaN : bean.seconds(METRIC))
+            .min(order)
             .filter(seconds -> !seconds.isNaN())
-            .min(Comparator.naturalOrder())
             .orElse(null);
     return new CopyStatus(connector, age);
   }

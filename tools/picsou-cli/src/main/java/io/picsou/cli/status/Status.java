@@ -150,7 +150,9 @@ record Status(List<ConnectorStatus> connectors, List<Bean> metrics, List<String>
   }
 
   CopyStatus copy(ConnectorStatus sink) {
-    return CopyStatus.of(sink.name(), metrics(sink).toList());
+    boolean isUnique =
+        connectors.stream().filter(each -> each.name().equals(sink.name())).count() == 1;
+    return CopyStatus.of(sink.name(), metrics(sink).toList(), isUnique);
   }
 
   /** Returns whether the connector that reads the log of a sink or receiver has answered too. */

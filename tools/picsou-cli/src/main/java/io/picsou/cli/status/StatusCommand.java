@@ -134,7 +134,7 @@ public final class StatusCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       description =
           "With --jmx: report a copy of etcd that is older than this. It must exceed the heartbeat"
-              + " interval. Default: --max-lag-seconds, but at least "
+              + " interval. With 0, the age does not affect the exit code. Default: --max-lag-seconds, but at least "
               + MIN_DEFAULT_AGE_SECONDS)
   private Double maxAgeSeconds;
 

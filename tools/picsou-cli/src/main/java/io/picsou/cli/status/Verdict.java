@@ -25,7 +25,7 @@ record Verdict(List<String> problems, List<String> unknown) {
    *
    * @param entries the maximum lag in entries
    * @param seconds the maximum lag in seconds, and the maximum time since a task's last success
-   * @param ageSeconds the maximum age of a copy
+   * @param ageSeconds the maximum age of a copy, or 0 if its age does not matter
    */
   record Limits(long entries, double seconds, double ageSeconds) {}
 
@@ -50,7 +50,9 @@ record Verdict(List<String> problems, List<String> unknown) {
         .forEach(bean -> problems.add(stalled(bean)));
     status.metrics().forEach(bean -> addMissingPeers(status, bean, problems));
     for (CopyStatus copy : status.copies()) {
-      if (copy.ageSeconds() != null && copy.ageSeconds() > limits.ageSeconds()) {
+      if (limits.ageSeconds() > 0
+          && copy.ageSeconds() != null
+          && copy.ageSeconds() > limits.ageSeconds()) {
         problems.add(
             String.format(
                 Locale.ROOT,
@@ -59,7 +61,7 @@ record Verdict(List<String> problems, List<String> unknown) {
                 limits.ageSeconds()));
       }
     }
-    return new Verdict(problems, unknown(status));
+    return new Verdict(problems, unknown(status, limits));
   }
 
   boolean everythingKeepsUp() {
@@ -129,7 +131,7 @@ record Verdict(List<String> problems, List<String> unknown) {
     }
   }
 
-  private static List<String> unknown(Status status) {
+  private static List<String> unknown(Status status, Limits limits) {
     List<String> unknown = new ArrayList<>();
     Map<String, TreeSet<String>> unseen = new TreeMap<>();
     for (ConnectorStatus each : status.connectors()) {
@@ -139,11 +141,13 @@ record Verdict(List<String> problems, List<String> unknown) {
           task -> unseen.computeIfAbsent(task.worker(), w -> new TreeSet<>()).add(each.name()));
       if (hidden.isEmpty() && each.runs() && status.slowest(each) == null) {
         unknown.add(each.name() + " reports no metrics yet.");
-      } else if (lacksHeartbeat(status, each) && !status.showsSourceOf(each)) {
+      } else if (limits.ageSeconds() > 0
+          && lacksHeartbeat(status, each)
+          && !status.showsSourceOf(each)) {
         unknown.add(
             each.name()
                 + " has no usable heartbeat, so a slow link would go unnoticed. Name the primary's"
-                + " workers too, or see docs/monitoring.md.");
+                + " workers too, or add --max-age-seconds=0 to ignore the age.");
       }
     }
     unseen.forEach(

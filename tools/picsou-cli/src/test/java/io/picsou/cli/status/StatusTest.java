@@ -207,6 +207,26 @@ class StatusTest {
         .singleElement()
         .asString()
         .contains("no usable heartbeat");
+    assertThat(Verdict.of(standby, new Verdict.Limits(100, 60, 0)).everythingKeepsUp()).isTrue();
     assertThat(Verdict.of(both, limits).everythingKeepsUp()).isTrue();
+  }
+
+  @Test
+  void aSinkOfTheSameNameAtAnotherSiteDoesNotHideAnOldCopy() {
+    ConnectorStatus other =
+        new ConnectorStatus(
+            "sink",
+            "EtcdSink",
+            "w1:8083",
+            "RUNNING",
+            SINK.tasks(),
+            SINK.flow(),
+            CommittedOffsets.UNKNOWN);
+    List<Bean> beans =
+        List.of(
+            sink(0, 9, Map.of("CopyAgeSeconds", 2.0)), sink(0, 9, Map.of("CopyAgeSeconds", 90.0)));
+
+    assertThat(new Status(List.of(SINK, other), beans, List.of()).copies())
+        .containsOnly(new CopyStatus("sink", 90.0));
   }
 }

@@ -228,7 +228,8 @@ public record ConnectMirror(
 
   /** Whether the pair file has a setting for a connector. */
   public boolean isSetInFile(ConnectorRole role, String key) {
-    return sideOf(role).settings().containsKey(key) || pair.common().containsKey(key);
+    return role.accepts(key)
+        && (sideOf(role).settings().containsKey(key) || pair.common().containsKey(key));
   }
 
   private static void putAccepted(

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Result;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
-import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import java.time.Duration;
@@ -17,6 +16,9 @@ final class CatchUp {
 
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
   private static final long POLL_MILLIS = 300;
+
+  /** Each log of a cluster adds a revision per heartbeat. A larger step is part of a backlog. */
+  private static final long MAX_HEARTBEAT_STEP = 16;
 
   private final Site source;
   private final Site target;
@@ -67,9 +69,11 @@ final class CatchUp {
     Timer progress = new Timer();
     Timer report = new Timer();
     long writtenAt = 0;
+    long position = 0;
     while (true) {
       Checkpoint checkpoint = checkpoint(source);
-      boolean moved = checkpoint.writtenAt() != writtenAt;
+      boolean moved = checkpoint.writtenAt() != writtenAt && !isHeartbeat(position, checkpoint);
+      position = checkpoint.position();
       writtenAt = checkpoint.writtenAt();
       if (!moved || checkpoint.revision() >= goal || checkpoint.revision() == 0) {
         Result result = verifier.verify(goal);
@@ -228,8 +232,8 @@ final class CatchUp {
       long lastStep = 0;
       while (!quiet.exceeds(QUIET_PERIOD)) {
         Checkpoint now = checkpoint(null);
-        if (now.position() == position + 1 && isHeartbeat(now)) {
-          position++;
+        if (isHeartbeat(position, now)) {
+          position = now.position();
         } else if (now.position() != position || step(now) != lastStep) {
           position = now.position();
           lastStep = step(now);
@@ -248,10 +252,11 @@ final class CatchUp {
     replication.finishDrain(this::position);
   }
 
-  /** Heartbeats keep moving a sink's checkpoint after the clients of its source have stopped. */
-  private boolean isHeartbeat(Checkpoint checkpoint) throws InterruptedException {
+  /** Heartbeats keep moving a checkpoint after the clients have stopped, which is no progress. */
+  private boolean isHeartbeat(long positionBefore, Checkpoint checkpoint)
+      throws InterruptedException {
     ByteString key = CopyAge.key(target.config(), checkpoint.key());
-    return !LeaseKeys.isMirror(checkpoint.key())
+    return checkpoint.position() - positionBefore <= MAX_HEARTBEAT_STEP
         && target.etcd().get("reading the age of the copy", key, 0).getModRevision()
             == checkpoint.writtenAt();
   }

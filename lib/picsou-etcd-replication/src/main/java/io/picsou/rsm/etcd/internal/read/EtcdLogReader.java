@@ -55,6 +55,11 @@ public final class EtcdLogReader implements CommittedLogReader {
    */
   private static final long STARTUP_CHECK_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /**
+   * A paused or blocked reader would not notice a restore, so its heartbeats end after this time.
+   */
+  private static final long VERIFIED_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final long openedNanos = System.nanoTime();
   private final MemberWatch watch;
   private final RevisionSequencer sequencer;
@@ -100,8 +105,8 @@ public final class EtcdLogReader implements CommittedLogReader {
   private volatile String snapshotOutage;
   private volatile long lastRevision;
 
-  /** Whether the last read has found a watch that continues the log. */
-  private volatile boolean following;
+  /** Until when the cluster counts as continuing the log, without another read that confirms it. */
+  private volatile long verifiedUntilNanos = System.nanoTime();
 
   private volatile PeriodicRequest heartbeats;
 
@@ -242,7 +247,10 @@ public final class EtcdLogReader implements CommittedLogReader {
                     + " writes heartbeats. Allow writes to %s, or set %s=0")
                 .formatted(rsmId, config.appliedPrefix(), EtcdConfig.HEARTBEAT_INTERVAL),
             new HeartbeatWriter(
-                config, rsmId, () -> following ? lastRevision : 0, System::currentTimeMillis));
+                config,
+                rsmId,
+                () -> System.nanoTime() - verifiedUntilNanos < 0 ? lastRevision : 0,
+                System::currentTimeMillis));
   }
 
   @Override
@@ -256,7 +264,8 @@ public final class EtcdLogReader implements CommittedLogReader {
     while (ready.bytes() < maxBytes && failure == null && fetch(Duration.ZERO)) {
       // Fetch everything that has already arrived.
     }
-    following = failure == null && watch.verifiedStream() != 0;
+    boolean verified = failure == null && watch.verifiedStream() != 0;
+    verifiedUntilNanos = System.nanoTime() + (verified ? VERIFIED_NANOS : 0);
     List<EntryBuffer.Item> batch = ready.take(maxBytes);
     if (batch.isEmpty() && failure != null) {
       RsmException reported = failure;

@@ -47,7 +47,11 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
   HeartbeatWriter(
       EtcdConfig config, String log, LongSupplier verifiedRevision, LongSupplier clockMillis) {
     this.keys = new SinkKeys(config.appliedPrefix(), log);
-    this.intervalMillis = config.heartbeatInterval().orElse(DEFAULT_INTERVAL).toMillis();
+    this.intervalMillis =
+        config
+            .heartbeatInterval()
+            .orElse(config.snapshotsEnabled() ? DEFAULT_INTERVAL : Duration.ZERO)
+            .toMillis();
     this.needsLeases = config.heartbeatInterval().isEmpty();
     this.verifiedRevision = verifiedRevision;
     this.clockMillis = clockMillis;
@@ -85,7 +89,7 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
   }
 
   private boolean isOn(KvClient etcd) throws InterruptedException {
-    if (!needsLeases) {
+    if (intervalMillis == 0 || !needsLeases) {
       return intervalMillis > 0;
     }
     return etcd.get("reading the log's registration", keys.sourceName(), 0)

@@ -69,7 +69,7 @@ public final class CopyAge implements AutoCloseable {
           .formatted(standby);
     }
     double age = seconds(completeUntil.get(), now);
-    return "The copy in %s is complete up to %s, which is %s. Later writes may be missing."
+    return "The copy in %s is complete up to %s, which is %s. Later writes to its direct source may be missing."
         .formatted(
             standby,
             completeUntil.get().truncatedTo(ChronoUnit.SECONDS),
