@@ -12,13 +12,19 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigTransformer;
 import org.apache.kafka.common.config.ConfigValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * All settings of one kind of connector. It is stricter than Connect: an undefined key with one of
- * Picsou's prefixes is an error. Forms send unused fields as null or as empty text, so such a value
- * counts as absent wherever it has no meaning of its own. Immutable and thread-safe.
+ * Picsou's prefixes is an error. Any other misspelled key fails validation, but causes only a
+ * warning at startup, because earlier releases ran with it. Forms send unused fields as null or as
+ * empty text, so such a value counts as absent wherever it has no meaning of its own. Immutable and
+ * thread-safe.
  */
 public final class ConnectorSettings {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectorSettings.class);
+
   /** The keys at which rules report errors, and that every worker defines. */
   private static final Set<String> WORKER_KEYS =
       Set.of("tasks.max", "topics", "topics.regex", "errors.tolerance", ConverterSettings.VALUE);
@@ -49,9 +55,10 @@ public final class ConnectorSettings {
   public AbstractConfig parse(Map<String, String> given) {
     Map<String, String> settings = withoutUnused(given);
     Map<String, String> unknown = UnknownSettings.find(definition.names(), settings.keySet());
-    if (!unknown.isEmpty()) {
+    if (unknown.keySet().stream().anyMatch(UnknownSettings::hasPicsouPrefix)) {
       throw new ConfigException(String.join(" ", unknown.values()));
     }
+    unknown.values().forEach(message -> LOG.warn("{} It is ignored.", message));
     AbstractConfig config = new AbstractConfig(definition, settings, false);
     groups.forEach(group -> group.rules().accept(config));
     return config;

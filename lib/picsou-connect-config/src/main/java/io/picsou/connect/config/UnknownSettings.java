@@ -3,12 +3,15 @@ package io.picsou.connect.config;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * Finds undefined settings that have one of Picsou's prefixes. Connect ignores undefined settings,
+ * Finds undefined settings that have one of Picsou's prefixes or resemble a known setting. Other
+ * keys may belong to a newer worker or to a hosting platform. Connect ignores undefined settings,
  * so a misspelt key would silently leave the default in effect.
  */
 final class UnknownSettings {
@@ -26,8 +29,54 @@ final class UnknownSettings {
           "topic.",
           "poll.");
 
-  /** Connect's own settings that also match one of those prefixes. */
-  private static final List<String> CONNECT_PREFIXES = List.of("topic.creation.");
+  /** The settings that Connect defines, and those that are added for tasks. */
+  private static final Set<String> CONNECT_SETTINGS =
+      Set.of(
+          "name",
+          "connector.class",
+          "connector.plugin.version",
+          "tasks.max",
+          "tasks.max.enforce",
+          "task.class",
+          "task.replica",
+          "topics",
+          "topics.regex",
+          "key.converter",
+          "value.converter",
+          "header.converter",
+          "config.action.reload",
+          "config.providers",
+          "transforms",
+          "predicates",
+          "errors.retry.timeout",
+          "errors.retry.delay.max.ms",
+          "errors.tolerance",
+          "errors.log.enable",
+          "errors.log.include.messages",
+          "errors.deadletterqueue.topic.name",
+          "errors.deadletterqueue.topic.replication.factor",
+          "errors.deadletterqueue.context.headers.enable",
+          "exactly.once.support",
+          "transaction.boundary",
+          "transaction.boundary.interval.ms",
+          "offsets.storage.topic");
+
+  /** The prefixes of the settings that Connect passes on to plugins and clients. */
+  private static final List<String> CONNECT_PREFIXES =
+      List.of(
+          "topic.creation.",
+          "key.converter.",
+          "value.converter.",
+          "header.converter.",
+          "transforms.",
+          "predicates.",
+          "config.providers.",
+          "producer.override.",
+          "consumer.override.",
+          "admin.override.");
+
+  /** A stricter limit for Connect's settings, because a newer worker may have similar ones. */
+  private static final int MAX_CONNECT_TYPOS = 2;
 
   /** A key counts as a misspelling if at most a third of its characters differ. */
   private static final int CHARACTERS_PER_TYPO = 3;
@@ -38,24 +87,53 @@ final class UnknownSettings {
   static Map<String, String> find(Set<String> defined, Collection<String> given) {
     Map<String, String> found = new TreeMap<>();
     for (String key : given) {
-      if (hasPicsouPrefix(key) && !defined.contains(key) && !OwnClass.takes(defined, key)) {
-        found.put(key, message(key, nearest(defined, key)));
+      if (defined.contains(key) || isOfConnect(key) || OwnClass.takes(defined, key)) {
+        continue;
+      }
+      String meant = meant(defined, key.toLowerCase(Locale.ROOT).replaceAll("[-_]", "."));
+      if (meant != null || hasPicsouPrefix(key)) {
+        found.put(
+            key,
+            "Unknown setting %s: this connector has no such setting; %s"
+                .formatted(key, meant == null ? "remove it." : "did you mean " + meant + "?"));
       }
     }
     return found;
   }
 
-  private static boolean hasPicsouPrefix(String key) {
-    return PICSOU_PREFIXES.stream().anyMatch(key::startsWith)
-        && CONNECT_PREFIXES.stream().noneMatch(key::startsWith);
+  static boolean hasPicsouPrefix(String key) {
+    return PICSOU_PREFIXES.stream().anyMatch(key::startsWith);
   }
 
-  private static String message(String key, String nearest) {
-    boolean likely = distance(key, nearest) <= key.length() / CHARACTERS_PER_TYPO;
-    return "Unknown setting "
-        + key
-        + ": this connector has no such setting; "
-        + (likely ? "did you mean " + nearest + "?" : "remove it.");
+  private static boolean isOfConnect(String key) {
+    return CONNECT_SETTINGS.contains(key) || CONNECT_PREFIXES.stream().anyMatch(key::startsWith);
+  }
+
+  /** Returns the setting of which a key is a misspelling, or null if there is none. */
+  private static String meant(Set<String> defined, String key) {
+    int typos = key.length() / CHARACTERS_PER_TYPO;
+    String own = nearest(defined, key);
+    if (distance(key, own) <= typos) {
+      return own;
+    }
+    Set<String> ofConnect = new TreeSet<>(CONNECT_SETTINGS);
+    for (int dot = key.indexOf('.'); dot >= 0; dot = key.indexOf('.', dot + 1)) {
+      String rest = key.substring(dot + 1);
+      CONNECT_PREFIXES.forEach(prefix -> ofConnect.add(prefix + rest));
+    }
+    String nearest = nearest(ofConnect, key);
+    if (distance(key, nearest) <= Math.min(typos, MAX_CONNECT_TYPOS)) {
+      return nearest;
+    }
+    // The key may lack the first or the last word of a setting, or have an additional one.
+    return defined.stream()
+        .filter(each -> isPartOf(key, each) || isPartOf(each, key))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static boolean isPartOf(String part, String whole) {
+    return part.contains(".") && (whole.startsWith(part + ".") || whole.endsWith("." + part));
   }
 
   /** Returns the defined key with the smallest edit distance. */

@@ -64,6 +64,27 @@ class ConnectorSettingsTest {
         .hasMessageContaining("remove it");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "records.packd",
+        "record.packed",
+        "RECORDS_PACKED",
+        "piscou.wait.ms",
+        "wait.ms",
+        "records.packed.enabled",
+        "task.max",
+        "value.convertor",
+        "exactly.once.suport",
+        "producer.overide.linger.ms"
+      })
+  void aMisspellingThatEarlierReleasesAcceptedFailsOnlyValidation(String key) {
+    Map<String, String> settings = with(key, "1");
+
+    assertThat(errors(settings).toString()).contains("Unknown setting " + key, "did you mean");
+    assertThat(SETTINGS.parse(settings).getString("topic")).isEqualTo("log");
+  }
+
   @Test
   void letsTheSettingsOfConnectThrough() {
     List<String> keys =
@@ -84,6 +105,11 @@ class ConnectorSettingsTest {
             "transaction.boundary",
             "transaction.boundary.interval.ms",
             "config.action.reload",
+            "task.class",
+            "tasks.max.enforce",
+            "kafka.api.key",
+            "confluent.topic.bootstrap.servers",
+            "value.subject.name.strategy",
             "topic.creation.default.partitions");
     Map<String, String> settings =
         new HashMap<>(keys.stream().collect(Collectors.toMap(key -> key, key -> "x")));
