@@ -1,6 +1,8 @@
 package io.picsou.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.Collections;
 import java.util.Comparator;
@@ -35,6 +37,24 @@ record CommittedOffsets(JsonNode offsets) {
   long oldestEntry(int replicas) {
     List<Long> entries = numbers("seq").sorted(Collections.reverseOrder()).toList();
     return entries.size() < replicas || replicas == 0 ? 0 : entries.get(replicas - 1);
+  }
+
+  /** Returns a capture's offsets without those of prefixes that its setting no longer lists. */
+  CommittedOffsets ofPrefixes(String setting) {
+    List<String> prefixes = Stream.of(setting.split(",")).map(String::strip).toList();
+    ArrayNode current = JsonNodeFactory.instance.arrayNode();
+    for (JsonNode each : offsets) {
+      JsonNode prefix = each.path("partition").path("prefix");
+      if (prefix.isTextual() && prefixes.contains(prefix.asText())) {
+        current.add(each);
+      }
+    }
+    return known() ? new CommittedOffsets(current) : this;
+  }
+
+  /** Returns the revision of a capture's slowest prefix, or null if none has committed. */
+  Long oldestRevision() {
+    return numbers("revision").min(Comparator.naturalOrder()).orElse(null);
   }
 
   /** The smallest offset of a sink; null if none is committed. */

@@ -89,7 +89,9 @@ final class ConnectorReader {
             replica.isMissingNode() ? null : (Integer) replica.asInt(),
             kafka,
             text(config.path(kind.endsWith("Sink") ? "topics" : "topic"))),
-        committed);
+        kind.equals(ConnectorStatus.CAPTURE)
+            ? committed.ofPrefixes(config.path("etcd.include.prefixes").asText())
+            : committed);
   }
 
   private static List<Task> tasks(JsonNode status) {

@@ -47,6 +47,13 @@ record ConnectorStatus(
   /** The kind of connectors that receive a log. */
   static final String RECEIVER = "PicsouSource";
 
+  /** The kind of connectors whose progress is an etcd revision instead of an entry. */
+  static final String CAPTURE = "EtcdCdcSource";
+
+  boolean isCapture() {
+    return kind.equals(CAPTURE);
+  }
+
   boolean isReceiver() {
     return kind.equals(RECEIVER);
   }

@@ -61,6 +61,10 @@ record Status(List<ConnectorStatus> connectors, List<Bean> metrics, List<String>
   /** Returns the last entry that all replicas of a connector have processed, or null if unknown. */
   Long entry(ConnectorStatus connector) {
     Bean slowest = slowest(connector);
+    if (connector.isCapture()) {
+      long revision = slowest == null ? 0 : slowest.number("LastRevision");
+      return revision > 0 ? (Long) revision : connector.committed().oldestRevision();
+    }
     if (slowest != null) {
       return slowest.number("LastEntry");
     }

@@ -68,7 +68,7 @@ final class StatusText {
   private static String entry(ConnectorStatus connector, Long entry) {
     Long offset = connector.committed().offset();
     if (entry != null) {
-      return number(entry);
+      return (connector.isCapture() ? "revision " : "") + number(entry);
     }
     return offset == null ? "-" : "offset " + number(offset);
   }

@@ -118,6 +118,18 @@ class StatusCommandTest {
   }
 
   @Test
+  void aCaptureShowsTheRevisionOfItsCurrentPrefixes() {
+    connector(
+        "changes",
+        "EtcdCdcSource",
+        List.of(task(0, "RUNNING")),
+        Map.of("partition", Map.of("prefix", ""), "offset", Map.of("revision", 42)),
+        Map.of("partition", Map.of("prefix", "former/"), "offset", Map.of("revision", 7)));
+
+    assertThat(status(3, address(), "--committed")).containsPattern("running +revision 42 +-");
+  }
+
+  @Test
   void aReplicaThatHasReceivedNothingIsBehindToo() {
     List<Map<String, ?>> two = List.of(task(0, "RUNNING"), task(1, "RUNNING"));
     connector("reader", "EtcdSource", two, source("a/1", 700), source("a", 2_000));

@@ -77,6 +77,14 @@ class StatusTest {
   }
 
   @Test
+  void theProgressOfACaptureIsItsRevision() {
+    ConnectorStatus capture = connector("c", "EtcdCdcSource", new Flow(null, null, null, "k", "t"));
+    Bean bean = new Bean("source", Map.of("connector", "c"), Map.of("LastRevision", 42L));
+
+    assertThat(new Status(List.of(capture), List.of(bean), List.of()).entry(capture)).isEqualTo(42);
+  }
+
+  @Test
   void aTaskWithoutRecentSuccessDoesNotKeepUp() {
     assertThat(problems(Map.of("SecondsSinceSuccess", 59.0))).isEmpty();
     assertThat(problems(Map.of("SecondsSinceSuccess", 75.2)))
