@@ -1,6 +1,7 @@
 package io.picsou.it;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -37,7 +38,9 @@ public final class TaskContexts {
     @Override
     public <T> Map<Map<String, T>, Map<String, Object>> offsets(
         Collection<Map<String, T>> partitions) {
-      return Map.of();
+      Map<Map<String, T>, Map<String, Object>> found = new HashMap<>();
+      partitions.forEach(each -> found.put(each, offset(each)));
+      return found;
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.source.internal.capture.CaptureOffset;
+import io.picsou.connect.source.internal.capture.PrefixList;
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
@@ -81,6 +82,10 @@ class GoldenEntriesTest {
         .flatMap(record -> record.offset().keySet())
         .contains("index", "snapshot_revision", "snapshot_key", "last_change", "tombstone_due");
     for (StoredRecord record : records) {
+      if (record.partition().equals(PrefixList.PARTITION)) {
+        assertThat(PrefixList.parse(record.offset())).containsExactly(bytes("/shop/"));
+        continue;
+      }
       assertThat(record.partition()).isEqualTo(CaptureOffset.partition(bytes("/shop/")));
       assertThat(CaptureOffset.parse(record.offset()).toMap())
           .usingRecursiveComparison()

@@ -2,12 +2,13 @@ package io.picsou.connect.source;
 
 import io.picsou.connect.source.internal.capture.CaptureConfig;
 import io.picsou.connect.source.internal.capture.CaptureOffset;
+import io.picsou.connect.source.internal.capture.PrefixList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Captures the changes of an etcd cluster as one record per key, which any sink can read. It runs
+ * Captures the changes of an etcd cluster as one record per key, in Debezium's envelope. It runs
  * one task, and writes nothing to etcd.
  */
 public final class EtcdCdcSourceConnector extends AbstractSourceConnector {
@@ -18,6 +19,10 @@ public final class EtcdCdcSourceConnector extends AbstractSourceConnector {
 
   private static void checkOffset(
       Map<String, String> config, Map<String, ?> partition, Map<String, ?> offset) {
+    if (PrefixList.PARTITION.equals(partition)) {
+      PrefixList.parse(offset);
+      return;
+    }
     List<Map<String, String>> used =
         CaptureConfig.of(config).prefixes().stream().map(CaptureOffset::partition).toList();
     if (!used.contains(partition)) {

@@ -1,13 +1,14 @@
 package io.picsou.connect.source;
 
-import com.google.protobuf.ByteString;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.source.internal.capture.CaptureConfig;
-import io.picsou.connect.source.internal.capture.CaptureOffset;
 import io.picsou.connect.source.internal.capture.ChangeBuffer;
 import io.picsou.connect.source.internal.capture.ChangeRecords;
+import io.picsou.connect.source.internal.capture.PrefixList;
 import io.picsou.connect.source.internal.capture.PrefixReader;
-import io.picsou.rsm.etcd.internal.capture.Position;
+import io.picsou.connect.source.internal.capture.StartPlan;
+import io.picsou.connect.source.internal.inspection.BinaryDataWitness;
+import io.picsou.rsm.etcd.internal.capture.SharedMember;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.TaskMetrics;
 import java.time.Duration;
@@ -34,6 +35,9 @@ public final class EtcdCdcSourceTask extends SourceTask {
   private final List<SourceRecord> dueTombstones = new ArrayList<>();
 
   private ChangeRecords records;
+  private PrefixList prefixList;
+  private BinaryDataWitness witness;
+  private volatile List<SharedMember> members = List.of();
   private volatile MetricRegistration metrics = MetricRegistration.NONE;
 
   /** Thrown by the next poll, so that the changes before an invalid one are still written. */
@@ -50,27 +54,17 @@ public final class EtcdCdcSourceTask extends SourceTask {
   @Override
   public void start(Map<String, String> props) {
     CaptureConfig config = CaptureConfig.of(props);
-    records = new ChangeRecords(config, props.getOrDefault("name", ""));
-    for (ByteString prefix : config.prefixes()) {
-      PrefixReader reader = new PrefixReader(config, prefix, resume(prefix), buffer);
-      readers.add(reader);
-      reader.start();
-    }
+    StartPlan plan = StartPlan.of(config, context.offsetStorageReader());
+    records = new ChangeRecords(config, plan, props.getOrDefault("name", ""));
+    prefixList = new PrefixList(config, plan, records);
+    witness = new BinaryDataWitness(config.unverifiedConverters());
+    members = SharedMember.allOf(config.etcd());
+    plan.starts().forEach(start -> records.addDueTombstone(start, dueTombstones));
+    readers.addAll(PrefixReader.allOf(config, members, plan, buffer));
+    readers.forEach(PrefixReader::start);
     metrics =
         TaskMetrics.register(
             "source", props, 0, SourceTaskContext.class, context, List.of(this::progress));
-  }
-
-  /** Returns the stored position of a prefix, or null if it has none. */
-  private Position resume(ByteString prefix) {
-    Map<String, Object> stored =
-        context.offsetStorageReader().offset(CaptureOffset.partition(prefix));
-    if (stored == null) {
-      return null;
-    }
-    CaptureOffset offset = CaptureOffset.parse(stored);
-    records.addDueTombstone(prefix, offset, dueTombstones);
-    return offset.position();
   }
 
   private Progress progress() {
@@ -87,20 +81,28 @@ public final class EtcdCdcSourceTask extends SourceTask {
     List<SourceRecord> polled = new ArrayList<>(dueTombstones);
     dueTombstones.clear();
     if (polled.isEmpty()) {
-      try {
-        for (ChangeBuffer.Batch batch : buffer.take(POLL_WAIT)) {
-          records.add(batch, System.currentTimeMillis(), polled);
-        }
-      } catch (DataException e) {
-        invalidChange = e;
-      }
+      addRecords(buffer.take(POLL_WAIT), polled);
     }
+    polled.replaceAll(witness::watch);
     return polled.isEmpty() ? null : polled;
+  }
+
+  private void addRecords(List<ChangeBuffer.Batch> batches, List<SourceRecord> polled) {
+    long nowMillis = System.currentTimeMillis();
+    try {
+      batches.forEach(batch -> records.add(batch, nowMillis, polled));
+    } catch (DataException e) {
+      invalidChange = e;
+    }
+    if (!polled.isEmpty()) {
+      prefixList.addTo(polled, batches.get(0), nowMillis);
+    }
   }
 
   @Override
   public void stop() {
     metrics.close();
-    readers.forEach(PrefixReader::close);
+    PrefixReader.stopAll(readers);
+    members.forEach(SharedMember::close);
   }
 }

@@ -31,7 +31,7 @@ import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.storage.Converter;
 
 /**
- * A value converter with which any sink reads the topic of an etcd log as structured data. Each
+ * A value converter with which a sink reads the topic of an etcd log as structured data. Each
  * record becomes a struct with a list of entries, which has one element unless the record is
  * packed.
  */

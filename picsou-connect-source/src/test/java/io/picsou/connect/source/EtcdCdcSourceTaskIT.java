@@ -3,20 +3,27 @@ package io.picsou.connect.source;
 import static io.picsou.rsm.etcd.EtcdClient.bytes;
 import static io.picsou.rsm.etcd.EtcdClient.deleteOp;
 import static io.picsou.rsm.etcd.EtcdClient.putOp;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.PutRequest;
+import io.picsou.connect.source.internal.capture.PrefixList;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.Etcdctl;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -34,6 +41,10 @@ class EtcdCdcSourceTaskIT {
   @TempDir Path directory;
 
   private final Map<String, String> settings = new HashMap<>();
+
+  /** With a stored list, every record has the offset of its own prefix. */
+  private Map<String, Object> prefixList = Map.of("prefixes", "app/");
+
   private EtcdCluster cluster;
   private EtcdClient client;
 
@@ -62,6 +73,7 @@ class EtcdCdcSourceTaskIT {
     /** Resumes after a record, unless that is null. */
     Capture(SourceRecord last) {
       StoredOffsets offsets = new StoredOffsets();
+      offsets.with(PrefixList.PARTITION, prefixList);
       if (last != null) {
         offsets.with(last.sourcePartition(), Map.copyOf(last.sourceOffset()));
       }
@@ -127,7 +139,7 @@ class EtcdCdcSourceTaskIT {
     settings.put("heartbeat.topic", "heartbeats");
     settings.put("heartbeat.interval.ms", "10000");
     client.put("app/a", "old");
-    SourceRecord heartbeat = read(null, 1).get(0);
+    SourceRecord heartbeat = read(null, 2).get(1);
     assertThat(heartbeat.topic()).isEqualTo("heartbeats");
     client.put("app/a", "new");
     client.delete("app/a");
@@ -229,6 +241,83 @@ class EtcdCdcSourceTaskIT {
     }
 
     settings.put("value.format", "bytes");
-    assertThat(field(read(first, 1).get(0), "after").getBytes("value")).containsExactly(0xff);
+    assertThatThrownBy(() -> read(first, 1)).hasMessageContaining("value.format has changed");
+    assertThat(field(read(null, 2).get(1), "after").getBytes("value")).containsExactly(0xff);
+  }
+
+  @Test
+  void aLargeRecordNamesItsKeyWhichCanBeExcluded() {
+    settings.put("value.converter", "JsonConverter");
+    settings.put("producer.override.max.request.size", "100000");
+    client.put("app/a", "v".repeat(95_000));
+    SourceRecord first = read(null, 1).get(0);
+    client.put("app/ü, x", "\n".repeat(50_000));
+    client.put("app/ü, x2", "small");
+    String printed = "app/%C3%BC%2C%20x";
+    assertThatThrownBy(() -> read(first, 1))
+        .hasMessageContainingAll(printed + " has", "max.request.size", "etcd.exclude.keys");
+
+    settings.put("etcd.exclude.keys", printed);
+    assertThat(text(read(first, 1))).containsExactly("c app/ü, x2");
+    assertThat(text(read(null, 2))).containsExactly("r app/a", "r app/ü, x2");
+  }
+
+  @Test
+  void aWiderPrefixIsRefusedWithoutHeartbeatsToo() {
+    prefixList = null;
+    client.put("app/a", "1");
+    SourceRecord first = read(null, 1).get(0);
+    client.delete("app/a");
+    List<SourceRecord> deletion = read(first, 2);
+    assertThat(deletion.get(0).sourcePartition()).isEqualTo(PrefixList.PARTITION);
+    prefixList = Map.copyOf(deletion.get(0).sourceOffset());
+
+    settings.put("etcd.include.prefixes", "a");
+    assertThatThrownBy(() -> read(deletion.get(1), 1))
+        .hasMessageContaining("etcd.include.prefixes has changed");
+  }
+
+  @Test
+  void aCompactionOfTheOffsetCausesAnEarlyHeartbeat() {
+    settings.put("heartbeat.topic", "heartbeats");
+    settings.put("heartbeat.interval.ms", "3600000");
+    settings.put("snapshot.mode", "no_data");
+    SourceRecord heartbeat;
+    try (Capture capture = new Capture(null)) {
+      capture.read(2);
+      client.compact(client.put("other", "1"));
+      heartbeat = capture.read(4).get(3);
+    }
+    client.put("app/a", "1");
+
+    settings.put("heartbeat.interval.ms", "0");
+    assertThat(text(read(heartbeat, 1))).containsExactly("c app/a");
+  }
+
+  @Test
+  void allPrefixesShareOneLogin() throws IOException {
+    List<String> prefixes = IntStream.range(0, 50).mapToObj(i -> "app/" + i + "/").toList();
+    client.txn(prefixes.stream().map(each -> putOp(each + "a", "1")).toList());
+    Etcdctl.addUser(cluster, "reader", List.of(), List.of("app/"));
+    Etcdctl.enableAuthentication(cluster);
+    settings.putAll(Map.of("etcd.user", "reader", "etcd.password", "secret"));
+    settings.put("etcd.include.prefixes", String.join(",", prefixes));
+    long before = logins();
+
+    assertThat(read(null, prefixes.size())).hasSameSizeAs(prefixes);
+    assertThat(logins()).isEqualTo(before + 1);
+  }
+
+  private long logins() throws IOException {
+    URLConnection metrics =
+        URI.create("http://127.0.0.1:" + cluster.port(0) + "/metrics").toURL().openConnection();
+    metrics.setReadTimeout(10_000);
+    try (InputStream text = metrics.getInputStream()) {
+      return new String(text.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("grpc_server_started_total{grpc_method=\"Authenticate\""))
+          .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+          .sum();
+    }
   }
 }

@@ -37,6 +37,8 @@ final class StoredOffsets implements SourceTaskContext, OffsetStorageReader {
   @Override
   public <T> Map<Map<String, T>, Map<String, Object>> offsets(
       java.util.Collection<Map<String, T>> partitions) {
-    throw new UnsupportedOperationException();
+    Map<Map<String, T>, Map<String, Object>> found = new HashMap<>();
+    partitions.forEach(each -> found.put(each, offset(each)));
+    return found;
   }
 }

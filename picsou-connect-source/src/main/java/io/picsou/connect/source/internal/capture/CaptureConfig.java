@@ -6,6 +6,7 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 
 import com.google.protobuf.ByteString;
 import io.picsou.connect.config.ConnectorSettings;
+import io.picsou.connect.config.ConverterSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.SettingsGroup;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -14,9 +15,12 @@ import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.transport.settings.SettingList;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.CaseInsensitiveValidString;
@@ -26,6 +30,8 @@ import org.apache.kafka.common.config.ConfigException;
 /** The settings of the change data capture connector. Immutable. */
 public final class CaptureConfig {
   static final String SNAPSHOT_MODE = "snapshot.mode";
+  static final String EXCLUDE_KEYS = "etcd.exclude.keys";
+  static final String KEY_STRUCT = "key.struct";
   static final String TOMBSTONES = "tombstones.on.delete";
   static final String INCLUDE_BEFORE = "include.before";
   static final String HEARTBEAT_TOPIC = "heartbeat.topic";
@@ -76,6 +82,18 @@ public final class CaptureConfig {
                 MEDIUM,
                 "Prefixes of the keys to leave out. The user must still be allowed to read them.")
             .define(
+                EXCLUDE_KEYS,
+                ConfigDef.Type.LIST,
+                "",
+                LOW,
+                "Single keys to leave out, percent-encoded as error messages print them.")
+            .define(
+                KEY_STRUCT,
+                ConfigDef.Type.BOOLEAN,
+                false,
+                HIGH,
+                "Whether a record's key is a struct with the field key, as Debezium's JDBC sink requires. Otherwise it is the etcd key itself.")
+            .define(
                 SNAPSHOT_MODE,
                 ConfigDef.Type.STRING,
                 "initial",
@@ -115,12 +133,24 @@ public final class CaptureConfig {
             10_000L,
             ConfigDef.Range.atLeast(0),
             LOW,
-            "Minimum time between two heartbeats of a prefix. With 0, none are written.");
+            "Time between two heartbeats of an idle prefix. One is written earlier if etcd compacts the revision of its offset. With 0, none are written.");
   }
 
   private void check() {
+    for (String setting : convertersOfBytes()) {
+      // A transformation may turn the bytes into text.
+      if (worker().converter(setting).equals(WorkerSettings.STRING)
+          && !worker().hasTransformations()) {
+        throw new ConfigException(
+            format(DataFormat.KEY).text() ? DataFormat.VALUE : DataFormat.KEY,
+            "bytes",
+            "StringConverter replaces bytes with text such as [B@4a8273e3. Set "
+                + setting
+                + " to a converter that supports bytes, such as JsonConverter");
+      }
+    }
     for (ByteString prefix : prefixes()) {
-      if (excluded().stream().anyMatch(prefix::startsWith)) {
+      if (excluded().containsPrefix(prefix)) {
         throw new ConfigException(
             EtcdConfig.EXCLUDE,
             config.getList(EtcdConfig.EXCLUDE),
@@ -128,7 +158,7 @@ public final class CaptureConfig {
       }
     }
     String heartbeats = config.getString(HEARTBEAT_TOPIC);
-    boolean filters = !list(EtcdConfig.INCLUDE).isEmpty() || !excluded().isEmpty();
+    boolean filters = !list(EtcdConfig.INCLUDE).isEmpty() || !list(EtcdConfig.EXCLUDE).isEmpty();
     if (!heartbeats.isEmpty()) {
       RecordSettings.checkTopic(HEARTBEAT_TOPIC, heartbeats);
       if (heartbeats.equals(topic())) {
@@ -157,8 +187,53 @@ public final class CaptureConfig {
     return keys.intervals().stream().map(KeyInterval::first).toList();
   }
 
-  List<ByteString> excluded() {
-    return list(EtcdConfig.EXCLUDE);
+  /** Names a prefix in a message. */
+  static String describe(ByteString prefix) {
+    return prefix.isEmpty() ? "all keys" : "the prefix " + prefix.toStringUtf8();
+  }
+
+  Exclusions excluded() {
+    String keys = String.join(",", config.getList(EXCLUDE_KEYS));
+    try {
+      return new Exclusions(list(EtcdConfig.EXCLUDE), KeyList.split(keys));
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(EXCLUDE_KEYS, keys, e.getMessage());
+    }
+  }
+
+  WorkerSettings worker() {
+    return new WorkerSettings(config);
+  }
+
+  /** Returns the settings that must be the same for all records of a topic. */
+  Map<String, String> form() {
+    Map<String, String> form = new HashMap<>(worker().form());
+    form.put(RecordSettings.TOPIC, topic());
+    form.put(KEY_STRUCT, Boolean.toString(hasStructKeys()));
+    for (String setting : List.of(DataFormat.KEY, DataFormat.VALUE)) {
+      form.put(setting, config.getString(setting).toLowerCase(Locale.ROOT));
+    }
+    return form;
+  }
+
+  /** Returns the settings of the converters that receive bytes. A value contains its key. */
+  private List<String> convertersOfBytes() {
+    if (!format(DataFormat.KEY).text()) {
+      return List.of(ConverterSettings.KEY, ConverterSettings.VALUE);
+    }
+    return format(DataFormat.VALUE).text() ? List.of() : List.of(ConverterSettings.VALUE);
+  }
+
+  /** Returns the settings of the converters that may damage bytes despite validation. */
+  public Set<String> unverifiedConverters() {
+    Set<String> suspect = Set.of(WorkerSettings.DEFAULT, WorkerSettings.STRING);
+    Set<String> settings = new HashSet<>(convertersOfBytes());
+    settings.removeIf(each -> !suspect.contains(worker().converter(each)));
+    return settings;
+  }
+
+  boolean hasStructKeys() {
+    return config.getBoolean(KEY_STRUCT);
   }
 
   private List<ByteString> list(String key) {

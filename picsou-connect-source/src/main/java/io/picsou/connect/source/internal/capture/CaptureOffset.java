@@ -13,20 +13,29 @@ import org.apache.kafka.connect.errors.ConnectException;
  * The source offset of one prefix. Its stored form is public, and docs/records.md describes it.
  *
  * @param tombstoneDue whether the last change is a deletion whose tombstone was not written yet
+ * @param settings the text of its {@link Coverage}; null if a user or an earlier release wrote it
  */
-public record CaptureOffset(Position position, boolean tombstoneDue) {
+public record CaptureOffset(Position position, boolean tombstoneDue, String settings) {
   private static final String PREFIX = "prefix";
   private static final String CLUSTER_ID = "cluster_id";
-  private static final String REVISION = "revision";
+  static final String REVISION = "revision";
   private static final String INDEX = "index";
   private static final String SNAPSHOT_REVISION = "snapshot_revision";
   private static final String SNAPSHOT_KEY = "snapshot_key";
   private static final String LAST_CHANGE = "last_change";
   private static final String TOMBSTONE_DUE = "tombstone_due";
+  private static final String SETTINGS = "settings";
 
   private static final List<String> FIELDS =
       List.of(
-          CLUSTER_ID, REVISION, INDEX, SNAPSHOT_REVISION, SNAPSHOT_KEY, LAST_CHANGE, TOMBSTONE_DUE);
+          CLUSTER_ID,
+          REVISION,
+          INDEX,
+          SNAPSHOT_REVISION,
+          SNAPSHOT_KEY,
+          LAST_CHANGE,
+          TOMBSTONE_DUE,
+          SETTINGS);
 
   /** Returns the source partition of a prefix. */
   public static Map<String, String> partition(ByteString prefix) {
@@ -53,7 +62,15 @@ public record CaptureOffset(Position position, boolean tombstoneDue) {
     if (tombstoneDue) {
       offset.put(TOMBSTONE_DUE, true);
     }
+    if (settings != null) {
+      offset.put(SETTINGS, settings);
+    }
     return offset;
+  }
+
+  /** Returns null if the offset does not record what it covers. */
+  Coverage coverage() {
+    return settings == null ? null : Coverage.parse(settings);
   }
 
   /**
@@ -77,11 +94,17 @@ public record CaptureOffset(Position position, boolean tombstoneDue) {
               offset.containsKey(LAST_CHANGE)
                   ? Fingerprint.parse(text(offset, LAST_CHANGE))
                   : null);
-      return new CaptureOffset(position, tombstoneDue(offset, position.lastChange()));
+      String settings =
+          offset.containsKey(SETTINGS) ? Coverage.parse(text(offset, SETTINGS)).text() : null;
+      return new CaptureOffset(position, tombstoneDue(offset, position.lastChange()), settings);
     } catch (IllegalArgumentException e) {
-      throw new ConnectException(
-          "The source offset %s is invalid: %s.".formatted(offset, e.getMessage()), e);
+      throw invalid(offset, e);
     }
+  }
+
+  static ConnectException invalid(Map<String, ?> offset, IllegalArgumentException cause) {
+    return new ConnectException(
+        "The source offset %s is invalid: %s.".formatted(offset, cause.getMessage()), cause);
   }
 
   private static Position.Snapshot snapshot(Map<String, ?> offset, long revision) {

@@ -5,21 +5,17 @@ import io.picsou.rsm.etcd.internal.capture.Change;
 import io.picsou.rsm.etcd.internal.capture.Position;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The bounded queue between the readers of the prefixes and the task. Thread-safe. */
 public final class ChangeBuffer {
-  /** Readers wait above this size. */
+  /** Readers wait above this size, which therefore also bounds a poll. */
   private static final long MAX_BYTES = 16 << 20;
 
   /** Snapshots wait above this size, which leaves the rest to the watches. */
   private static final long SNAPSHOT_BYTES = 2 << 20;
-
-  /** The approximate size of one poll. A batch is never split. */
-  private static final long TAKE_BYTES = 2 << 20;
 
   /** An estimate of the heap that a change takes besides its keys and values. */
   private static final int CHANGE_OVERHEAD_BYTES = 400;
@@ -65,7 +61,7 @@ public final class ChangeBuffer {
     return failure != null;
   }
 
-  /** Returns the oldest batches, or none after the timeout. */
+  /** Returns all waiting batches, or none after the timeout. */
   public synchronized List<Batch> take(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (batches.isEmpty() && failure == null && deadline - System.nanoTime() > 0) {
@@ -74,13 +70,9 @@ public final class ChangeBuffer {
     if (batches.isEmpty() && failure != null) {
       throw failure;
     }
-    List<Batch> taken = new ArrayList<>();
-    long remaining = Math.max(0, bytes - TAKE_BYTES);
-    while (bytes > remaining) {
-      Batch batch = batches.remove();
-      taken.add(batch);
-      bytes -= batch.bytes();
-    }
+    List<Batch> taken = List.copyOf(batches);
+    batches.clear();
+    bytes = 0;
     notifyAll();
     return taken;
   }

@@ -2,17 +2,20 @@ package io.picsou.connect.source.internal.capture;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.connect.config.PluginVersion;
 import io.picsou.rsm.etcd.internal.capture.Change;
 import io.picsou.rsm.etcd.internal.capture.Position;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** Converts changes to records with Debezium's envelope. Immutable. */
+/** Converts changes to records with Debezium's envelope. Not thread-safe. */
 public final class ChangeRecords {
   private static final Schema SOURCE =
       SchemaBuilder.struct()
@@ -24,6 +27,14 @@ public final class ChangeRecords {
           .field("revision", Schema.INT64_SCHEMA)
           .field("index", Schema.OPTIONAL_INT32_SCHEMA)
           .field("snapshot", Schema.BOOLEAN_SCHEMA)
+          // Debezium's common fields are optional, so that registries accept them in old topics.
+          .field("version", Schema.OPTIONAL_STRING_SCHEMA)
+          .field("db", Schema.OPTIONAL_STRING_SCHEMA)
+          .field("table", Schema.OPTIONAL_STRING_SCHEMA)
+          .field("sequence", Schema.OPTIONAL_STRING_SCHEMA)
+          .field("ts_ms", Schema.OPTIONAL_INT64_SCHEMA)
+          .field("ts_us", Schema.OPTIONAL_INT64_SCHEMA)
+          .field("ts_ns", Schema.OPTIONAL_INT64_SCHEMA)
           .build();
 
   private final String name;
@@ -32,18 +43,28 @@ public final class ChangeRecords {
   private final boolean tombstones;
   private final DataFormat keys;
   private final DataFormat values;
+  private final String version = PluginVersion.current();
+  private final Map<ByteString, String> settings = new HashMap<>();
+  private final RecordLimit limit;
+  private final Schema keySchema;
   private final Schema row;
   private final Schema envelope;
   private final Schema heartbeat;
 
   /** Uses the connector's name in the field {@code source} of each record. */
-  public ChangeRecords(CaptureConfig config, String name) {
+  public ChangeRecords(CaptureConfig config, StartPlan plan, String name) {
     this.name = name;
     this.topic = config.topic();
     this.heartbeatTopic = config.heartbeatTopic();
     this.tombstones = config.tombstones();
     this.keys = config.format(DataFormat.KEY);
     this.values = config.format(DataFormat.VALUE);
+    plan.starts().forEach(start -> settings.put(start.prefix(), start.settings()));
+    this.limit = new RecordLimit(config.worker());
+    this.keySchema =
+        config.hasStructKeys()
+            ? SchemaBuilder.struct().name("io.picsou.etcd.Key").field("key", keys.schema()).build()
+            : keys.schema();
     this.row =
         SchemaBuilder.struct()
             .name("io.picsou.etcd.Value")
@@ -75,7 +96,8 @@ public final class ChangeRecords {
   /**
    * Appends the records of a batch.
    *
-   * @throws DataException at the first change that is not valid in the configured format
+   * @throws DataException at the first change that is too large, or not valid in the configured
+   *     format
    */
   public void add(ChangeBuffer.Batch batch, long nowMillis, List<SourceRecord> records) {
     if (batch.changes().isEmpty()) {
@@ -83,27 +105,50 @@ public final class ChangeRecords {
     }
     for (Change change : batch.changes()) {
       boolean tombstoneDue = tombstones && change.kind() == Change.Kind.DELETE;
-      CaptureOffset offset = new CaptureOffset(change.position(), tombstoneDue);
-      try {
-        Struct value = event(batch.prefix(), change, nowMillis);
-        records.add(record(batch.prefix(), offset, topic, change.key(), value));
-      } catch (DataException e) {
-        throw new DataException(
-            "%s, or add the key to %s. The connector has stopped before this change, at revision %d."
-                .formatted(e.getMessage(), EtcdConfig.EXCLUDE, change.revision()),
-            e);
+      records.add(checkedRecord(batch.prefix(), change, tombstoneDue, nowMillis));
+      if (tombstoneDue) {
+        records.add(tombstone(batch.prefix(), change.position()));
       }
-      addDueTombstone(batch.prefix(), offset, records);
     }
   }
 
-  /** Appends the tombstone that must follow an offset, if there is one. */
-  public void addDueTombstone(ByteString prefix, CaptureOffset offset, List<SourceRecord> records) {
-    if (tombstones && offset.tombstoneDue()) {
-      Position position = offset.position();
-      CaptureOffset after = new CaptureOffset(position, false);
-      records.add(record(prefix, after, topic, position.lastChange().key(), null));
+  private SourceRecord checkedRecord(
+      ByteString prefix, Change change, boolean tombstoneDue, long nowMillis) {
+    Struct value;
+    try {
+      value = event(prefix, change, nowMillis);
+    } catch (DataException e) {
+      throw stoppedAt(
+          change,
+          e.getMessage()
+              + ", which changes the form of all records, so you must also "
+              + StartPlan.START_OVER);
     }
+    SourceRecord record =
+        record(prefix, change.position(), tombstoneDue, topic, change.key(), value);
+    try {
+      limit.check(change, record);
+    } catch (DataException e) {
+      throw stoppedAt(change, e.getMessage());
+    }
+    return record;
+  }
+
+  private static DataException stoppedAt(Change change, String problem) {
+    return new DataException(
+        "%s. To skip the key instead, add it to %s as it is printed here. The connector has stopped before this change, at revision %d."
+            .formatted(problem, CaptureConfig.EXCLUDE_KEYS, change.revision()));
+  }
+
+  /** Appends the tombstone of a deletion that was the last record before a restart. */
+  public void addDueTombstone(StartPlan.Start start, List<SourceRecord> records) {
+    if (tombstones && start.tombstoneDue()) {
+      records.add(tombstone(start.prefix(), start.position()));
+    }
+  }
+
+  private SourceRecord tombstone(ByteString prefix, Position position) {
+    return record(prefix, position, false, topic, position.lastChange().key(), null);
   }
 
   private Struct event(ByteString prefix, Change change, long nowMillis) {
@@ -113,7 +158,10 @@ public final class ChangeRecords {
       before = new Struct(row).put("key", keys.convert(change.key(), change.key()));
     }
     Struct source =
-        source(prefix, change.position(), change.revision(), snapshot)
+        source(prefix, change.position(), change.revision(), snapshot, nowMillis)
+            .put(
+                "sequence",
+                snapshot ? null : "[\"" + change.revision() + "\",\"" + change.index() + "\"]")
             .put("index", snapshot ? null : Integer.valueOf(change.index()));
     return new Struct(envelope)
         .put("before", before)
@@ -145,36 +193,52 @@ public final class ChangeRecords {
         .put("lease", kv.getLease() == 0 ? null : Long.toHexString(kv.getLease()));
   }
 
-  private Struct source(ByteString prefix, Position position, long revision, boolean snapshot) {
+  private Struct source(
+      ByteString prefix, Position position, long revision, boolean snapshot, long nowMillis) {
     return new Struct(SOURCE)
         .put("connector", "etcd")
         .put("name", name)
         .put("cluster_id", position.clusterId())
         .put("prefix", prefix.toStringUtf8())
         .put("revision", revision)
-        .put("snapshot", snapshot);
+        .put("snapshot", snapshot)
+        .put("version", version)
+        .put("db", "etcd")
+        .put("table", topic)
+        .put("ts_ms", nowMillis)
+        .put("ts_us", TimeUnit.MILLISECONDS.toMicros(nowMillis))
+        .put("ts_ns", TimeUnit.MILLISECONDS.toNanos(nowMillis));
   }
 
-  private SourceRecord heartbeat(ByteString prefix, Position position, long nowMillis) {
+  SourceRecord heartbeat(ByteString prefix, Position position, long nowMillis) {
     Struct value =
         new Struct(heartbeat)
             .put(
                 "source",
-                source(prefix, position, position.revision(), position.snapshot() != null))
+                source(
+                    prefix, position, position.revision(), position.snapshot() != null, nowMillis))
             .put("op", "h")
             .put("ts_ms", nowMillis);
     ByteString key = ByteString.copyFromUtf8(name);
-    return record(prefix, new CaptureOffset(position, false), heartbeatTopic, key, value);
+    return record(prefix, position, false, heartbeatTopic, key, value);
   }
 
   private SourceRecord record(
-      ByteString prefix, CaptureOffset offset, String toTopic, ByteString key, Struct value) {
+      ByteString prefix,
+      Position position,
+      boolean tombstoneDue,
+      String toTopic,
+      ByteString key,
+      Struct value) {
+    Object plainKey = keys.convert(key, key);
     return new SourceRecord(
         CaptureOffset.partition(prefix),
-        offset.toMap(),
+        new CaptureOffset(position, tombstoneDue, settings.get(prefix)).toMap(),
         toTopic,
-        keys.schema(),
-        keys.convert(key, key),
+        keySchema,
+        keySchema.type() == Schema.Type.STRUCT
+            ? new Struct(keySchema).put("key", plainKey)
+            : plainKey,
         value == null ? null : value.schema(),
         value);
   }

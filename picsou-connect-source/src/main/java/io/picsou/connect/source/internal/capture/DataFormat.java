@@ -1,7 +1,6 @@
 package io.picsou.connect.source.internal.capture;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.Locale;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -19,7 +18,6 @@ public record DataFormat(String setting, boolean text) {
   public static final String VALUE = "value.format";
 
   private static final String STRING = "string";
-  private static final int MAX_SHOWN_KEY_BYTES = 200;
 
   /** Adds both settings. */
   public static ConfigDef define(ConfigDef def) {
@@ -63,10 +61,7 @@ public record DataFormat(String setting, boolean text) {
     if (!bytes.isValidUtf8()) {
       throw new DataException(
           "The %setcd key %s is not valid UTF-8. Set %s=bytes"
-              .formatted(
-                  setting.equals(VALUE) ? "value of the " : "",
-                  KeyText.of(key.substring(0, Math.min(key.size(), MAX_SHOWN_KEY_BYTES))),
-                  setting));
+              .formatted(setting.equals(VALUE) ? "value of the " : "", KeyList.show(key), setting));
     }
     return bytes.toStringUtf8();
   }

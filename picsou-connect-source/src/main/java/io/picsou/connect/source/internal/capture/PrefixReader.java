@@ -7,17 +7,21 @@ import io.picsou.rsm.etcd.internal.capture.Change;
 import io.picsou.rsm.etcd.internal.capture.ChangeStream;
 import io.picsou.rsm.etcd.internal.capture.MemberConnection;
 import io.picsou.rsm.etcd.internal.capture.Position;
+import io.picsou.rsm.etcd.internal.capture.SharedMember;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
  * Reads one prefix into the buffer. It has its own thread, so that the watch is read while the
  * worker writes to Kafka: etcd would otherwise compact changes that a watch has not reached.
  */
-public final class PrefixReader implements AutoCloseable {
-  private static final Duration WAIT = Duration.ofMillis(250);
+public final class PrefixReader {
+  /** With more prefixes than this, each is checked less often, which bounds the load on etcd. */
+  private static final int IDLE_CHECKS_PER_SECOND = 200;
+
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
   private final CaptureConfig config;
@@ -26,26 +30,45 @@ public final class PrefixReader implements AutoCloseable {
   private final MemberConnection connection;
   private final ChangeStream stream;
   private final Thread thread = new Thread(this::run, "picsou-etcd-capture");
+  private final Duration idleInterval;
   private volatile long revision;
 
-  /** The position of the last batch, or the stored one. */
+  /** The position of the last batch, or the stored one. Null if a new offset must be stored. */
   private Position delivered;
 
   private long heartbeatDueNanos = System.nanoTime();
+  private long compactionCheckDueNanos = System.nanoTime();
 
-  /**
-   * Creates a reader that is not started yet.
-   *
-   * @param stored null if the prefix has no offset
-   */
-  public PrefixReader(
-      CaptureConfig config, ByteString prefix, Position stored, ChangeBuffer buffer) {
+  private PrefixReader(
+      CaptureConfig config,
+      List<SharedMember> members,
+      StartPlan.Start start,
+      ChangeBuffer buffer,
+      Duration idleInterval) {
+    this.idleInterval = idleInterval;
     this.config = config;
-    this.prefix = prefix;
+    this.prefix = start.prefix();
     this.buffer = buffer;
-    this.connection = new MemberConnection(config.etcd(), prefix, config.includesBefore());
-    this.stream = new ChangeStream(connection, prefix, config.excluded(), config.mode(), stored);
-    this.delivered = stored;
+    this.connection =
+        new MemberConnection(config.etcd(), members, prefix, config.includesBefore(), idleInterval);
+    this.stream =
+        new ChangeStream(
+            connection,
+            prefix,
+            config.excluded().remainderOf(prefix),
+            config.mode(),
+            start.position());
+    this.delivered = start.recorded() ? start.position() : null;
+  }
+
+  /** Creates the readers of all prefixes, without starting them. */
+  public static List<PrefixReader> allOf(
+      CaptureConfig config, List<SharedMember> members, StartPlan plan, ChangeBuffer buffer) {
+    Duration idleInterval =
+        Duration.ofSeconds(1L + (plan.starts().size() - 1) / IDLE_CHECKS_PER_SECOND);
+    return plan.starts().stream()
+        .map(start -> new PrefixReader(config, members, start, buffer, idleInterval))
+        .toList();
   }
 
   public void start() {
@@ -67,7 +90,8 @@ public final class PrefixReader implements AutoCloseable {
   private void run() {
     try (connection) {
       while (!buffer.hasFailed() && !thread.isInterrupted()) {
-        deliver(stream.next(WAIT, buffer.hasRoomForSnapshot()), stream.position());
+        deliver(
+            stream.next(idleInterval.dividedBy(4), buffer.hasRoomForSnapshot()), stream.position());
       }
     } catch (InterruptedException e) {
       // The task has stopped.
@@ -92,13 +116,25 @@ public final class PrefixReader implements AutoCloseable {
   }
 
   private boolean isHeartbeatDue(Position position) {
-    return config.heartbeatTopic() != null
-        && !position.equals(delivered)
-        && System.nanoTime() - heartbeatDueNanos >= 0;
+    if (config.heartbeatTopic() == null
+        || position.clusterId() == null
+        || position.equals(delivered)) {
+      return false;
+    }
+    return delivered == null || System.nanoTime() - heartbeatDueNanos >= 0 || isOffsetCompacted();
+  }
+
+  /** Returns whether a restart would fail, although the watch has missed nothing. */
+  private boolean isOffsetCompacted() {
+    if (System.nanoTime() - compactionCheckDueNanos < 0) {
+      return false;
+    }
+    compactionCheckDueNanos = System.nanoTime() + idleInterval.toNanos() / 2;
+    return !connection.canResumeAfter(delivered.completed());
   }
 
   private ConnectException explain(Throwable cause) {
-    String keys = prefix.isEmpty() ? "all keys" : "the prefix " + prefix.toStringUtf8();
+    String keys = CaptureConfig.describe(prefix);
     if (cause instanceof HistoryUnavailableException lost) {
       String advice =
           lost.isHistoryRewritten()
@@ -107,9 +143,13 @@ public final class PrefixReader implements AutoCloseable {
       return new ConnectException(
           ("The capture of %s cannot continue, because %s. %s %s=when_needed to continue with a new"
                   + " snapshot. Keys that have disappeared from etcd meanwhile then stay in the"
-                  + " topic. For an exact copy, stop the connector, delete its offsets, and resume"
-                  + " it with an empty topic.")
-              .formatted(keys, lost.getMessage(), advice, CaptureConfig.SNAPSHOT_MODE),
+                  + " topic. For an exact copy, %s.")
+              .formatted(
+                  keys,
+                  lost.getMessage(),
+                  advice,
+                  CaptureConfig.SNAPSHOT_MODE,
+                  StartPlan.START_OVER),
           cause);
     }
     return new ConnectException(
@@ -119,12 +159,14 @@ public final class PrefixReader implements AutoCloseable {
         cause);
   }
 
-  /** Stops the thread, which closes the connections. */
-  @Override
-  public void close() {
-    thread.interrupt();
+  /** Stops the threads, which close their watches. */
+  public static void stopAll(List<PrefixReader> readers) {
+    readers.forEach(each -> each.thread.interrupt());
+    long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
     try {
-      thread.join(STOP_TIMEOUT.toMillis());
+      for (PrefixReader each : readers) {
+        TimeUnit.NANOSECONDS.timedJoin(each.thread, deadline - System.nanoTime());
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

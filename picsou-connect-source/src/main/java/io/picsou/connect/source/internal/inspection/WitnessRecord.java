@@ -96,7 +96,7 @@ final class WitnessRecord extends SourceRecord {
     return schema == Schema.OPTIONAL_BYTES_SCHEMA && value instanceof byte[];
   }
 
-  private static boolean isWorker(Class<?> caller) {
+  static boolean isWorker(Class<?> caller) {
     return caller.getName().startsWith(WORKER) && caller.getSimpleName().endsWith(WORKER_TASK);
   }
 }

@@ -7,7 +7,8 @@
  * after Kafka has the record, and not at all if there are transformations. {@link ConverterWitness}
  * finds out before. It assumes that a class named {@code *WorkerSourceTask} reads the schemas for
  * the converters, and then the timestamp. It is not used for a converter that the connector names
- * and that is known to keep bytes.
+ * and that is known to keep bytes. {@link BinaryDataWitness} does the same for change data capture,
+ * where naming a converter that supports bytes disables it.
  *
  * <p><b>A blocked producer.</b> The worker's producer waits for a missing partition, and retries an
  * oversized batch, without a time limit. The worker does not poll meanwhile, so the task cannot

@@ -32,7 +32,11 @@ class CaptureOffsetTest {
             random.nextBoolean() ? Position.WHOLE : random.nextInt(Integer.MAX_VALUE),
             random.nextBoolean() ? null : new Position.Snapshot(revision - 1, key(random, 0)),
             deleted || random.nextBoolean() ? last : null);
-    return new CaptureOffset(position, deleted && random.nextBoolean());
+    Exclusions excluded = new Exclusions(List.of(key(random, 1)), List.of(key(random, 1)));
+    Coverage coverage = new Coverage(Map.of("topic", "changes"), excluded, random.nextBoolean());
+    assertThat(Coverage.parse(coverage.text())).isEqualTo(coverage);
+    return new CaptureOffset(
+        position, deleted && random.nextBoolean(), random.nextBoolean() ? null : coverage.text());
   }
 
   private static ByteString key(Random random, int minBytes) {
@@ -97,6 +101,15 @@ class CaptureOffsetTest {
       }
     }
     assertThat(rejected).isBetween(SEEDS / 2, SEEDS - 1);
+  }
+
+  @Test
+  void everyPrintedKeyCanBePastedIntoASetting() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      ByteString key = key(new Random(seed), 1);
+      assertThat(KeyList.show(key)).matches("[!-~&&[^,\"'`$\\\\]]+");
+      assertThat(KeyList.split(KeyList.show(key))).containsExactly(key);
+    }
   }
 
   @Test

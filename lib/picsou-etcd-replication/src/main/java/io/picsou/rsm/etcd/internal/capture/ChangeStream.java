@@ -64,22 +64,25 @@ public final class ChangeStream {
    * Creates a stream without sending a request.
    *
    * @param prefix the prefix that the connection watches; empty for all keys
-   * @param excluded prefixes of keys to leave out
+   * @param captured the keys of that prefix that are not excluded
    * @param position null if nothing was delivered yet
    */
   public ChangeStream(
       Connection connection,
       ByteString prefix,
-      List<ByteString> excluded,
+      KeyIntervals captured,
       SnapshotMode mode,
       Position position) {
     this.connection = connection;
     this.history = new HistoryCheck(connection, KeyInterval.ofPrefix(prefix).requestKey());
     this.name = prefix.isEmpty() ? "all keys" : "prefix " + KeyText.of(prefix);
     this.allKeys = prefix.isEmpty();
-    this.captured = KeyIntervals.ofPrefixes(List.of(prefix)).without(excluded);
+    this.captured = captured;
     this.mode = mode;
-    this.position = position;
+    // A key that is now excluded changes unnoticed, which would later look like a restore.
+    Fingerprint last = position == null ? null : position.lastChange();
+    this.position =
+        last == null || captured.contains(last.key()) ? position : position.withLastChange(null);
   }
 
   /**

@@ -23,7 +23,7 @@ public interface Connection {
 
   /**
    * Returns the watch's next response, or null after the timeout. A quiet watch delivers a progress
-   * notification about once a second.
+   * notification periodically, at most once a second.
    */
   WatchResponse poll(Duration timeout) throws InterruptedException;
 

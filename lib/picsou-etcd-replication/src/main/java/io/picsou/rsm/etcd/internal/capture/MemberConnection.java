@@ -23,15 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to one etcd member at a time. After a failure, the caller calls {@link #recover},
- * which switches to the next member. It is confined to one thread, which is stopped by interrupting
- * it. Any thread may call {@link #lastResponseNanos}.
+ * Reads one prefix from one etcd member at a time. After a failure, the caller calls {@link
+ * #recover}, which switches to the next member. It is confined to one thread, which is stopped by
+ * interrupting it. Any thread may call {@link #lastResponseNanos}.
  */
 public final class MemberConnection implements Connection, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
-
-  /** How often an idle watch requests a progress notification. */
-  private static final long PROGRESS_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
    * How many rejections without a watch response in between are fatal. One is not enough: before
@@ -43,12 +40,16 @@ public final class MemberConnection implements Connection, AutoCloseable {
   private static final int MAX_DOUBLINGS = 5;
 
   private final EtcdConfig config;
-  private final List<EtcdMember> members;
+  private final List<SharedMember> members;
   private final ByteString prefix;
   private final boolean previousValues;
+  private final long progressIntervalNanos;
   private final Backoff backoff;
   private volatile long lastResponseNanos = System.nanoTime();
   private int currentMember;
+
+  /** The generation of the current member when the last request was sent. */
+  private long generation;
 
   /** The current watch, or null if there is none. */
   private WatchStream stream;
@@ -65,16 +66,20 @@ public final class MemberConnection implements Connection, AutoCloseable {
   private long progressDueNanos;
 
   /**
-   * Creates lazy connections to all members in the settings.
+   * Uses members that the caller closes.
    *
    * @param previousValues whether events include the previous state of their keys
+   * @param progressInterval how often an idle watch requests a progress notification
    */
-  public MemberConnection(EtcdConfig config, ByteString prefix, boolean previousValues) {
+  public MemberConnection(
+      EtcdConfig config,
+      List<SharedMember> members,
+      ByteString prefix,
+      boolean previousValues,
+      Duration progressInterval) {
+    this.progressIntervalNanos = progressInterval.toNanos();
     this.config = config;
-    this.members =
-        config.endpoints().stream()
-            .map(each -> new EtcdMember(config, each, /* requireLeader= */ true))
-            .toList();
+    this.members = members;
     this.prefix = prefix;
     this.previousValues = previousValues;
     this.backoff = EtcdMember.backoff(config);
@@ -85,10 +90,30 @@ public final class MemberConnection implements Connection, AutoCloseable {
     return lastResponseNanos;
   }
 
+  private EtcdMember member() {
+    SharedMember shared = members.get(currentMember);
+    generation = shared.generation();
+    return shared.member();
+  }
+
+  /**
+   * Returns whether the member confirms that a new watch could resume after a revision. A failure,
+   * such as an expired token, leaves the current watch open.
+   */
+  public boolean canResumeAfter(long revision) {
+    try {
+      return !new HistoryCheck(this, KeyInterval.ofPrefix(prefix).requestKey())
+          .isCompactedAfter(revision);
+    } catch (StatusRuntimeException e) {
+      members.get(currentMember).reconnect(generation, e.getStatus());
+      return false;
+    }
+  }
+
   @Override
   public RangeResponse range(RangeRequest request) {
     try {
-      return members.get(currentMember).kv().range(request);
+      return member().kv().range(request);
     } catch (StatusRuntimeException e) {
       if (request.getRevision() > 0 && EtcdErrors.contains(e.getStatus(), "has been compacted")) {
         return null;
@@ -101,7 +126,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
   public String version() throws InterruptedException {
     StatusRequest request = StatusRequest.getDefaultInstance();
     try {
-      return members.get(currentMember).maintenanceAsync().status(request).get().getVersion();
+      return member().maintenanceAsync().status(request).get().getVersion();
     } catch (ExecutionException e) {
       Status failure = Status.fromThrowable(e);
       if (failure.getCode() == Status.Code.PERMISSION_DENIED) {
@@ -118,7 +143,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
     // WatchStream also delivers the revision before the one that it is given.
     stream =
         new WatchStream(
-            members.get(currentMember),
+            member(),
             startRevision + 1,
             KeyInterval.ofPrefix(prefix),
             request -> request.setStartRevision(startRevision).setPrevKv(previousValues));
@@ -150,20 +175,20 @@ public final class MemberConnection implements Connection, AutoCloseable {
 
   private void resetSilence() {
     silentNanos = 0;
-    progressDueNanos = PROGRESS_INTERVAL_NANOS;
+    progressDueNanos = progressIntervalNanos;
   }
 
   private void onSilence(long waitedNanos) {
     silentNanos += waitedNanos;
     long timeoutNanos =
         config.getDuration(EtcdConfig.REQUEST_TIMEOUT).toNanos() << timeoutDoublings;
-    if (silentNanos > PROGRESS_INTERVAL_NANOS + timeoutNanos) {
+    if (silentNanos > progressIntervalNanos + timeoutNanos) {
       timeoutDoublings = Math.min(timeoutDoublings + 1, MAX_DOUBLINGS);
       throw Status.DEADLINE_EXCEEDED.withDescription("the watch is silent").asRuntimeException();
     }
     if (silentNanos >= progressDueNanos && stream.created()) {
       stream.requestProgress();
-      progressDueNanos = silentNanos + PROGRESS_INTERVAL_NANOS;
+      progressDueNanos = silentNanos + progressIntervalNanos;
     }
   }
 
@@ -173,7 +198,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
       throw new InterruptedException();
     }
     closeWatch();
-    EtcdMember member = members.get(currentMember);
+    EtcdMember member = members.get(currentMember).member();
     boolean tooLarge = EtcdErrors.contains(failure, "exceeds maximum size");
     boolean futureRevision = EtcdErrors.isLost(failure);
     if ((tooLarge || (EtcdErrors.isPermanent(failure) && !futureRevision))
@@ -184,7 +209,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
       LOG.info("etcd member {}: {}; trying the next member", member, EtcdErrors.text(failure));
       failureLogged = true;
     }
-    member.reconnect(failure);
+    members.get(currentMember).reconnect(generation, failure);
     currentMember = (currentMember + 1) % members.size();
     long now = System.nanoTime();
     long pauseNanos = backoff.failed(now);
@@ -221,6 +246,5 @@ public final class MemberConnection implements Connection, AutoCloseable {
   @Override
   public void close() {
     closeWatch();
-    members.forEach(EtcdMember::close);
   }
 }

@@ -43,6 +43,11 @@ public record Position(
     return new Position(newClusterId, revision, index, snapshot, lastChange);
   }
 
+  /** Returns this position with a snapshot that begins here. */
+  public Position withNewSnapshot() {
+    return withSnapshot(new Snapshot(completed(), ByteString.EMPTY));
+  }
+
   Position withSnapshot(Snapshot newSnapshot) {
     return new Position(clusterId, revision, index, newSnapshot, lastChange);
   }

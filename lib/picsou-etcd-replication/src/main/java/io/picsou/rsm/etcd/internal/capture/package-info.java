@@ -6,6 +6,7 @@
  * SnapshotScan}, and gives each {@link Change} the {@link Position} at which to resume after it.
  * {@link HistoryCheck} detects a restored cluster before each watch, and {@link GapGuard} detects
  * events that etcd may have dropped. These classes have no clock, thread or socket, and reach etcd
- * through a {@link Connection}. {@link MemberConnection} implements that with one member at a time.
+ * through a {@link Connection}. {@link MemberConnection} implements that with one {@link
+ * SharedMember} at a time.
  */
 package io.picsou.rsm.etcd.internal.capture;

@@ -34,7 +34,7 @@ class ChangeStreamModelTest {
     private final long seed;
     private final Random random;
     private final ByteString prefix;
-    private final KeyIntervals captured;
+    private KeyIntervals captured;
     private final SnapshotMode mode;
     private final ModelEtcd etcd;
     private final List<Change> topic = new ArrayList<>();
@@ -58,7 +58,7 @@ class ChangeStreamModelTest {
     }
 
     void restart() {
-      stream = new ChangeStream(etcd, prefix, EXCLUDED, mode, stored);
+      stream = new ChangeStream(etcd, prefix, captured, mode, stored);
     }
 
     void write(int transactions) {
@@ -304,6 +304,39 @@ class ChangeStreamModelTest {
       run.catchUp();
 
       assertThat(run.compactedTopic()).as("seed %d", seed).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void excludingTheLastDeliveredKeyDoesNotLookLikeARestore() throws InterruptedException {
+    Run run = new Run(1, SnapshotMode.INITIAL);
+    run.etcd.write(Map.of("a/x", "delivered"));
+    run.catchUp();
+    run.captured = run.captured.without(ByteString.copyFromUtf8("a/x"));
+    run.restart();
+    run.etcd.write(Map.of("a/x", "excluded"));
+    run.catchUp();
+    run.etcd.compact(run.etcd.revision());
+    run.restart();
+    run.etcd.write(Map.of("a/y", "later"));
+    run.catchUp();
+
+    assertThat(run.compactedTopic()).containsAllEntriesOf(run.capturedKeys());
+  }
+
+  @Test
+  void aSkippedSnapshotCanBeTakenFromAnyPosition() throws InterruptedException {
+    for (long seed = 0; seed < HISTORIES; seed++) {
+      Run run = new Run(seed, SnapshotMode.NO_DATA);
+      run.catchUp();
+      run.write(10);
+      run.step(true);
+      run.stored = run.stored.withNewSnapshot();
+      run.restart();
+      run.catchUp();
+
+      run.assertChanges(run.etcd.revision());
+      assertThat(run.compactedTopic()).as("seed %d", seed).isEqualTo(run.capturedKeys());
     }
   }
 

@@ -1,0 +1,85 @@
+package io.picsou.connect.source.internal.capture;
+
+import com.google.protobuf.ByteString;
+import io.picsou.connect.config.RecordSettings;
+import io.picsou.rsm.etcd.EtcdConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * What an offset covers: which keys of its prefix are in which topic, and in which form. Immutable.
+ *
+ * @param form the settings that must be the same for all records of a topic, percent-encoded
+ * @param snapshotSkipped whether the topic lacks the keys that existed before the capture began
+ */
+record Coverage(Map<String, String> form, Exclusions excluded, boolean snapshotSkipped) {
+  private static final String NO_DATA = "no_data";
+
+  static Coverage of(CaptureConfig config, ByteString prefix, boolean snapshotSkipped) {
+    Map<String, String> form = new TreeMap<>(config.form());
+    form.values().removeIf(String::isEmpty);
+    form.replaceAll((name, value) -> KeyList.encode(ByteString.copyFromUtf8(value)));
+    return new Coverage(form, config.excluded().within(prefix), snapshotSkipped);
+  }
+
+  /**
+   * Reverses {@link #text}.
+   *
+   * @throws IllegalArgumentException if the text has another form
+   */
+  static Coverage parse(String text) {
+    Map<String, String> fields = new TreeMap<>();
+    for (String field : text.split(" ", -1)) {
+      String[] parts = field.split("=", 2);
+      if (parts.length < 2 || fields.put(parts[0], parts[1]) != null) {
+        throw new IllegalArgumentException(
+            "settings must have the form NAME=VALUE NAME=VALUE, with distinct names");
+      }
+    }
+    Exclusions excluded =
+        new Exclusions(
+            removeKeys(fields, EtcdConfig.EXCLUDE), removeKeys(fields, CaptureConfig.EXCLUDE_KEYS));
+    boolean snapshotSkipped = fields.remove(CaptureConfig.SNAPSHOT_MODE, NO_DATA);
+    return new Coverage(fields, excluded, snapshotSkipped);
+  }
+
+  private static List<ByteString> removeKeys(Map<String, String> fields, String name) {
+    return fields.containsKey(name) ? KeyList.split(fields.remove(name)) : List.of();
+  }
+
+  /** Returns the stored form. */
+  String text() {
+    Map<String, String> fields = new TreeMap<>(form);
+    fields.put(EtcdConfig.EXCLUDE, KeyList.join(excluded.prefixes()));
+    fields.put(CaptureConfig.EXCLUDE_KEYS, KeyList.join(excluded.keys()));
+    fields.put(CaptureConfig.SNAPSHOT_MODE, snapshotSkipped ? NO_DATA : "");
+    return fields.entrySet().stream()
+        .filter(each -> !each.getValue().isEmpty())
+        .map(each -> each.getKey() + "=" + each.getValue())
+        .collect(Collectors.joining(" "));
+  }
+
+  boolean isOfTopic(String topic) {
+    return topic.equals(form.get(RecordSettings.TOPIC));
+  }
+
+  /** Describes each setting whose change gives new records another form or destination. */
+  List<String> changedForm(Coverage next) {
+    Set<String> names = new TreeSet<>(form.keySet());
+    names.addAll(next.form.keySet());
+    List<String> changes = new ArrayList<>();
+    for (String name : names) {
+      String before = form.getOrDefault(name, "(none)");
+      String after = next.form.getOrDefault(name, "(none)");
+      if (!before.equals(after)) {
+        changes.add("%s has changed from %s to %s".formatted(name, before, after));
+      }
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,164 @@
+package io.picsou.connect.source.internal.capture;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.capture.Position;
+import io.picsou.rsm.etcd.internal.capture.SnapshotMode;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
+
+/**
+ * Decides from the stored offsets where each prefix starts, and refuses settings with which the
+ * topic would become wrong. An offset without {@link Coverage} is taken to match the settings.
+ *
+ * @param starts one for each configured prefix
+ * @param listed the prefixes in the stored {@link PrefixList}
+ * @param used the prefixes that are configured or have an offset, except for the empty one
+ */
+public record StartPlan(List<Start> starts, Set<ByteString> listed, Set<ByteString> used) {
+  /** The remedy that always gives an exact copy. */
+  static final String START_OVER =
+      "stop the connector, delete its offsets, and resume it with an empty topic";
+
+  /**
+   * Where one prefix starts.
+   *
+   * @param position null if it has no offset
+   * @param settings the {@link Coverage} of its new offsets
+   * @param recorded whether its stored offset has that coverage already
+   */
+  public record Start(
+      ByteString prefix,
+      Position position,
+      boolean tombstoneDue,
+      String settings,
+      boolean recorded) {}
+
+  /**
+   * Reads the offsets, and compares them with the settings.
+   *
+   * @throws ConnectException that names the changed setting and the remedies
+   */
+  public static StartPlan of(CaptureConfig config, OffsetStorageReader storage) {
+    List<ByteString> prefixes = config.prefixes();
+    Set<ByteString> listed = PrefixList.parse(storage.offset(PrefixList.PARTITION));
+    Map<ByteString, CaptureOffset> stored = read(storage, prefixes, listed);
+    stored.forEach(
+        (prefix, offset) -> {
+          Coverage coverage = offset.coverage();
+          if (prefixes.contains(prefix) || coverage == null || coverage.isOfTopic(config.topic())) {
+            checkForm(config, prefix, coverage);
+            prefixes.forEach(each -> checkOverlap(prefix, offset, each, stored.get(each)));
+          }
+        });
+    Set<ByteString> used = new HashSet<>(prefixes);
+    used.addAll(stored.keySet());
+    used.remove(ByteString.EMPTY);
+    return new StartPlan(
+        prefixes.stream().map(each -> start(config, each, stored.get(each))).toList(),
+        listed,
+        used);
+  }
+
+  /** Reads the offsets of the listed prefixes, the configured ones, and all wider ones. */
+  private static Map<ByteString, CaptureOffset> read(
+      OffsetStorageReader storage, List<ByteString> prefixes, Set<ByteString> listed) {
+    Map<Map<String, String>, ByteString> partitions = new HashMap<>();
+    listed.forEach(each -> partitions.put(CaptureOffset.partition(each), each));
+    for (ByteString prefix : prefixes) {
+      for (int length = 0; length <= prefix.size(); length++) {
+        ByteString wider = prefix.substring(0, length);
+        if (wider.isValidUtf8()) {
+          partitions.put(CaptureOffset.partition(wider), wider);
+        }
+      }
+    }
+    Map<ByteString, CaptureOffset> stored = new HashMap<>();
+    storage
+        .offsets(partitions.keySet())
+        .forEach(
+            (partition, offset) -> {
+              if (offset != null) {
+                stored.put(partitions.get(partition), CaptureOffset.parse(offset));
+              }
+            });
+    return stored;
+  }
+
+  private static void checkForm(CaptureConfig config, ByteString prefix, Coverage stored) {
+    List<String> changes =
+        stored == null ? List.of() : stored.changedForm(Coverage.of(config, prefix, false));
+    if (!changes.isEmpty()) {
+      throw refusal(
+          String.join(", and ", changes),
+          stored.isOfTopic(config.topic())
+              ? "The topic would mix records of two forms"
+              : "The new topic would lack the existing keys",
+          "If your consumers can handle that, remove the field settings from the offsets instead.");
+    }
+  }
+
+  /** Refuses a configured prefix if some of its keys were last captured under another one. */
+  private static void checkOverlap(
+      ByteString other, CaptureOffset ofOther, ByteString prefix, CaptureOffset own) {
+    if (other.equals(prefix) || !(other.startsWith(prefix) || prefix.startsWith(other))) {
+      return;
+    }
+    // Earlier releases left the offsets of former prefixes behind. Those have no coverage.
+    if (own == null || ofOther.settings() != null) {
+      throw refusal(
+          "%s has changed from %s to %s"
+              .formatted(
+                  EtcdConfig.INCLUDE,
+                  CaptureConfig.describe(other),
+                  CaptureConfig.describe(prefix)),
+          "The keys that both have in common would miss deletions or repeat changes",
+          "To keep the topic, add prefixes that do not overlap, or leave keys out with "
+              + EtcdConfig.EXCLUDE
+              + ".");
+    }
+  }
+
+  private static Start start(CaptureConfig config, ByteString prefix, CaptureOffset offset) {
+    Coverage stored = offset == null ? null : offset.coverage();
+    boolean skipped =
+        config.mode() == SnapshotMode.NO_DATA && (stored == null || stored.snapshotSkipped());
+    String settings = Coverage.of(config, prefix, skipped).text();
+    if (offset == null) {
+      return new Start(prefix, null, false, settings, false);
+    }
+    Position position = offset.position();
+    if (stored != null) {
+      Exclusions lifted = stored.excluded().notIn(config.excluded());
+      checkNoneLifted(prefix, EtcdConfig.EXCLUDE, lifted.prefixes());
+      checkNoneLifted(prefix, CaptureConfig.EXCLUDE_KEYS, lifted.keys());
+      if (stored.snapshotSkipped() && !skipped) {
+        position = position.withNewSnapshot();
+      }
+    }
+    return new Start(
+        prefix, position, offset.tombstoneDue(), settings, settings.equals(offset.settings()));
+  }
+
+  private static void checkNoneLifted(ByteString prefix, String setting, List<ByteString> lifted) {
+    if (!lifted.isEmpty()) {
+      throw refusal(
+          setting + " no longer has " + KeyList.join(lifted),
+          "The topic would lack the changes that were left out",
+          "If deleted keys may stay in the topic, it is enough to delete the offset of "
+              + CaptureConfig.describe(prefix)
+              + ".");
+    }
+  }
+
+  private static ConnectException refusal(String change, String harm, String alternative) {
+    return new ConnectException(
+        "The capture cannot resume, because %s. %s. Undo the change, or %s. %s"
+            .formatted(change, harm, START_OVER, alternative));
+  }
+}

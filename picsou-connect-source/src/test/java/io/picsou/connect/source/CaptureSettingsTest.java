@@ -1,0 +1,166 @@
+package io.picsou.connect.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.picsou.connect.source.internal.capture.CaptureConfig;
+import io.picsou.connect.source.internal.capture.CaptureOffset;
+import io.picsou.connect.source.internal.capture.ChangeBuffer;
+import io.picsou.connect.source.internal.capture.ChangeRecords;
+import io.picsou.connect.source.internal.capture.PrefixList;
+import io.picsou.connect.source.internal.capture.StartPlan;
+import io.picsou.rsm.etcd.internal.capture.Position;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What happens when the settings of a capture change after it has stored offsets. */
+class CaptureSettingsTest {
+  private static final String INCLUDE = "etcd.include.prefixes";
+  private static final Position POSITION = new Position("1", 7, Position.WHOLE, null, null);
+
+  private final Map<String, String> settings =
+      new HashMap<>(
+          Map.of(
+              "topic",
+              "changes",
+              "heartbeat.topic",
+              "heartbeats",
+              "etcd.endpoints",
+              "localhost:1",
+              INCLUDE,
+              "a/b/",
+              "etcd.exclude.prefixes",
+              "a/b/x/",
+              "etcd.exclude.keys",
+              "a/b/%FF",
+              "value.converter",
+              "org.apache.kafka.connect.json.JsonConverter"));
+  private StoredOffsets offsets = new StoredOffsets();
+
+  /** Stores the offsets of a task's first heartbeats, and returns where its first prefix began. */
+  private Position run() {
+    CaptureConfig config = CaptureConfig.of(settings);
+    StartPlan plan = StartPlan.of(config, offsets);
+    ChangeRecords records = new ChangeRecords(config, plan, "capture");
+    PrefixList list = new PrefixList(config, plan, records);
+    for (StartPlan.Start start : plan.starts()) {
+      List<SourceRecord> polled = new ArrayList<>();
+      ChangeBuffer.Batch batch = new ChangeBuffer.Batch(start.prefix(), List.of(), POSITION);
+      records.add(batch, 0, polled);
+      list.addTo(polled, batch, 0);
+      polled.forEach(each -> offsets.with(each.sourcePartition(), Map.copyOf(each.sourceOffset())));
+    }
+    return plan.starts().get(0).position();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "topic, other",
+    "key.struct, true",
+    "key.format, bytes",
+    "value.format, bytes",
+    "key.converter, StringConverter",
+    "value.converter, AvroConverter",
+    "value.converter.schemas.enable, false",
+    "transforms, unwrap",
+    "producer.override.partitioner.ignore.keys, true",
+    "etcd.include.prefixes, ''",
+    "etcd.include.prefixes, a/",
+    "etcd.include.prefixes, a/b/c/",
+    "etcd.exclude.prefixes, a/b/x/y",
+    "etcd.exclude.keys, ''"
+  })
+  void aHarmfulChangeIsRefusedUntilItIsUndone(String name, String value) {
+    run();
+    String old = settings.put(name, value);
+    assertThatThrownBy(this::run).hasMessageContainingAll("because " + name, "delete its offsets");
+
+    settings.put(name, old);
+    assertThat(run()).isEqualTo(POSITION);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "value.format, STRING",
+    "value.converter, Json",
+    "value.converter.schemas.enable, true",
+    "include.before, true",
+    "tombstones.on.delete, false",
+    "snapshot.mode, no_data",
+    "snapshot.mode, when_needed",
+    "heartbeat.topic, other",
+    "etcd.include.prefixes, 'z/,a/b/,a/b/c/'",
+    "etcd.exclude.prefixes, a/b/x",
+    "etcd.exclude.keys, 'a/b/k,a/b/%ff'"
+  })
+  void aHarmlessChangeResumes(String name, String value) {
+    run();
+    settings.put(name, value);
+    assertThat(run()).isEqualTo(POSITION);
+  }
+
+  @Test
+  void aSkippedSnapshotIsTakenOnce() {
+    settings.put("snapshot.mode", "no_data");
+    run();
+    settings.put("snapshot.mode", "initial");
+    assertThat(run()).isEqualTo(POSITION.withNewSnapshot());
+    assertThat(run()).isEqualTo(POSITION);
+  }
+
+  @Test
+  void offsetsOfAnEarlierReleaseResumeBesideThoseOfFormerPrefixes() {
+    for (String prefix : List.of("a/", "a/b/", "a/b/c/")) {
+      offsets.with(
+          CaptureOffset.partition(ByteString.copyFromUtf8(prefix)),
+          Map.of("cluster_id", "1", "revision", 7L));
+    }
+    assertThat(run()).isEqualTo(POSITION);
+    assertThat(run()).isEqualTo(POSITION);
+
+    settings.put(INCLUDE, "a/");
+    assertThatThrownBy(this::run).hasMessageContaining("from the prefix a/b/ to the prefix a/.");
+  }
+
+  @Test
+  void noKeyIsEverCapturedUnderTwoPrefixes() {
+    List<String> choices = List.of("", "a", "a/", "a/é", "a/è", "a/é/1", "b %", "b %/", "c");
+    for (int seed = 0; seed < 30; seed++) {
+      Random random = new Random(seed);
+      Set<String> used = new HashSet<>();
+      offsets = new StoredOffsets();
+      for (int step = 0; step < 10; step++) {
+        String next = choices.get(random.nextInt(choices.size()));
+        settings.put(INCLUDE, next);
+        if (!used.contains(next)
+            && used.stream().anyMatch(each -> each.startsWith(next) || next.startsWith(each))) {
+          assertThatThrownBy(this::run, "seed %d", seed).hasMessageContaining(INCLUDE);
+        } else {
+          assertThat(run()).as("seed %d", seed).isEqualTo(used.add(next) ? null : POSITION);
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "key.format, key.converter",
+    "key.format, value.converter",
+    "value.format, value.converter"
+  })
+  void bytesNeedAConverterThatSupportsThem(String format, String converter) {
+    settings.put(format, "bytes");
+    settings.put(converter, "org.apache.kafka.connect.storage.StringConverter");
+    assertThatThrownBy(this::run).hasMessageContainingAll(format, "Set " + converter);
+  }
+}
