@@ -85,6 +85,7 @@
     <!-- From 1.10 on, its terms discourage use by AI agents. Releases after 1.10 need JDK 21. -->
     <jqwik.version>1.9.3</jqwik.version>
     <debezium.version>3.4.3.Final</debezium.version>
+    <iceberg.version>1.10.1</iceberg.version>
     <archunit.version>1.4.1</archunit.version>
     <bytebuddy.version>1.17.7</bytebuddy.version>
     <testcontainers.version>2.0.5</testcontainers.version>

@@ -38,6 +38,7 @@ install_for_test_all() {
   else
     require javac mvn etcd etcdctl etcdutl shellcheck git ip tc docker prometheus
   fi
+  scripts/install-postgresql.sh >/dev/null
   scripts/install-prometheus.sh >/dev/null
   scripts/install-kubernetes.sh >/dev/null
 }

@@ -48,6 +48,7 @@ class ChangeCaptureIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final String STRINGS = "org.apache.kafka.connect.storage.StringConverter";
   private static final String JSON = "org.apache.kafka.connect.json.JsonConverter";
+  private static final String ICEBERG = "org.apache.iceberg.connect.transforms.DebeziumTransform";
   private static final String NO_FSYNC = "--unsafe-no-fsync";
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -99,7 +100,13 @@ class ChangeCaptureIT {
         name,
         kafka.bootstrap(),
         PLUGINS,
-        Map.of("plugin.path", PLUGINS + "," + debezium),
+        Map.of(
+            "plugin.path",
+            PLUGINS + "," + debezium,
+            "key.converter",
+            STRINGS,
+            "value.converter",
+            JSON),
         new KafkaJvm(libs, List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError")));
   }
 
@@ -124,6 +131,9 @@ class ChangeCaptureIT {
   private void capture(String name, EtcdCluster etcd) throws IOException {
     Map<String, String> settings = source(name, etcd);
     settings.put("etcd.include.prefixes", "app/");
+    settings.put("key.struct", "false");
+    settings.put("key.converter", STRINGS);
+    settings.put("value.converter.schemas.enable", "false");
     worker.rest().put(name, settings);
     connectors.add(name);
   }
@@ -176,7 +186,7 @@ class ChangeCaptureIT {
   @Test
   void otherSinksReadTheChangesOnTheOldestKafka() throws Exception {
     assertThatSinksReadChanges("oldest", worker);
-    connectors.addAll(List.of("etcd-changes", "json", "rows"));
+    connectors.addAll(List.of("etcd-changes", "json", "rows", "iceberg", "binary"));
   }
 
   @Test
@@ -195,14 +205,18 @@ class ChangeCaptureIT {
     unwrapping.put("transforms.unwrap.type", "io.debezium.transforms.ExtractNewRecordState");
     unwrapping.put("transforms.unwrap.add.fields", "op");
     unwrapping.put("transforms.unwrap.delete.tombstone.handling.mode", "rewrite");
+    Path icebergRows = Files.createFile(WORK.resolve(name + ".iceberg"));
+    Map<String, String> iceberg = fileSink(name, icebergRows, JSON);
+    iceberg.put("transforms", "cdc");
+    iceberg.put("transforms.cdc.type", ICEBERG);
     kafka.createTopic(name, 1);
     try (EtcdCluster etcd = EtcdCluster.start(WORK.resolve(name), 1);
         ChangeTopic heartbeats = new ChangeTopic(kafka, name + "-heartbeats")) {
       Map<String, String> source = source(name, etcd);
-      source.put("value.converter.schemas.enable", "true");
       on.rest().put("etcd-changes", source);
       on.rest().put("json", fileSink(name, json, STRINGS));
       on.rest().put("rows", unwrapping);
+      on.rest().put("iceberg", iceberg);
       // The first heartbeat shows that the watch has started, so the put is not in the snapshot.
       await()
           .atMost(TIMEOUT)
@@ -223,6 +237,15 @@ class ChangeCaptureIT {
       List<String> unwrapped = awaitLines(rows, 2);
       assertThat(unwrapped.get(0)).contains("key=/config/color,value=blue,", "__op=c");
       assertThat(unwrapped.get(1)).contains("key=/config/color,", "__deleted=true");
+      List<String> transformed = awaitLines(icebergRows, 2);
+      assertThat(transformed.get(0)).contains("value=blue,", "op=I", "target=etcd." + name);
+      assertThat(transformed.get(1)).contains("key=/config/color,", "op=D");
+
+      // The worker's default converters are StringConverter for keys and JsonConverter for values.
+      source.keySet().removeIf(setting -> setting.contains(".converter"));
+      source.put("key.format", "bytes");
+      on.rest().put("binary", source);
+      assertThat(on.rest().awaitFailure("binary")).contains("because the key.converter in force");
     }
   }
 
@@ -264,6 +287,9 @@ class ChangeCaptureIT {
     assertThat(((ObjectNode) event).replace("ts_ms", null).isIntegralNumber()).isTrue();
     assertThat(((ObjectNode) event.get("source")).replace("cluster_id", null).asText())
         .matches("[0-9a-f]+");
+    for (String field : List.of("version", "table", "ts_ms", "ts_us", "ts_ns")) {
+      assertThat(((ObjectNode) event.get("source")).remove(field).isNull()).as(field).isFalse();
+    }
     return event;
   }
 

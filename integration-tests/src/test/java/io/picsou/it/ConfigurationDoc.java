@@ -43,7 +43,7 @@ final class ConfigurationDoc {
       | `io.picsou.connect.sink.EtcdSinkConnector` | its topic | an etcd cluster |
       | `io.picsou.connect.sink.FileSinkConnector` | its topic | a log file |
       | `io.picsou.connect.sink.RsmSinkConnector` | its topic | your own system |
-      | `io.picsou.connect.source.EtcdCdcSourceConnector` | an etcd cluster | a topic of [change events](change-data-capture.md) for any sink |
+      | `io.picsou.connect.source.EtcdCdcSourceConnector` | an etcd cluster | a topic of [change events](change-data-capture.md) in Debezium's envelope |
 
       ## Rules for every connector
 
@@ -63,7 +63,8 @@ final class ConfigurationDoc {
       * Sinks must read committed records only: `consumer.override.isolation.level=read_committed`.
       * Sources need the default `transaction.boundary=poll`, because a receiver acknowledges entries when
         their transaction commits.
-      * A misspelled setting is an error. Settings that end in `.ms` are in milliseconds, and those that
+      * A misspelled setting fails validation. A connector that an earlier release accepted with one still
+        starts, and logs a warning. Settings that end in `.ms` are in milliseconds, and those that
         end in `.bytes` are in bytes. An optional setting has its default if it is null, or empty where that is not a valid value.
 
       [Records and offsets](records.md) describes what the connectors write to Kafka. The

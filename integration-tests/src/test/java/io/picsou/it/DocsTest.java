@@ -123,7 +123,14 @@ class DocsTest {
   @CsvSource({"README.md, 1", "docs/getting-started.md, 8", "docs/change-data-capture.md, 1"})
   void connectorsAcceptTheSettingsShown(String page, int connectors) throws Exception {
     String text = Files.readString(ROOT.resolve(page)).replace("'\"$PWD\"'", ROOT.toString());
-    List<String> bodies = CURL_BODY.matcher(text).results().map(match -> match.group(1)).toList();
+    // CaptureToPostgresIT runs the example of Debezium's sink.
+    List<String> bodies =
+        CURL_BODY
+            .matcher(text)
+            .results()
+            .map(match -> match.group(1))
+            .filter(body -> !body.contains("io.debezium."))
+            .toList();
 
     assertThat(bodies).hasSize(connectors);
     for (String body : bodies) {
