@@ -261,6 +261,8 @@ class ChangeCaptureIT {
           Map.of(
               "connector.class",
               "io.picsou.connect.source.EtcdSourceConnector",
+              "value.converter",
+              "org.apache.kafka.connect.converters.ByteArrayConverter",
               "rsm.id",
               "a",
               "topic",

@@ -92,7 +92,8 @@ public final class CaptureConfig {
                 ConfigDef.Type.BOOLEAN,
                 false,
                 HIGH,
-                "Whether a record's key is a struct with the field key, as Debezium's JDBC sink requires. Otherwise it is the etcd key itself.")
+                "Whether a record's key is a struct with the field key, as Debezium's"
+                    + " JDBC sink requires. Otherwise it is the etcd key itself.")
             .define(
                 SNAPSHOT_MODE,
                 ConfigDef.Type.STRING,
@@ -133,7 +134,8 @@ public final class CaptureConfig {
             10_000L,
             ConfigDef.Range.atLeast(0),
             LOW,
-            "Time between two heartbeats of an idle prefix. One is written earlier if etcd compacts the revision of its offset. With 0, none are written.");
+            "Time between two heartbeats of an idle prefix. One is written earlier if"
+                + " etcd compacts the revision of its offset. With 0, none are written.");
   }
 
   private void check() {

@@ -144,7 +144,9 @@ public final class BinaryDataWitness {
       if (!unread.isEmpty()) {
         String settings = String.join(" and ", unread);
         throw new ConnectException(
-            ("A record was not sent to topic %s, because the %s in force would replace its binary data with text such as [B@4a8273e3. Name a converter that supports bytes, such as JsonConverter, in this connector's configuration.")
+            ("A record was not sent to topic %s, because the %s in force would replace its"
+                    + " binary data with text such as [B@4a8273e3. Name a converter that supports"
+                    + " bytes, such as JsonConverter, in this connector's configuration.")
                 .formatted(topic(), settings));
       }
       return super.timestamp();
