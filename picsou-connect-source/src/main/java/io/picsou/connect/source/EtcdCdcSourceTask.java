@@ -36,6 +36,7 @@ public final class EtcdCdcSourceTask extends SourceTask {
 
   private ChangeRecords records;
   private PrefixList prefixList;
+  private volatile PollPacer pacer;
   private BinaryDataWitness witness;
   private volatile List<SharedMember> members = List.of();
   private volatile MetricRegistration metrics = MetricRegistration.NONE;
@@ -54,6 +55,7 @@ public final class EtcdCdcSourceTask extends SourceTask {
   @Override
   public void start(Map<String, String> props) {
     CaptureConfig config = CaptureConfig.of(props);
+    pacer = new PollPacer(config.minPollInterval(), System::nanoTime);
     StartPlan plan = StartPlan.of(config, context.offsetStorageReader());
     records = new ChangeRecords(config, plan, props.getOrDefault("name", ""));
     prefixList = new PrefixList(config, plan, records);
@@ -81,6 +83,7 @@ public final class EtcdCdcSourceTask extends SourceTask {
     List<SourceRecord> polled = new ArrayList<>(dueTombstones);
     dueTombstones.clear();
     if (polled.isEmpty()) {
+      buffer.linger(pacer.linger());
       addRecords(buffer.take(POLL_WAIT), polled);
     }
     polled.replaceAll(witness::watch);
@@ -95,7 +98,15 @@ public final class EtcdCdcSourceTask extends SourceTask {
       invalidChange = e;
     }
     if (!polled.isEmpty()) {
+      pacer.onBatch();
       prefixList.addTo(polled, batches.get(0), nowMillis);
+    }
+  }
+
+  @Override
+  public void commit() {
+    if (pacer != null) {
+      pacer.onCommit();
     }
   }
 

@@ -118,7 +118,7 @@ public final class CaptureConfig {
                 MEDIUM,
                 "Whether updates and deletions have the key's previous state in the field before."
                     + " It costs etcd one more read per change.");
-    return DataFormat.define(def)
+    return RecordSettings.defineMinInterval(DataFormat.define(def))
         .define(
             HEARTBEAT_TOPIC,
             ConfigDef.Type.STRING,
@@ -176,6 +176,10 @@ public final class CaptureConfig {
               + HEARTBEAT_INTERVAL
               + "=0");
     }
+  }
+
+  public Duration minPollInterval() {
+    return Duration.ofMillis(config.getInt(RecordSettings.MIN_INTERVAL));
   }
 
   public EtcdConfig etcd() {

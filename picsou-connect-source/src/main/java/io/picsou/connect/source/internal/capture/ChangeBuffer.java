@@ -61,6 +61,14 @@ public final class ChangeBuffer {
     return failure != null;
   }
 
+  /** Lets changes accumulate for a time. It returns early instead of holding up a snapshot. */
+  public synchronized void linger(Duration time) throws InterruptedException {
+    long deadline = System.nanoTime() + time.toNanos();
+    while (hasRoomForSnapshot() && failure == null && deadline - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+    }
+  }
+
   /** Returns all waiting batches, or none after the timeout. */
   public synchronized List<Batch> take(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
