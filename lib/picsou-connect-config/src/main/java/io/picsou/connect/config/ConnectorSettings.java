@@ -1,10 +1,12 @@
 package io.picsou.connect.config;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -66,6 +68,24 @@ public final class ConnectorSettings {
 
   /** Validates settings, and reports all errors that can be determined, each at its key. */
   public Config validate(Map<String, String> given) {
+    return findErrors(given, ConnectorSettings::isStandaloneWorkerStarting);
+  }
+
+  /**
+   * A standalone worker validates its connector files at every start, and exits at an error. Connect
+   * does not tell a connector why it is validated, but the main thread then waits in this method.
+   */
+  private static boolean isStandaloneWorkerStarting() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream)
+        .anyMatch(
+            frame ->
+                frame.getClassName().equals("org.apache.kafka.connect.cli.ConnectStandalone")
+                    && frame.getMethodName().equals("processExtraArgs"));
+  }
+
+  /** While a worker is starting, the misspellings that {@link #parse} tolerates are no errors. */
+  Config findErrors(Map<String, String> given, BooleanSupplier starting) {
     Map<String, String> settings = withoutUnused(given);
     Map<String, ConfigValue> values = new LinkedHashMap<>();
     definition
@@ -77,13 +97,14 @@ public final class ConnectorSettings {
               (key, message) -> value(values, settings, reportedAt(key)).addErrorMessage(message));
     }
     settings.forEach((key, value) -> refuseUnresolvedSecret(values.get(key), value));
+    Map<String, String> unknown = UnknownSettings.find(definition.names(), settings.keySet());
+    if (!unknown.isEmpty() && starting.getAsBoolean()) {
+      unknown.keySet().removeIf(key -> !UnknownSettings.hasPicsouPrefix(key));
+    }
     // The worker only counts errors at defined keys, so these are reported at the most similar one.
-    UnknownSettings.find(definition.names(), settings.keySet())
-        .forEach(
-            (key, message) ->
-                values
-                    .get(UnknownSettings.nearest(definition.names(), key))
-                    .addErrorMessage(message));
+    unknown.forEach(
+        (key, message) ->
+            values.get(UnknownSettings.nearest(definition.names(), key)).addErrorMessage(message));
     return new Config(new ArrayList<>(values.values()));
   }
 

@@ -75,8 +75,8 @@ final class UnknownSettings {
           "consumer.override.",
           "admin.override.");
 
-  /** A stricter limit for Connect's settings, because a newer worker may have similar ones. */
-  private static final int MAX_CONNECT_TYPOS = 2;
+  /** A stricter limit outside Picsou's prefixes, where others may define similar keys. */
+  private static final int MAX_FOREIGN_TYPOS = 2;
 
   /** A key counts as a misspelling if at most a third of its characters differ. */
   private static final int CHARACTERS_PER_TYPO = 3;
@@ -106,14 +106,18 @@ final class UnknownSettings {
   }
 
   private static boolean isOfConnect(String key) {
-    return CONNECT_SETTINGS.contains(key) || CONNECT_PREFIXES.stream().anyMatch(key::startsWith);
+    // Picsou's commands accept all of errors.*, and validate before they start a connector.
+    return CONNECT_SETTINGS.contains(key)
+        || key.startsWith("errors.")
+        || CONNECT_PREFIXES.stream().anyMatch(key::startsWith);
   }
 
   /** Returns the setting of which a key is a misspelling, or null if there is none. */
   private static String meant(Set<String> defined, String key) {
     int typos = key.length() / CHARACTERS_PER_TYPO;
+    int foreignTypos = Math.min(typos, MAX_FOREIGN_TYPOS);
     String own = nearest(defined, key);
-    if (distance(key, own) <= typos) {
+    if (distance(key, own) <= (hasPicsouPrefix(key) ? typos : foreignTypos)) {
       return own;
     }
     Set<String> ofConnect = new TreeSet<>(CONNECT_SETTINGS);
@@ -122,12 +126,13 @@ final class UnknownSettings {
       CONNECT_PREFIXES.forEach(prefix -> ofConnect.add(prefix + rest));
     }
     String nearest = nearest(ofConnect, key);
-    if (distance(key, nearest) <= Math.min(typos, MAX_CONNECT_TYPOS)) {
+    if (distance(key, nearest) <= foreignTypos) {
       return nearest;
     }
-    // The key may lack the first or the last word of a setting, or have an additional one.
+    // The key may lack the first or the last word of a setting, or have one more at its end.
+    // One more at its start is the namespace of someone else.
     return defined.stream()
-        .filter(each -> isPartOf(key, each) || isPartOf(each, key))
+        .filter(each -> isPartOf(key, each) || (each.contains(".") && key.startsWith(each + ".")))
         .findFirst()
         .orElse(null);
   }

@@ -54,6 +54,8 @@ class ConnectorSettingsTest {
         .hasMessageContaining("did you mean picsou.wait.ms?");
     assertThat(errors(settings)).containsOnlyKeys("picsou.wait.ms");
     assertThat(errors(settings).get("picsou.wait.ms").get(0)).contains("picsou.wiat.ms");
+    assertThat(SETTINGS.findErrors(settings, () -> true).configValues())
+        .anyMatch(value -> !value.errorMessages().isEmpty());
   }
 
   @Test
@@ -82,6 +84,8 @@ class ConnectorSettingsTest {
     Map<String, String> settings = with(key, "1");
 
     assertThat(errors(settings).toString()).contains("Unknown setting " + key, "did you mean");
+    assertThat(SETTINGS.findErrors(settings, () -> true).configValues())
+        .allMatch(value -> value.errorMessages().isEmpty());
     assertThat(SETTINGS.parse(settings).getString("topic")).isEqualTo("log");
   }
 
@@ -108,6 +112,9 @@ class ConnectorSettingsTest {
             "task.class",
             "tasks.max.enforce",
             "kafka.api.key",
+            "acme.poll.max.records",
+            "log.max.bytes",
+            "errors.log.enabled",
             "confluent.topic.bootstrap.servers",
             "value.subject.name.strategy",
             "topic.creation.default.partitions");
