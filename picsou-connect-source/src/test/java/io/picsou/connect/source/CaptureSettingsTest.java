@@ -71,6 +71,7 @@ class CaptureSettingsTest {
     "value.format, bytes",
     "key.converter, StringConverter",
     "value.converter, AvroConverter",
+    "value.converter, com.example.JsonConverter",
     "value.converter.schemas.enable, false",
     "transforms, unwrap",
     "producer.override.partitioner.ignore.keys, true",
@@ -95,6 +96,7 @@ class CaptureSettingsTest {
     "value.converter, Json",
     "value.converter.schemas.enable, true",
     "include.before, true",
+    "poll.min.interval.ms, 0",
     "tombstones.on.delete, false",
     "snapshot.mode, no_data",
     "snapshot.mode, when_needed",
@@ -106,6 +108,14 @@ class CaptureSettingsTest {
   void aHarmlessChangeResumes(String name, String value) {
     run();
     settings.put(name, value);
+    assertThat(run()).isEqualTo(POSITION);
+  }
+
+  @Test
+  void aUsersOwnConverterIsNotTakenForKafkas() {
+    settings.put("value.format", "bytes");
+    settings.put("value.converter", "com.example.StringConverter");
+    run();
     assertThat(run()).isEqualTo(POSITION);
   }
 

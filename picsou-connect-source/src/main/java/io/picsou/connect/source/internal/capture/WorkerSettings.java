@@ -24,10 +24,15 @@ record WorkerSettings(AbstractConfig config) {
     return RecordSettings.text(config, setting).strip();
   }
 
-  /** Returns the shortest alias of a converter, or {@link #DEFAULT}. */
+  /**
+   * Returns the shortest alias of one of Kafka's converters, or {@link #DEFAULT}. Other converters
+   * keep their package, because vendors use the same class names for different formats.
+   */
   String converter(String setting) {
     String name = text(setting);
-    return name.isEmpty() ? DEFAULT : name.replaceAll("^.*\\.|Converter$", "");
+    return name.isEmpty()
+        ? DEFAULT
+        : name.replaceAll("^org\\.apache\\.kafka\\..*\\.|Converter$", "");
   }
 
   boolean hasTransformations() {
