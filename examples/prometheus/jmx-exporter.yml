@@ -2,8 +2,10 @@
 #   KAFKA_OPTS=-javaagent:jmx_prometheus_javaagent.jar=9404:jmx-exporter.yml
 # docs/configuration.md says what the metrics mean: LagEntries of a sink is picsou_sink_lag_entries.
 # If the worker already has an exporter, insert all rules but the last before its own.
+# A worker has thousands of metrics, so each rule that ignores the value caches its matches.
 rules:
   - pattern: 'io.picsou<type=(source|sink), connector="(.*)", partition=(\d+)><>(\w+): .*'
+    cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4
     type: GAUGE
@@ -12,6 +14,7 @@ rules:
       partition: $3
 
   - pattern: 'io.picsou<type=stall, connector="(.*)", partition=(\d+)><>[Ss]econds: .*'
+    cache: true
     name: picsou_stall_seconds
     type: GAUGE
     labels:
@@ -20,6 +23,7 @@ rules:
 
   # Gauges first, then counters.
   - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(lag_\w+|last_entry|entries_in_flight|compression_ratio|peers_\w+): .*'
+    cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4
     type: GAUGE
@@ -27,6 +31,7 @@ rules:
       link: $2
       replica: $3
   - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(\w+): .*'
+    cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4
     type: COUNTER
@@ -35,6 +40,7 @@ rules:
       replica: $3
 
   - pattern: 'io.picsou<type=(sender|receiver)-peer, link="(.*)", replica=(\d+), peer=([\w-]+)><>(connected|queued_bytes): .*'
+    cache: true
     attrNameSnakeCase: true
     name: picsou_$1_peer_$5
     type: GAUGE
@@ -44,16 +50,19 @@ rules:
       peer: $4
 
   - pattern: 'kafka.connect<type=connect-worker-metrics, connector="?(.+?)"?><>connector-failed-task-count: .*'
+    cache: true
     name: kafka_connect_failed_tasks
     type: GAUGE
     labels:
       connector: $1
   - pattern: 'kafka.connect<type=connect-worker-metrics, connector="?(.+?)"?><>connector-running-task-count: .*'
+    cache: true
     name: kafka_connect_running_tasks
     type: GAUGE
     labels:
       connector: $1
   - pattern: 'kafka.connect<type=connect-worker-metrics><>task-startup-failure-total: .*'
+    cache: true
     name: kafka_connect_task_startup_failures
     type: COUNTER
   - pattern: 'kafka.connect<type=connector-metrics, connector="?(.+?)"?><>status: (\w+)'
@@ -66,3 +75,4 @@ rules:
 
   # All other metrics of Connect and its clients keep the exporter's default names.
   - pattern: '.*'
+    cache: true

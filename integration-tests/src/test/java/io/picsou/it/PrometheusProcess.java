@@ -21,9 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/**
- * A Prometheus server with the examples' configuration, but shorter intervals and no alert delays.
- */
+/** A Prometheus server with the examples' configuration, but no alert delays. */
 final class PrometheusProcess implements AutoCloseable {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
@@ -41,8 +39,7 @@ final class PrometheusProcess implements AutoCloseable {
     Path examples = TestFiles.examples().resolve("prometheus");
     String config =
         Files.readString(examples.resolve("prometheus.yml"))
-            .replaceFirst("targets: .*", "targets: [\"" + exporter + "\"]")
-            .replace("5s", "1s");
+            .replaceFirst("targets: .*", "targets: [\"" + exporter + "\"]");
     String alerts = Files.readString(examples.resolve("alerts.yml"));
     Path home = Files.createDirectories(directory.resolve("prometheus"));
     Files.writeString(home.resolve("prometheus.yml"), config);

@@ -72,8 +72,9 @@ public final class ConnectorSettings {
   }
 
   /**
-   * A standalone worker validates its connector files at every start, and exits at an error. Connect
-   * does not tell a connector why it is validated, but the main thread then waits in this method.
+   * A standalone worker validates its connector files at every start, and exits at an error.
+   * Connect does not tell a connector why it is validated, but the main thread then waits in this
+   * method.
    */
   private static boolean isStandaloneWorkerStarting() {
     return Thread.getAllStackTraces().values().stream()
