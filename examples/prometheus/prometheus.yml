@@ -1,6 +1,6 @@
 # A Prometheus that watches two Connect workers with the JMX exporter: prometheus --config.file=prometheus.yml
 global:
-  scrape_interval: 5s
+  scrape_interval: 10s
   evaluation_interval: 5s
 rule_files: [alerts.yml, standby-alerts.yml]
 scrape_configs:

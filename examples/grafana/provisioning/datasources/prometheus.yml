@@ -5,4 +5,4 @@ datasources:
     url: http://prometheus:9090
     isDefault: true
     jsonData:
-      timeInterval: 5s # how often Prometheus asks
+      timeInterval: 10s # how often Prometheus asks

@@ -60,9 +60,9 @@ class StatusIT {
       connectors().forEach(worker.rest()::put);
 
       await().atMost(TIMEOUT).untilAsserted(() -> assertEverythingKeepsUp(worker));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertPrometheusHasTheAlertMetrics(prometheus));
       assertUnknownWithoutJmxAndLittleIsLogged(worker);
       await().atMost(TIMEOUT).untilAsserted(() -> assertCommittedOffsetsAgree(worker));
-      await().atMost(TIMEOUT).untilAsserted(() -> assertPrometheusHasTheAlertMetrics(prometheus));
       assertPluginMetricsAgree();
 
       Map<String, String> wrong = Map.of("topics", "received", "rsm.id", "other");
