@@ -57,6 +57,12 @@
       <groupId>io.picsou</groupId>
       <artifactId>picsou-transport</artifactId>
     </dependency>
+    <!-- No connector needs it, but users' classes in the plugin may use it and its dependencies. -->
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-etcd</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-api</artifactId>
