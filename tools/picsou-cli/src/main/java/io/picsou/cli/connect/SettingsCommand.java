@@ -50,6 +50,10 @@ final class SettingsCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     ConnectMirror mirror = arguments.mirror(replace);
+    mirror
+        .to()
+        .gatewayWarning()
+        .ifPresent(text -> spec.commandLine().getErr().println("warning: " + text));
     for (ConnectorRole role : ConnectorRole.values()) {
       Path file =
           directory.resolve(mirror.sideOf(role).name()).resolve(mirror.name(role) + ".json");

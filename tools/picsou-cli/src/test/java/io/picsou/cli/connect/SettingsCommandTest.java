@@ -144,7 +144,6 @@ class SettingsCommandTest {
         "a.command.etcd.usr=me | none of",
         "a.etcd.endpoints=root:sesame@a0:1 | give the login in etcd.user",
         "a.workers=me:sesame,x@a0 | Percent-encode the password",
-        "b.workers=http://gateway/connect | Set b.picsou.receiving.places",
         "a.workers=: | a.workers: ",
         "a.workers= | a.workers is empty",
         "a.etcd.endpoints= | a.etcd.endpoints is missing",

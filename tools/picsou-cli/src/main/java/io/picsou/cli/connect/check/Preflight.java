@@ -36,6 +36,7 @@ public final class Preflight {
 
   /** Checks one direction. */
   public void check(ConnectMirror mirror) throws InterruptedException {
+    mirror.to().gatewayWarning().map(Finding::warning).ifPresent(findings::add);
     for (Side side : List.of(mirror.from(), mirror.to())) {
       attempt(() -> checkConnect(mirror, side));
       attempt(() -> findings.addAll(EtcdCheck.run(mirror, side)));

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
@@ -82,23 +83,28 @@ public record Side(String name, Map<String, String> settings) {
   /**
    * Returns the addresses at which senders find this side's receivers. They default to the hosts of
    * its workers.
-   *
-   * @throws InvalidConfigurationException if there is no default, because the workers are behind a
-   *     gateway
    */
   public String receiverAddresses() {
     if (settings.containsKey(RECEIVER_ADDRESSES)) {
       return settings.get(RECEIVER_ADDRESSES);
     }
-    if (addresses().stream().anyMatch(WorkerAddress::isGateway)) {
-      throw invalid(
-          "%s.workers names a gateway. Set %s.%s to the workers' own hosts, such as worker-0%s"
-              .formatted(name, name, RECEIVER_ADDRESSES, PORTS));
-    }
+
     return addresses().stream()
         .map(each -> each.base().getHost() + PORTS)
         .distinct()
         .collect(Collectors.joining(","));
+  }
+
+  /** Returns a warning if senders would look for the receivers at the host of a REST gateway. */
+  public Optional<String> gatewayWarning() {
+    if (settings.containsKey(RECEIVER_ADDRESSES)
+        || addresses().stream().noneMatch(WorkerAddress::isGateway)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("%s.workers names a gateway, so senders connect to %s. Unless the receivers are there, set"
+                + " %1$s.%s to the workers' own hosts")
+            .formatted(name, receiverAddresses(), RECEIVER_ADDRESSES));
   }
 
   /** Splits a comma-separated setting. */

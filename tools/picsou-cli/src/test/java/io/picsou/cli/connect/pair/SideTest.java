@@ -1,0 +1,16 @@
+package io.picsou.cli.connect.pair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class SideTest {
+  @Test
+  void theHostOfAGatewayIsTheDefaultForReceiversWithAWarning() {
+    Side side = new Side("b", Map.of("workers", "http://gateway/connect"));
+    assertThat(side.receiverAddresses()).isEqualTo("gateway:7100-7109");
+    assertThat(side.gatewayWarning().orElseThrow()).contains("set b.picsou.receiving.places");
+    assertThat(new Side("b", Map.of("workers", "b0")).gatewayWarning()).isEmpty();
+  }
+}
