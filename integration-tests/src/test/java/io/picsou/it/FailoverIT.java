@@ -2,12 +2,10 @@ package io.picsou.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.testcontainers.EtcdPair;
 import io.picsou.testcontainers.PicsouContainer.Result;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -87,13 +85,7 @@ class FailoverIT {
     pair.b().restart(0, 1, 2);
     pair.workerB().restart();
     assertThat(connect(1, "failover", "a")).contains("key late", "--replace");
-    // The command waits only seconds for a lost side, and then asks to be repeated.
-    String output =
-        await()
-            .atMost(Duration.ofMinutes(5))
-            .pollInSameThread()
-            .until(() -> pair.failoverAfterLoss("a"), text -> !text.contains("has no copy yet"));
-    assertThat(output).contains("b has all");
+    assertThat(pair.failoverAfterLoss("a")).contains("b has all");
   }
 
   /** Runs {@code picsou connect}, asserts its exit code, and returns its output. */

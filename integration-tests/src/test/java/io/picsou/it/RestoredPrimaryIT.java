@@ -1,7 +1,6 @@
 package io.picsou.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.picsou.cli.Picsou;
 import io.picsou.local.LocalPorts;
@@ -13,7 +12,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,11 +53,10 @@ class RestoredPrimaryIT {
       assertThat(connect(1, "start", "a", "b")).contains("--lost", "--replace");
       assertThat(connect(1, "failover", "b")).contains("--lost", "--replace");
       assertThat(content(b)).isEqualTo(ALL_KEYS);
-      // The command waits only seconds for a lost side, and then asks to be repeated.
-      await()
-          .atMost(Duration.ofMinutes(3))
-          .pollInSameThread()
-          .until(() -> !connect(0, "failover", "b", "--lost").contains("has no copy yet"));
+      // A promotion waits only seconds for the lost side, but its repetition waits until it is
+      // ready.
+      connect(0, "failover", "b", "--lost");
+      connect(0, "failover", "b", "--lost");
       assertThat(List.of(content(a), content(b))).containsOnly(ALL_KEYS);
 
       b.restore(empty, true);

@@ -241,7 +241,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
                   .formatted(applied + 1, log.partition())
               + " If they are gone from the topic, restore a newer state of the target; or reset the"
               + " offsets of the source connector that writes the topic, so that all entries come"
-              + " again.",
+              + " again. For a pair, run picsou connect start --replace instead.",
           true,
           null);
     }

@@ -1,11 +1,13 @@
 package io.picsou.connect.sink;
 
+import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import java.util.List;
 import java.util.function.Supplier;
@@ -58,7 +60,9 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   @Override
   EntryApplier open(AbstractConfig config, String rsm) {
     prepare(config, rsm);
-    EtcdApplier applier = EtcdApplier.prepare(etcd, rsm, TARGET_TIMEOUT);
+    String tag = config.getString(RecordSettings.LINK_ID);
+    LinkId link = LinkId.ofTag(tag.isBlank() ? RecordSettings.text(config, TOPICS_CONFIG) : tag);
+    EtcdApplier applier = EtcdApplier.prepare(etcd, rsm, link, TARGET_TIMEOUT);
     health =
         () ->
             new StandbyHealth(

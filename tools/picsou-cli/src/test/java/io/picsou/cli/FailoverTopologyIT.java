@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failover with clones, a third cluster, several key ranges and deletions, on real clusters. */
 @Tag("slow")
@@ -117,7 +119,7 @@ class FailoverTopologyIT {
       picsou(0, "promote", b, "--source", a);
       assertThat(picsou(1, "promote", c, "--source", a)).contains("no longer the primary");
       mirror(0, b, a);
-      assertThat(picsou(1, "promote", c, "--source", a)).contains("itself a standby");
+      assertThat(picsou(0, "promote", c, "--source", a, "--dry-run")).contains("itself a standby");
       picsou(0, "promote", "--lost", a);
 
       assertThat(picsou(0, "promote", "--lost", c)).contains("epoch 1");
@@ -281,5 +283,64 @@ class FailoverTopologyIT {
       await().until(() -> clientB.content("/y/").size() == 3 || sink.failure() != null);
       assertThat(sink.failure()).isNull();
     }
+  }
+
+  @Test
+  void aSwitchFromAStandbyIsRefusedOnlyWhileItsPrimaryReplicates() throws IOException {
+    try (EtcdCluster clusterC = EtcdCluster.start(directory.resolve("c"), 1);
+        PicsouProcess service = PicsouProcess.start(directory, List.of("mirror", a, b))) {
+      String c = clusterC.endpoints();
+      service.awaitThat("the copy", () -> clientB.content("/").size() == 2);
+      mirror(0, b, c);
+      assertThat(picsou(1, "promote", c, "--source", b)).contains("still replicating");
+      clusterA.kill(0);
+      assertThat(picsou(0, "promote", c, "--source", b))
+          .contains("warning: " + b + " is itself a standby", "Clients may write");
+    }
+  }
+
+  @Test
+  void aPromotionLeavesTheOwnKeysOfAStandbyAlone() {
+    clientB.put("/own/before", "1");
+    try (LogCopy sink = new LogCopy(clusterA, 0, clusterB, EtcdConfig.INCLUDE, "/y/").start()) {
+      await().until(() -> clientB.count("/y/") == 1);
+      clientB.put("/own/during", "1");
+      clientA.put("/y/2", "new");
+      await().until(() -> clientB.count("/y/") == 2);
+      assertThat(sink.failure()).isNull();
+    }
+    clientB.put("/own/after", "1");
+    assertThat(picsou(0, "promote", "--lost", b))
+        .contains("wrote 2 keys again", "own keys: 3", "verified: 2 keys");
+    assertThat(clientB.content("/own/").keySet())
+        .hasSize(3)
+        .allMatch(key -> clientB.get(key).getVersion() == 1);
+  }
+
+  /** Either the promotion has recorded the restore, or the new primary's history shows it. */
+  @ParameterizedTest(name = "noticed: {0}")
+  @ValueSource(booleans = {true, false})
+  void theNewWritesOfARestoredPrimaryAreRescued(boolean noticed) throws IOException {
+    mirror(0, a, b);
+    Etcdctl.save(clusterA, directory.resolve("backup"));
+    for (int i = 0; i < 5; i++) {
+      clientA.put("/y/lost/" + i, "1");
+    }
+    mirror(0, a, b);
+    clusterA.restore(directory.resolve("backup"), true);
+    for (int i = 0; i < 10; i++) {
+      clientA.put("/y/new/" + i, "1");
+    }
+    if (noticed) {
+      mirror(1, a, b, "--on-restore=fail");
+    }
+    picsou(0, "promote", "--lost", b);
+    if (noticed) {
+      clientB.compact(clientB.put("/x/2", "new"));
+    }
+    mirror(0, b, a, "--replace");
+    picsou(0, "rescue", rescueFile().toString(), b);
+    assertThat(clientB.count("/y/new/")).isEqualTo(10);
+    assertThat(clientB.count("/y/lost/")).isEqualTo(5);
   }
 }

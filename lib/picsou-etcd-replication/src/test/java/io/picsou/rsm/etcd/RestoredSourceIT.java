@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -224,5 +225,60 @@ class RestoredSourceIT {
     writeAndCompact();
     copy.start();
     awaitEqual();
+  }
+
+  @Test
+  void aUserWhoMayNotStoreEvidenceTellsACompactionFromARestore() {
+    write("many", 100);
+    awaitEqual();
+    replicated = data(target);
+    copy.close();
+    source.delete(HISTORY);
+    Path past = directory.resolve("past");
+    Etcdctl.save(from, past);
+    restore(past, true);
+    Etcdctl.addUser(
+        from,
+        "reader",
+        List.of("picsou/applied/sources/a", "picsou/applied/snapshot/a"),
+        List.of(""));
+    Etcdctl.enableAuthentication(from);
+    Map<String, String> root = Map.of(EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret");
+    source.close();
+    source = new EtcdClient(from.endpoint(0), root);
+    copy =
+        copy.with(
+            from,
+            0,
+            null,
+            EtcdConfig.ON_RESTORE,
+            "fail",
+            EtcdConfig.USER,
+            "reader",
+            EtcdConfig.PASSWORD,
+            "secret");
+    long idle = source.revision();
+    copy.start();
+    await()
+        .failFast(() -> assertThat(copy.failure()).isNull())
+        .until(() -> copy.offset().sequence() >= idle);
+    copy.close();
+    Path recent = directory.resolve("recent");
+    Etcdctl.save(from, recent, "--user=root:secret");
+
+    writeAndCompact();
+    copy.start();
+    await()
+        .failFast(() -> assertThat(copy.failure()).isNull())
+        .until(() -> copy.offset().shift() != null);
+    copy.close();
+
+    from.restore(recent, true);
+    source.close();
+    source = new EtcdClient(from.endpoint(0), root);
+    writeAndCompact();
+    writeAndCompact();
+    assertStops(copy.start());
+    assertThat(source.content()).containsValue("restored").doesNotContainKey(HISTORY);
   }
 }

@@ -166,4 +166,15 @@ class SeveralLogsIT {
     assertFollows(newcomer);
     assertThat(client.get(OWNER).getValue().toStringUtf8()).endsWith("connector=second");
   }
+
+  @Test
+  void aConnectorThatIsRegisteredAgainMayHaveOtherSettingsOnceItsLogHasStopped() {
+    LogCopy again = run("a", "first", EtcdConfig.INCLUDE, "/shop/");
+    assertRefused(again, "selects different keys");
+    assertFollows(first);
+    first.close();
+    again.start();
+    assertFollows(again);
+    assertThat(client.get(OWNER).getValue().toStringUtf8()).contains("restore=snapshot");
+  }
 }

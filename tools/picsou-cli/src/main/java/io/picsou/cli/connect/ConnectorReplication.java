@@ -9,11 +9,13 @@ import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Connectors;
 import io.picsou.rsm.etcd.internal.planner.Connectors.Presence;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
@@ -126,7 +128,51 @@ final class ConnectorReplication implements Replication {
             && receiving
                 .setting(ConnectorRole.ETCD_SINK, EtcdConfig.FOREIGN_KEYS)
                 .equals("replace"),
+        reader == Step.Side.SOURCE && session.isLost(direction.from())
+            ? backlog(sending, receiving, target)
+            : Connectors.Backlog.UNKNOWN,
         problem(direction, atSource, sending, atTarget, receiving));
+  }
+
+  /** The connectors of a side are null if its workers do not answer. */
+  private Connectors.Backlog backlog(
+      PairConnectors sending, PairConnectors receiving, ClusterState target)
+      throws InterruptedException {
+    long received =
+        has(receiving, ConnectorRole.PICSOU_SOURCE)
+            ? workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE)
+            : 0;
+    long base = Math.max(target.upstream().baseRevision(), new LinkId(link.id()).baseRevision());
+    long revision = SourceFact.revisionOf(received, -base);
+    String onRestore = "";
+    if (has(sending, ConnectorRole.ETCD_SOURCE)) {
+      revision = Math.max(revision, lastRevisionRead());
+      onRestore = sending.setting(ConnectorRole.ETCD_SOURCE, EtcdConfig.ON_RESTORE);
+    } else if (base > 0) {
+      // Every release that records its links also gives their source this setting.
+      onRestore = link.settings(ConnectorRole.ETCD_SOURCE).get(EtcdConfig.ON_RESTORE);
+    }
+    return new Connectors.Backlog(received, revision, onRestore.equals("fail"));
+  }
+
+  private static boolean has(PairConnectors connectors, ConnectorRole role) {
+    return connectors != null && connectors.found().containsKey(role);
+  }
+
+  /** Returns the last revision in the offsets of the lost side's source, or 0 if it is unknown. */
+  private long lastRevisionRead() throws InterruptedException {
+    try {
+      return PairSession.askLostSide(
+              link.from(), () -> workers.offsets(link, ConnectorRole.ETCD_SOURCE))
+          .values()
+          .stream()
+          .mapToLong(
+              each -> SourceOffsets.sequence(each) - SourceOffsets.shift(each, link.baseRevision()))
+          .max()
+          .orElse(0);
+    } catch (RsmException e) {
+      return 0;
+    }
   }
 
   private Presence presence(PairConnectors connectors, Set<String> ownLinks) {
@@ -277,6 +323,7 @@ final class ConnectorReplication implements Replication {
     SinkKeys keys = session.site(wanted, wanted.to()).sinkKeys();
     return List.of(
         Requests.put(keys.checkpoint(), ByteString.copyFromUtf8("0")),
+        Requests.put(keys.link(), new LinkId(link.id()).value()),
         Requests.put(keys.state(), SinkKeys.INCOMPLETE),
         Requests.put(keys.adopted(), SinkKeys.revision(savedRevision)),
         Requests.put(keys.scanned(), SinkKeys.revision(savedRevision)),
@@ -361,12 +408,15 @@ final class ConnectorReplication implements Replication {
     return restarted && System.nanoTime() - restartedNanos < time.toNanos();
   }
 
-  private static void refuseFailures(Map<ConnectorRole, JsonNode> found) {
+  private void refuseFailures(Map<ConnectorRole, JsonNode> found) {
     List<String> failures = PairWorkers.failures(found);
     if (!failures.isEmpty()) {
       throw RsmException.fatal(
-          "%s%nFix that, then repeat this command."
-              .formatted(String.join(System.lineSeparator(), failures)));
+          "%s%nFix that, then repeat this command. If %s has the data to keep, you can also %s"
+              .formatted(
+                  String.join(System.lineSeparator(), failures),
+                  link.from().name(),
+                  LinkUpdate.newCopy(link)));
     }
   }
 

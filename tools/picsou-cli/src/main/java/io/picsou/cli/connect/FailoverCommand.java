@@ -5,7 +5,9 @@ import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.cli.failover.SkipOption;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.failover.Liveness;
 import io.picsou.rsm.etcd.internal.failover.Promotions;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
@@ -14,6 +16,7 @@ import io.picsou.rsm.etcd.internal.planner.Request.Consent;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.runner.InvalidConfigurationException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -32,6 +35,8 @@ import picocli.CommandLine.Parameters;
           + " may write there, and reverses replication."
     })
 final class FailoverCommand implements Callable<Integer> {
+  private static final long RETRY_MILLIS = 3_000;
+
   @Mixin private PairFile file;
 
   @Parameters(index = "1", paramLabel = "TO", description = "The side that clients move to.")
@@ -70,13 +75,18 @@ final class FailoverCommand implements Callable<Integer> {
           session.executor(
               session.logNames().current(forward, lost), rescue.directory(), allowIncomplete);
       Promotions promotions = new Promotions(List.of(executor), session);
+      boolean repeated = false;
       if (!rescue.dryRun()) {
-        promotions.run(promotion);
+        repeated = promotions.run(promotion).isEmpty();
       } else if (promotions.dryRun(promotion)) {
         session.say("Would then make %s a standby of %s.".formatted(old.name(), to));
         return ExitCode.OK;
       }
-      reverse(session, reverse);
+      if (lost && repeated && Liveness.acceptsConnections(old.etcd().addresses())) {
+        reverseWhenReady(reverse, session.timeout());
+      } else {
+        reverseUnlessLost(session, reverse);
+      }
     }
     return ExitCode.OK;
   }
@@ -100,21 +110,54 @@ final class FailoverCommand implements Callable<Integer> {
         new Request.Replicate(lost ? Consent.LOST : Consent.NONE, Trigger.START, 0);
     Executor executor =
         session.executor(session.logNames().forStart(reverse, false), rescue.directory(), false);
-    try {
-      if (rescue.dryRun()) {
-        executor.dryRun(request);
-      } else {
-        executor.run(request);
+    if (rescue.dryRun()) {
+      executor.dryRun(request);
+    } else {
+      executor.run(request);
+    }
+  }
+
+  /** The lost side is coming back, so the only goal that is left is to make it the standby. */
+  private void reverseWhenReady(ConnectMirror reverse, Duration timeout)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (true) {
+      try (PairSession session = options.open(reverse.pair(), null)) {
+        reverse(session, reverse);
+        return;
+      } catch (RsmException e) {
+        if (!e.retriable() && !isUnreachable(e)) {
+          throw e;
+        }
+        if (System.nanoTime() - deadline > 0) {
+          throw RsmException.fatal(noCopyYet(reverse, e));
+        }
+        options.say("Waiting for %s: %s".formatted(reverse.to().name(), e.getMessage()));
+        Thread.sleep(RETRY_MILLIS);
       }
+    }
+  }
+
+  private void reverseUnlessLost(PairSession session, ConnectMirror reverse)
+      throws InterruptedException {
+    try {
+      reverse(session, reverse);
     } catch (RefusedException e) {
-      boolean unreachable =
-          e.refusal() == Refusal.TARGET_UNREACHABLE || e.refusal() == Refusal.WORKERS_UNREACHABLE;
-      if (!lost || !unreachable) {
+      if (!lost || !isUnreachable(e)) {
         throw e;
       }
-      session.say(
-          "%s has no copy yet: %s%nRepeat this command when %s is back."
-              .formatted(to, e.getMessage(), reverse.to().name()));
+      session.say(noCopyYet(reverse, e));
     }
+  }
+
+  private static boolean isUnreachable(RsmException failure) {
+    return failure instanceof RefusedException refused
+        && (refused.refusal() == Refusal.TARGET_UNREACHABLE
+            || refused.refusal() == Refusal.WORKERS_UNREACHABLE);
+  }
+
+  private String noCopyYet(ConnectMirror reverse, RsmException cause) {
+    return "%s has no copy yet: %s%nRepeat this command when %s is back."
+        .formatted(to, cause.getMessage(), reverse.to().name());
   }
 }

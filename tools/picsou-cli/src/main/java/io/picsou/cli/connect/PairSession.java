@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -72,6 +73,10 @@ final class PairSession implements Operator, AutoCloseable {
 
   LogNames logNames() {
     return logNames;
+  }
+
+  boolean isLost(Side side) {
+    return side.equals(lost);
   }
 
   Duration timeout() {
@@ -142,7 +147,7 @@ final class PairSession implements Operator, AutoCloseable {
     }
     try {
       return side.equals(lost)
-          ? findWithTimeout(direction, side)
+          ? askLostSide(side, () -> PairConnectors.find(workers, direction, side))
           : PairConnectors.find(workers, direction, side);
     } catch (RsmException e) {
       if (!e.retriable() && !side.equals(lost)) {
@@ -154,10 +159,8 @@ final class PairSession implements Operator, AutoCloseable {
   }
 
   /** Workers whose Kafka cluster is lost accept requests, but do not answer them. */
-  private PairConnectors findWithTimeout(ConnectMirror direction, Side side)
-      throws InterruptedException {
-    FutureTask<PairConnectors> task =
-        new FutureTask<>(() -> PairConnectors.find(workers, direction, side));
+  static <T> T askLostSide(Side side, Callable<T> request) throws InterruptedException {
+    FutureTask<T> task = new FutureTask<>(request);
     Thread thread = new Thread(task, "workers-of-" + side.name());
     thread.setDaemon(true);
     thread.start();

@@ -74,6 +74,7 @@ public final class RescueCommand implements Callable<Integer> {
 
   private long selected;
   private long conflicts;
+  private long superseded;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -106,6 +107,8 @@ public final class RescueCommand implements Callable<Integer> {
           target.check(renamed.key());
           loader.add(renamed);
           selected++;
+        } else if (!all && entry.kind() == RescueFile.Kind.SUPERSEDED) {
+          superseded++;
         }
       }
       loader.flush();
@@ -114,6 +117,12 @@ public final class RescueCommand implements Callable<Integer> {
     out.printf(
         "Loaded %d of %d entries. Conflicts: %d. Skipped: %d.%n",
         selected - conflicts, index.entries(), conflicts, index.entries() - selected);
+    if (superseded > 0) {
+      out.printf(
+          "%d of the skipped entries are superseded. If their cluster was restored from a backup,"
+              + " they may be new writes. Review them, and load them with --all.%n",
+          superseded);
+    }
     out.flush();
     return conflicts == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
   }

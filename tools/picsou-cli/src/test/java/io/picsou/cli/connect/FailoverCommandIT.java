@@ -114,7 +114,13 @@ class FailoverCommandIT {
     assertThat(operator.connect(1, "failover", "b")).contains("no worker of a answers");
     assertThat(operator.connect(0, "failover", "b", "--lost")).contains("b has no copy yet");
 
+    assertThat(operator.connect(0, "failover", "b", "--lost"))
+        .as("while a is still lost")
+        .contains("b has no copy yet");
     a.restartAll(0);
+    assertThat(operator.connect(1, "failover", "b", "--lost", "--give-up=1"))
+        .as("without the workers of a")
+        .contains("b has no copy yet");
     mirror.workers("a").start();
     assertThat(operator.connect(1, "failover", "b")).contains("key late", "--replace");
     assertThat(operator.connect(0, "failover", "b", "--lost")).contains("a has all");

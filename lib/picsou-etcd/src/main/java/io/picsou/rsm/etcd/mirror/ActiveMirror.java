@@ -161,7 +161,7 @@ final class ActiveMirror implements AutoCloseable {
         follow(goal);
         return;
       } catch (HistoryUnavailableException e) {
-        if (!sourceVerified) {
+        if (!sourceVerified && e.isHistoryRewritten()) {
           throw otherSource(e.reason());
         }
         TopologyChecks.checkOneCluster(settings.source());
@@ -194,7 +194,10 @@ final class ActiveMirror implements AutoCloseable {
       target.check();
       MirrorCheckpoint stored = target.checkpoint().heldBy(leaderLease.id());
       boolean continues = judgment.verdict() == Verdict.CONTINUES;
-      if (!sourceVerified && !continues) {
+      // A cluster whose members were all replaced has new addresses, but keeps its role record.
+      if (!sourceVerified
+          && !continues
+          && (judgment.verdict() == Verdict.OTHER || !gate.hasRecordedId())) {
         throw otherSource(judgment.reason());
       }
       if (judgment.verdict() == Verdict.OTHER) {

@@ -87,8 +87,7 @@ final class MirrorGate {
       return false;
     }
     for (ByteString prefix : ROLE_PREFIXES) {
-      RangeRequest request = KeyInterval.ofPrefix(prefix).request().build();
-      RangeResponse found = Requests.ifAllowed(() -> source.range("reading role records", request));
+      RangeResponse found = readRoleRecords(prefix);
       if (found == null && prefix.equals(MirrorKeys.ROLES)) {
         return false; // The record may exist, although this user cannot read it.
       }
@@ -97,6 +96,28 @@ final class MirrorGate {
       }
     }
     return true;
+  }
+
+  /** Returns whether the source has the role record that the target names as that of its source. */
+  boolean hasRecordedId() throws InterruptedException {
+    RoleRecord standby = roleRecord(target.readRoleRecord());
+    for (ByteString prefix : ROLE_PREFIXES) {
+      RangeResponse found = readRoleRecords(prefix);
+      if (standby != null
+          && found != null
+          && found.getKvsList().stream()
+              .map(MirrorGate::roleRecord)
+              .anyMatch(each -> each != null && each.id().equals(standby.upstream().id()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns null if the source's user may not read them. */
+  private RangeResponse readRoleRecords(ByteString prefix) throws InterruptedException {
+    RangeRequest request = KeyInterval.ofPrefix(prefix).request().build();
+    return Requests.ifAllowed(() -> source.range("reading role records", request));
   }
 
   private boolean mayCoverRange(KeyValue stored) {
@@ -147,10 +168,10 @@ final class MirrorGate {
         file = rescue.commit();
       }
     } catch (RsmException e) {
-      if (!probable || compare(CURRENT_REVISION, (key, value) -> {}).losesKeys()) {
+      if (!probable) {
         throw e;
       }
-      // The source has newer values of all these keys, so the file is only a precaution.
+      // The Raft log shows that the history continues, so the file is only a precaution.
       context.log("warning: continuing without a rescue file; check that --rescue-dir is writable");
       return;
     }

@@ -182,9 +182,7 @@ class RestoredMirrorSourceIT {
     restore();
     overtakeAndCompact();
     hideRestoreFromRaft();
-    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false, true);
-    assertThatThrownBy(() -> MirrorRun.sync(settings, unwritable))
-        .hasMessageContaining("--rescue-dir");
+
     assertThat(MirrorRun.sync(settings, fail)).anyMatch(line -> line.contains("precaution"));
     assertEqual();
     assertThat(rescued()).contains("shop/order/0 paid", "shop/order/4 paid");
@@ -262,5 +260,26 @@ class RestoredMirrorSourceIT {
       source.put("picsou/mirror/", ahead.formatted("all"));
       Awaitility.await().untilAsserted(this::assertEqual);
     }
+  }
+
+  @Test
+  void anOrdinaryCatchUpNeedsNoRescueDirectory() throws Exception {
+    backUpAndOrder();
+    source.delete("shop/order/4");
+    overtakeAndCompact();
+    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false, true);
+    assertThat(MirrorRun.sync(settings, unwritable))
+        .anyMatch(line -> line.contains("without a rescue file"));
+    assertEqual();
+  }
+
+  @Test
+  void aSourceAtNewAddressesIsRecognizedAfterACompaction() throws Exception {
+    order();
+    source.delete("shop/order/4");
+    overtakeAndCompact();
+    MirrorEnd moved = new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, both.from.startProxy()), Map.of());
+    MirrorRun.sync(new MirrorSettings(moved, settings.target(), "shop/", "shop/", false), fail);
+    assertEqual();
   }
 }

@@ -101,7 +101,8 @@ public final class ResumeOffsetSearch {
   public String describeGap(String topic) {
     return ("%s is entry %d, but the target needs entry %d next: entries %d to %d are no longer in"
             + " topic %s. Restore a newer state of the target; or delete the topic and reset the"
-            + " offsets of the source connector that writes it, so that all entries come again.")
+            + " offsets of the source connector that writes it, so that all entries come again."
+            + " For a pair, run picsou connect start --replace instead.")
         .formatted(firstRecord, firstSequence, wanted, wanted, firstSequence - 1, topic);
   }
 

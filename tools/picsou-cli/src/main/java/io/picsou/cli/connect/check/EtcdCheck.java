@@ -10,6 +10,7 @@ import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,9 @@ final class EtcdCheck {
       } else {
         for (String prefix : mirror.prefixes().isEmpty() ? List.of("") : mirror.prefixes()) {
           probeWrite(etcd, prefix);
+        }
+        if (!Promotion.mayCompact(etcd)) {
+          findings.add(Finding.warning(side.name() + ": " + Promotion.MAY_NOT_COMPACT));
         }
       }
       findings.add(

@@ -2,6 +2,7 @@ package io.picsou.cli.connect.pair;
 
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -123,9 +124,10 @@ public record ConnectMirror(
     return from.name() + "-to-" + to.name();
   }
 
-  /** Returns a copy whose log starts after the given revision. */
+  /** Returns a copy whose log starts after the given revision, and whose ID says so. */
   public ConnectMirror startingAfter(long revision) {
-    return new ConnectMirror(pair, from, to, id, generation, revision, replace);
+    String named = new LinkId(id).startingAfter(revision).text();
+    return new ConnectMirror(pair, from, to, named, generation, revision, replace);
   }
 
   /** Returns a copy of another generation. */

@@ -72,7 +72,9 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
                 .formatted(member, actual, read)
             + " correct "
             + EtcdConfig.ENDPOINTS
-            + ", unless the cluster was replaced; then run etcdctl put picsou/applied/snapshot/NAME"
+            + ", unless the cluster was replaced. In that case, picsou connect start shows how to keep"
+            + " or overwrite the data of a pair's standby. To overwrite the target of connectors"
+            + " that you registered by hand, run etcdctl put picsou/applied/snapshot/NAME"
             + " begin there, where NAME is the log's rsm.id, and start the task again."
             + RESUME_ADVICE,
         false);

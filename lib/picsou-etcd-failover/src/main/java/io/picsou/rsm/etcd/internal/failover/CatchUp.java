@@ -5,6 +5,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Result;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import java.time.Duration;
 import java.util.Locale;
@@ -32,6 +33,8 @@ final class CatchUp {
 
   /** The comparison that has ended {@link #awaitLastWrites}, or null. */
   private Result lastWrites;
+
+  private boolean drained;
 
   /** Measures the time since something last happened. */
   private static final class Timer {
@@ -71,7 +74,7 @@ final class CatchUp {
     long writtenAt = 0;
     long position = 0;
     while (true) {
-      Checkpoint checkpoint = checkpoint(source);
+      Checkpoint checkpoint = checkpoint();
       boolean moved = checkpoint.writtenAt() != writtenAt && !isHeartbeat(position, checkpoint);
       position = checkpoint.position();
       writtenAt = checkpoint.writtenAt();
@@ -147,9 +150,12 @@ final class CatchUp {
       before = now;
       if (!equal) {
         if (!replication.checkRunning()) {
-          throw missingWritesError(now, "Replication does not run");
+          throw missingWritesError(
+              now,
+              "Replication does not run (to start it, run: %s)"
+                  .formatted(operator.replicateCommand(source, target)));
         }
-        Checkpoint checkpoint = checkpoint(source);
+        Checkpoint checkpoint = checkpoint();
         long lag = now.sourceRevision() - checkpoint.position();
         if (lag < smallestLag || step(checkpoint) != lastStep) {
           smallestLag = Math.min(smallestLag, lag);
@@ -231,10 +237,10 @@ final class CatchUp {
       long position = -1;
       long lastStep = 0;
       while (!quiet.exceeds(QUIET_PERIOD)) {
-        Checkpoint now = checkpoint(null);
-        if (isHeartbeat(position, now)) {
+        Checkpoint now = checkpointUnlessEmpty();
+        if (now != null && isHeartbeat(position, now)) {
           position = now.position();
-        } else if (now.position() != position || step(now) != lastStep) {
+        } else if (now != null && (now.position() != position || step(now) != lastStep)) {
           position = now.position();
           lastStep = step(now);
           quiet.reset();
@@ -250,6 +256,11 @@ final class CatchUp {
       }
     }
     replication.finishDrain(this::position);
+    drained = true;
+  }
+
+  boolean hasDrained() {
+    return drained;
   }
 
   /** Heartbeats keep moving a checkpoint after the clients have stopped, which is no progress. */
@@ -263,7 +274,14 @@ final class CatchUp {
 
   /** Reads the position in the target's checkpoint. */
   long position() throws InterruptedException {
-    return checkpoint(null).position();
+    Checkpoint checkpoint = checkpointUnlessEmpty();
+    return checkpoint == null ? 0 : checkpoint.position();
+  }
+
+  /** Returns null for a target that was wiped, and that its sink has yet to fill again. */
+  private Checkpoint checkpointUnlessEmpty() throws InterruptedException {
+    ClusterState state = targetStore.read(null).state();
+    return state.role() == null ? null : checkpointOf(state);
   }
 
   /** Returns a number that changes with each step of a large entry, which keeps the position. */
@@ -271,9 +289,12 @@ final class CatchUp {
     return checkpoint.isIncomplete() ? checkpoint.writtenAt() : 0;
   }
 
-  /** Reads the target's checkpoint. The peer may be null if only the position is needed. */
-  private Checkpoint checkpoint(Site peer) throws InterruptedException {
-    Checkpoint checkpoint = targetStore.read(peer).state().checkpoint();
+  private Checkpoint checkpoint() throws InterruptedException {
+    return checkpointOf(targetStore.read(source).state());
+  }
+
+  private Checkpoint checkpointOf(ClusterState state) {
+    Checkpoint checkpoint = state.checkpoint();
     if (checkpoint == null) {
       throw RsmException.fatal(
           "%s has no checkpoint any more: another command has changed its role. Repeat this command."

@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.SourceLog;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
@@ -53,19 +54,21 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
         stored.getModRevision(),
         new Checkpoint.Origin(
             checkpoint.cluster(), checkpoint.from(), Scope.ofPrefix(checkpoint.prefix())),
-        SourceLog.UNREMARKABLE);
+        checkpoint.restored() ? SourceLog.RESTORED : SourceLog.UNREMARKABLE,
+        LinkId.UNKNOWN);
   }
 
   private Checkpoint ofSink(KeyValue stored) throws InterruptedException {
     long sequence = Long.parseLong(stored.getValue().toStringUtf8());
     SinkKeys keys = site.sinkKeys(stored.getKey());
     KeyValue marker = readAtSource(keys.snapshotMarker());
-    long sourceRevision = sourceRevision(keys, sequence, marker);
+    LinkId link = LinkId.ofCheckpoint(stored, get(keys.role()), get(keys.link()));
+    long sourceRevision = sourceRevision(keys, sequence, link, marker);
     PartialEntry.Stored partial = PartialEntry.read(site.etcd(), keys, revision);
     Completeness completeness =
         sequence == 0 || partial.isPartialAfter(sequence)
             ? Completeness.INCOMPLETE
-            : completeness(keys, partial.entry(), marker, sourceRevision);
+            : completeness(keys, partial.entry(), marker, sequence, sourceRevision);
     return new Checkpoint(
         stored.getKey(),
         completeness,
@@ -73,7 +76,8 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
         sourceRevision,
         stored.getModRevision(),
         null,
-        sourceLog(keys, marker));
+        sourceLog(keys, marker),
+        link);
   }
 
   private SourceLog sourceLog(SinkKeys keys, KeyValue marker) throws InterruptedException {
@@ -103,33 +107,45 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
         : Requests.ifAllowed(() -> peer.etcd().get("reading " + KeyText.of(key), key, 0));
   }
 
-  /** Converts a sequence number into a source revision. Returns 0 if that is not possible. */
-  private long sourceRevision(SinkKeys keys, long sequence, KeyValue marker)
+  /**
+   * Converts a sequence number into a source revision, or returns 0 if that is not possible. The
+   * standby's own records come first: if either cluster was restored, the source's marker may
+   * belong to another numbering.
+   */
+  private long sourceRevision(SinkKeys keys, long sequence, LinkId link, KeyValue marker)
       throws InterruptedException {
     if (sequence == 0) {
       return 0;
     }
-    if (marker != null && SnapshotMarker.isMarker(marker.getValue())) {
-      return SourceFact.revisionOf(sequence, SnapshotMarker.parse(marker.getValue()).shift());
+    boolean renumbered = sequence >= SourceFact.RENUMBERED;
+    long linkBase = baseRevision(link);
+    if (linkBase > 0 && !renumbered) {
+      return sequence + linkBase;
     }
-    long base = baseRevision(keys, marker);
-    return base > 0 && sequence < SourceFact.RENUMBERED
-        ? sequence + base
-        : fromRecordedShift(keys, sequence);
-  }
-
-  /** Uses the shift that a log with leases records in the standby. Returns 0 if there is none. */
-  private long fromRecordedShift(SinkKeys keys, long sequence) throws InterruptedException {
     LeaseKeys leaseKeys = LeaseKeys.of(keys.checkpoint(), site.config().appliedPrefix());
-    Long shift = SourceFact.decode(value(leaseKeys.fact(SourceFact.SHIFT)));
-    return shift == null ? 0 : SourceFact.revisionOf(sequence, shift);
+    Long recorded = SourceFact.decode(value(leaseKeys.fact(SourceFact.SHIFT)));
+    if (marker != null && SnapshotMarker.isMarker(marker.getValue())) {
+      long shift = SnapshotMarker.parse(marker.getValue()).shift();
+      // Each renumbering raises the shift, so the lower one is outdated.
+      return SourceFact.revisionOf(
+          sequence, renumbered && recorded != null ? Math.max(shift, recorded) : shift);
+    }
+    long base = link.isKnown() || renumbered ? 0 : assumedBaseRevision(keys, marker);
+    if (base > 0) {
+      return sequence + base;
+    }
+    return recorded == null ? 0 : SourceFact.revisionOf(sequence, recorded);
   }
 
-  /** Returns the source revision before the log's first entry, or 0 if it is unknown. */
-  private long baseRevision(SinkKeys keys, KeyValue marker) throws InterruptedException {
-    if (record != null && !record.upstream().link().isEmpty()) {
-      return record.upstream().baseRevision();
-    }
+  /** Returns the source revision before a link's first entry, or 0 if it is unknown. */
+  private long baseRevision(LinkId link) {
+    return record != null && link.isKnown() && record.upstream().link().equals(link.text())
+        ? record.upstream().baseRevision()
+        : link.baseRevision();
+  }
+
+  /** Returns the same for connectors that were registered by hand. */
+  private long assumedBaseRevision(SinkKeys keys, KeyValue marker) throws InterruptedException {
     // A target that was restored from a backup has adopted the keys up to the base revision.
     long adopted = SinkKeys.parseRevision(value(keys.adopted()));
     boolean neverHadSnapshot = marker != null && marker.getVersion() == 0;
@@ -138,10 +154,10 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
 
   /** If an older sink has finished a partial entry, it has left the state in that record. */
   private Completeness completeness(
-      SinkKeys keys, PartialEntry finished, KeyValue marker, long sourceRevision)
+      SinkKeys keys, PartialEntry finished, KeyValue marker, long sequence, long sourceRevision)
       throws InterruptedException {
     ByteString state = finished == null ? value(keys.state()) : finished.state().value();
-    if (state.equals(SinkKeys.COMPLETE) || hasPassedSnapshot(marker, sourceRevision)) {
+    if (state.equals(SinkKeys.COMPLETE) || hasPassedSnapshot(marker, sequence, sourceRevision)) {
       return Completeness.COMPLETE;
     }
     boolean inSnapshot = marker != null && marker.getVersion() > 0;
@@ -152,14 +168,19 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
    * Returns whether the sink has applied the end of the source's last snapshot. This is the only
    * evidence of a complete copy for sinks of older releases, which do not record their state.
    */
-  private static boolean hasPassedSnapshot(KeyValue marker, long sourceRevision) {
+  private static boolean hasPassedSnapshot(KeyValue marker, long sequence, long sourceRevision) {
     return marker != null
         && SnapshotMarker.isMarker(marker.getValue())
         && SnapshotMarker.parse(marker.getValue()).isEnd()
+        && SnapshotMarker.parse(marker.getValue()).shift() == sequence - sourceRevision
         && sourceRevision >= marker.getModRevision();
   }
 
   private ByteString value(ByteString key) throws InterruptedException {
-    return site.etcd().get("reading " + KeyText.of(key), key, revision).getValue();
+    return get(key).getValue();
+  }
+
+  private KeyValue get(ByteString key) throws InterruptedException {
+    return site.etcd().get("reading " + KeyText.of(key), key, revision);
   }
 }

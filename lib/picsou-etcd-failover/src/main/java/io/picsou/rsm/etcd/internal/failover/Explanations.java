@@ -2,14 +2,18 @@ package io.picsou.rsm.etcd.internal.failover;
 
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.planner.Connectors;
 import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Plan;
+import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.records.MirrorKeys;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Builds the messages that describe observations, steps and refusals to the operator.
@@ -43,13 +47,14 @@ record Explanations(Site source, Site target, Operator operator) {
       case TARGET_IS_PRIMARY ->
           ("%s was promoted to primary in epoch %d, so %s may not overwrite it. To make %3$s its"
                   + " standby, run: %s%nTo give up all writes to %1$s since the promotion instead,"
-                  + " add --discard-epoch %d")
+                  + " add --discard-epoch %d to: %s")
               .formatted(
                   targetName(),
                   observed.target().epoch(),
                   sourceName(),
                   operator.replicateCommand(target, source),
-                  observed.source().consentFor(plan.obstacle()));
+                  observed.source().consentFor(plan.obstacle()),
+                  operator.replicateCommand(source, target));
       case RANGE_IS_PRIMARY ->
           ("%s was promoted to primary in epoch %d for %s, so %s may not overwrite them. Leave these"
                   + " keys out.%nTo give up all writes to them since the promotion instead, first"
@@ -77,10 +82,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   observed.source().epoch(),
                   targetName(),
                   operator.promoteLostCommand(source));
-      case SOURCE_IS_STANDBY ->
-          ("%s is itself a standby, so a switch from it would leave two primaries. First switch from"
-                  + " its source to %1$s, then repeat this command.%nIf its source is lost, run: %s")
-              .formatted(sourceName(), operator.promoteLostCommand(source));
+      case SOURCE_IS_STANDBY -> sourceIsStandby(observed);
       case SOURCE_IS_PRIMARY ->
           ("%s was promoted to primary in epoch %d, and %s does not have its writes. First make"
                   + " %3$s its standby: %s")
@@ -125,8 +127,8 @@ record Explanations(Site source, Site target, Operator operator) {
       case OTHER_SCOPE ->
           ("Sides with these names already replicate other keys than %s in these clusters. For a"
                   + " second pair, give its sides other names. To change the prefixes of the"
-                  + " existing pair, add --replace.")
-              .formatted(source.scope());
+                  + " existing pair, add --replace to: %s")
+              .formatted(source.scope(), operator.replicateCommand(source, target));
       case OTHER_UPSTREAM -> otherUpstream(observed.target().checkpoint());
       case TARGET_DIVERGED -> alternative(observed) + targetDiverged(observed.differences());
       case SOURCE_DIVERGED ->
@@ -137,7 +139,22 @@ record Explanations(Site source, Site target, Operator operator) {
                   keys(observed.differences()) + " of " + sourceName(),
                   sourceName(),
                   operator.replicateCommand(target, source));
-      case NOT_A_STANDBY -> notAStandby();
+      case NOT_A_STANDBY -> notAStandby(observed);
+      case TARGET_OUTDATED ->
+          ("%s was restored from a backup that is older than its link, so it lacks the entries in its"
+                  + " topic. If %s still has its data, run: %s%nTo fill %1$s from the topic instead, back"
+                  + " it up, start its etcd without any data, and repeat this command. To promote it"
+                  + " with the data of the backup, add --allow-incomplete.")
+              .formatted(targetName(), sourceName(), operator.replicateCommand(source, target));
+      case UNAPPLIED_ENTRIES ->
+          ("%s has received entries that it has not applied. %s To promote it without them, add"
+                  + " --allow-incomplete.")
+              .formatted(
+                  targetName(),
+                  observed.forward().atTarget() == Connectors.Presence.BOTH
+                      ? "They may delete its keys, because its source was restored or wiped, and"
+                          + " the connectors may lack etcd.on.restore=fail."
+                      : "To apply them, register its etcd sink again.");
       case TARGET_INCOMPLETE ->
           ("%s is an incomplete copy of %s: a copy of all keys or of a large revision was still in progress, so keys can be"
                   + " missing or outdated. If %2$s can be recovered, let replication finish."
@@ -148,6 +165,36 @@ record Explanations(Site source, Site target, Operator operator) {
                   + " --allow-incomplete to promote it without these entries.")
               .formatted(connectors, targetName());
     };
+  }
+
+  /** Returns what the operator must know about a promotion that is about to begin. */
+  Optional<String> warning(Request request, Observation observed) {
+    if (request instanceof Request.Switch
+        && observed.source().followsOtherThan(observed.target())) {
+      return Optional.of(
+          ("warning: %s is itself a standby, and its primary is not demoted. Make sure that no client"
+                  + " uses that primary. Writes that have not reached %1$s are missing.")
+              .formatted(sourceName()));
+    }
+    if (observed.target().role() == Role.DEMOTED) {
+      return Optional.of(
+          ("warning: %s has none of the writes to its successor, and keeps its lower revision."
+                  + " Restart all clients that watch or cache revisions.")
+              .formatted(targetName()));
+    }
+    return Optional.empty();
+  }
+
+  private String sourceIsStandby(Observation observed) {
+    if (observed.upstreamIsLive()) {
+      return ("%s is itself a standby, and its primary is still replicating to it, so a switch would"
+              + " leave two primaries. First switch from that primary to %1$s, or stop that"
+              + " replication. Then repeat this command.")
+          .formatted(sourceName());
+    }
+    return ("%s is itself a standby, and its copy is incomplete. Let that copy finish.%nIf its primary"
+            + " is lost, run: %s")
+        .formatted(sourceName(), operator.promoteLostCommand(target));
   }
 
   private String ifSourceIsLost() {
@@ -183,8 +230,13 @@ record Explanations(Site source, Site target, Operator operator) {
             ? "the checkpoint " + KeyText.of(checkpoint.key()) + " of other connectors"
             : "a mirror of %s of etcd %s"
                 .formatted(origin.scope(), String.join(",", origin.addresses()));
-    return "%s holds %s. Check that %s is the right source, and stop this command if it is not. To replace that copy, add --replace.%nIf its source was lost or rebuilt, and you want to keep the copy, run: %s"
-        .formatted(targetName(), upstream, sourceName(), operator.promoteLostCommand(target));
+    return "%s holds %s. Check that %s is the right source, and stop this command if it is not. To replace that copy, add --replace to: %s%nIf its source was lost or rebuilt, and you want to keep the copy, run: %s"
+        .formatted(
+            targetName(),
+            upstream,
+            sourceName(),
+            operator.replicateCommand(source, target),
+            operator.promoteLostCommand(target));
   }
 
   /**
@@ -215,19 +267,20 @@ record Explanations(Site source, Site target, Operator operator) {
             operator.replicateCommand(source, target));
   }
 
-  private String notAStandby() {
+  private String notAStandby(Observation observed) {
     if (source == null) {
       return targetName() + " is not a standby: it has no checkpoint and no role record.";
     }
+    ClusterState state = observed.target();
+    String keep = operator.promoteLostCommand(target);
+    if (state.role() == null) {
+      keep = operator.replicateCommand(target, source);
+    } else if (state.checkpoint() != null && !state.hasOwnCheckpoint()) {
+      keep = "picsou promote --lost " + String.join(",", target.config().endpoints());
+    }
     return ("%s is not a standby of %s that this command manages. If %1$s has the data that you want"
             + " to keep, run: %s%nIf %2$s has it, run: %s")
-        .formatted(
-            targetName(),
-            sourceName(),
-            operator.promoteLostCommand(target)
-                + "%nor, if it never was a standby: ".formatted()
-                + operator.replicateCommand(target, source),
-            operator.replicateCommand(source, target));
+        .formatted(targetName(), sourceName(), keep, operator.replicateCommand(source, target));
   }
 
   /** Formats the number of diverged keys, with examples. */

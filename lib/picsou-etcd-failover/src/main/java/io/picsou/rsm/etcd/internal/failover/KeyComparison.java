@@ -99,6 +99,9 @@ final class KeyComparison {
     Deletions deletions = baseline.deletions();
     PastKeys past =
         new PastKeys(reader(other, pages(other), deletions.proofRevision(), /* keysOnly= */ true));
+    long promotedAt = baseline.branch() == null ? 0 : baseline.branch().promotedAt();
+    PastKeys atPromotion =
+        new PastKeys(reader(primary, pages(primary), promotedAt, /* keysOnly= */ false));
     List<String> examples = new ArrayList<>();
     long diverged = 0;
     long notDiverged = 0;
@@ -111,7 +114,13 @@ final class KeyComparison {
       if (verdict == Verdict.DIVERGED
           && keys.targetItem() == null
           && deletions.proofRevision() > 0) {
-        verdict = deletions.verdictAfter(past.lookUp(keys.suffix()));
+        verdict = deletions.verdictAfter(past.lookUp(keys.suffix(), item -> true));
+      } else if (verdict == Verdict.SUPERSEDED && !keys.targetItem().leased()) {
+        // A leased key proves nothing, because it may have expired during the promotion.
+        ByteString value = keys.targetValue();
+        verdict =
+            baseline.verdictAfter(
+                atPromotion.lookUp(keys.suffix(), item -> item.value().equals(value)));
       }
       if (verdict != Verdict.EXPENDABLE) {
         saver.save(verdict, key, keys.targetItem());

@@ -6,6 +6,7 @@ import io.picsou.rsm.etcd.internal.planner.Deletions.Proof;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.Page;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Tells whether keys existed at an earlier revision of a cluster. It reads that revision at most
@@ -21,13 +22,18 @@ final class PastKeys {
     this.reader = reader;
   }
 
-  /** Looks up a key, without the prefix that the reader strips. */
-  Proof lookUp(ByteString suffix) throws InterruptedException {
+  /**
+   * Looks up a key, without the prefix that the reader strips. It counts as absent unless it
+   * matches.
+   */
+  Proof lookUp(ByteString suffix, Predicate<Page.Item> matches) throws InterruptedException {
     while (!compacted) {
       for (; position < page.items().size(); position++) {
         int order = KeyInterval.ORDER.compare(page.items().get(position).suffix(), suffix);
         if (order >= 0) {
-          return order == 0 ? Proof.EXISTED : Proof.ABSENT;
+          return order == 0 && matches.test(page.items().get(position))
+              ? Proof.EXISTED
+              : Proof.ABSENT;
         }
       }
       if (page.last()) {

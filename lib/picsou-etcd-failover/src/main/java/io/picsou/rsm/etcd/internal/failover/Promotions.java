@@ -72,7 +72,7 @@ public final class Promotions {
             }
             return true;
           };
-      if (range.run(request, gate)) {
+      if (range.runWhile(request, gate)) {
         promoted.add(range);
       }
     }
@@ -86,26 +86,29 @@ public final class Promotions {
     }
     List<Executor> unconfirmed = new ArrayList<>();
     for (Executor each : ranges) {
-      each.run(
+      each.runWhile(
           request,
           step -> {
             if (step instanceof Step.Confirm) {
               unconfirmed.add(each);
             }
-            return step instanceof Step.Validate || step instanceof Step.ResumeConnectors;
+            return step instanceof Step.Validate
+                || step instanceof Step.Drain
+                || step instanceof Step.ResumeConnectors;
           });
     }
     confirm(request, unconfirmed);
     for (Executor each : ranges) {
-      each.run(request, Promotions::precedesFence);
+      each.runWhile(request, Promotions::precedesFence);
     }
     for (Executor each : ranges) {
-      each.run(request, step -> precedesFence(step) || step instanceof Step.Fence);
+      each.runWhile(request, step -> precedesFence(step) || step instanceof Step.Fence);
     }
   }
 
   private static boolean precedesFence(Step step) {
     return step instanceof Step.Validate
+        || step instanceof Step.Drain
         || step instanceof Step.ResumeConnectors
         || step instanceof Step.Confirm
         || step instanceof Step.AwaitLastWrites;
@@ -116,6 +119,7 @@ public final class Promotions {
     if (confirmed || affected.isEmpty()) {
       return;
     }
+    affected.forEach(each -> each.warnBeforePromotion(request));
     if (request instanceof Request.Switch) {
       operator.say("Stop all clients of %s now.".formatted(affected.get(0).source().name()));
     } else {

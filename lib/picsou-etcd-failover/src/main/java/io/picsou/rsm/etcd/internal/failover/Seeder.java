@@ -39,9 +39,8 @@ record Seeder(
    * @param observed the target's checkpoint when the step was planned, or null if it had none
    * @param createdLink the link that an earlier step has registered, or null if there is none
    * @throws RefusedException if the target has diverged writes, and the operator has not consented
-   * @throws StaleObservationException if the checkpoint or a role record has changed concurrently
    */
-  void seed(Step.Seed step, Checkpoint observed, Replication.Link createdLink)
+  Outcome seed(Step.Seed step, Checkpoint observed, Replication.Link createdLink)
       throws InterruptedException {
     fenceOtherWriters(step.record());
     Contents contents = targetStore.read(source);
@@ -63,9 +62,11 @@ record Seeder(
         .filter(each -> !each.key().equals(target.recordKey()))
         .forEach(each -> operations.add(removeFromScope(each)));
     Compare checkpointUnchanged = Requests.notWrittenAfter(target.checkpointKey(), savedRevision);
-    StaleObservationException.throwUnless(
-        targetStore.write(target.etcd(), record, List.of(checkpointUnchanged), operations));
+    if (!targetStore.write(target.etcd(), record, List.of(checkpointUnchanged), operations)) {
+      return Outcome.STALE;
+    }
     operator.say("Copying %s to %s.".formatted(source.name(), target.name()));
+    return Outcome.DONE;
   }
 
   /**
@@ -127,6 +128,12 @@ record Seeder(
       operator.say(
           "Saved the keys that will be overwritten in %s to the rescue file %s"
               .formatted(target.name(), file));
+      if (baseline.history() == Baseline.History.RESTORED) {
+        operator.say(
+            ("warning: %s was restored from a backup, so the file mixes its new writes with outdated"
+                    + " values of that backup. Review the file before you load it.")
+                .formatted(target.name()));
+      }
     }
   }
 

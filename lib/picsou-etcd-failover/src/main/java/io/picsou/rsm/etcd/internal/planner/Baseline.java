@@ -11,15 +11,21 @@ import io.picsou.rsm.etcd.keys.Page;
  * @param primaryRevision the revision of the primary to compare with, or 0 for the current one
  * @param branch the point at which the primary was promoted in place of this cluster, or null if it
  *     was not, or if its copy was incomplete
- * @param provenHistory whether this cluster is known to still have the history up to the branch
- *     point. A cluster that was restored from a backup reuses revision numbers, so a low mod
- *     revision alone does not prove that the primary once had the value
+ * @param history whether this cluster still has the history up to the branch point. A cluster that
+ *     was restored from a backup reuses revision numbers, so a low mod revision alone does not
+ *     prove that the primary once had the value
  * @param deletions which of the keys that only the primary has were deleted in this cluster
  */
-public record Baseline(
-    long primaryRevision, Branch branch, boolean provenHistory, Deletions deletions) {
+public record Baseline(long primaryRevision, Branch branch, History history, Deletions deletions) {
   /** Treats every key that the cluster has, and that differs from the primary, as diverged. */
-  public static final Baseline NONE = new Baseline(0, null, false, Deletions.NONE);
+  public static final Baseline NONE = new Baseline(0, null, History.UNKNOWN, Deletions.NONE);
+
+  /** What is known about the history of a former primary. */
+  public enum History {
+    INTACT,
+    UNKNOWN,
+    RESTORED
+  }
 
   /** What to do with a key that differs before it is overwritten. */
   public enum Verdict {
@@ -49,25 +55,35 @@ public record Baseline(
     }
     Deletions deletions = Deletions.between(primary, other, false);
     if (primary.hasReplaced(other) && !primary.record().branch().incomplete()) {
-      boolean demoted = other.wasDemotedFor(primary);
-      return new Baseline(0, primary.record().branch(), demoted, deletions);
+
+      return new Baseline(0, primary.record().branch(), historyOf(other, primary), deletions);
     }
-    return new Baseline(standby ? other.checkpoint().revision() : 0, null, false, deletions);
+    return new Baseline(
+        standby ? other.checkpoint().revision() : 0, null, History.UNKNOWN, deletions);
+  }
+
+  private static History historyOf(ClusterState former, ClusterState primary) {
+    Branch branch = primary.record().branch();
+    if (branch.restored() || former.revision() < branch.revision() || former.hasMovedRecord()) {
+      return History.RESTORED;
+    }
+    return former.wasDemotedFor(primary) ? History.INTACT : History.UNKNOWN;
   }
 
   /** Returns the baseline for a cluster that has history which the primary has lost. */
   static Baseline afterRestore(ClusterState primary, ClusterState other) {
-    return new Baseline(0, null, false, Deletions.between(primary, other, true));
+    return new Baseline(0, null, History.UNKNOWN, Deletions.between(primary, other, true));
   }
 
   /** Returns the baseline of a standby that has applied further revisions of the primary. */
   public Baseline advancedBy(long revisions) {
     long revision = Math.max(0, primaryRevision + revisions);
-    return new Baseline(revision, null, false, deletions.advancedTo(revision));
+    return new Baseline(revision, null, History.UNKNOWN, deletions.advancedTo(revision));
   }
 
   /**
-   * Classifies a key that differs.
+   * Classifies a key that differs. {@link Verdict#SUPERSEDED} is provisional, and {@link
+   * #verdictAfter} decides.
    *
    * @param key the name of the key in this cluster
    * @param atPrimary the key at the primary, or null if it does not exist there
@@ -84,6 +100,15 @@ public record Baseline(
     if (unchangedAtPrimary || here.revision() > branch.revision()) {
       return Verdict.DIVERGED;
     }
-    return provenHistory ? Verdict.EXPENDABLE : Verdict.SUPERSEDED;
+    return history == History.INTACT ? Verdict.EXPENDABLE : Verdict.SUPERSEDED;
+  }
+
+  /** Returns the final verdict on a value that was looked up in the primary at its promotion. */
+  public Verdict verdictAfter(Deletions.Proof proof) {
+    return switch (proof) {
+      case EXISTED -> Verdict.SUPERSEDED;
+      case ABSENT -> Verdict.DIVERGED;
+      case UNREADABLE -> history == History.RESTORED ? Verdict.DIVERGED : Verdict.SUPERSEDED;
+    };
   }
 }

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.planner;
 
 import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.List;
 
@@ -14,6 +15,7 @@ import java.util.List;
  * @param writtenAt the revision of this cluster in which the checkpoint was last written
  * @param origin what a mirror has recorded about its source, or null for a sink
  * @param sourceLog what the presumed source cluster has recorded about a sink's log
+ * @param link the link whose entries a sink's checkpoint counts
  */
 public record Checkpoint(
     ByteString key,
@@ -22,15 +24,16 @@ public record Checkpoint(
     long revision,
     long writtenAt,
     Origin origin,
-    SourceLog sourceLog) {
+    SourceLog sourceLog,
+    LinkId link) {
 
   /** What the presumed source cluster's metadata keys show about a sink's log. */
   public enum SourceLog {
-    /** The keys show no problem or cannot be read, or the checkpoint is a mirror's. */
+    /** The keys show no problem or cannot be read. */
     UNREMARKABLE,
     /** There are no such keys, which suggests that the log did not come from that cluster. */
     ABSENT,
-    /** A source connector has recorded that the cluster was restored from a backup. */
+    /** A source connector or a mirror has recorded that the cluster was restored from a backup. */
     RESTORED
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.SourceLog;
 import io.picsou.rsm.etcd.internal.records.Ancestry;
 import io.picsou.rsm.etcd.internal.records.Ancestry.Promotion;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Upstream;
@@ -175,8 +176,21 @@ public record ClusterState(
   }
 
   /** Returns whether the checkpoint belongs to the mirror or sink that the command is about. */
-  boolean hasOwnCheckpoint() {
+  public boolean hasOwnCheckpoint() {
     return checkpoint != null && checkpoint.key().equals(checkpointKey);
+  }
+
+  /** Returns whether the data of this cluster has come through the link with the given ID. */
+  boolean wasFilledBy(String link) {
+    if (checkpoint != null) {
+      return new LinkId(link).mayResume(checkpoint.link());
+    }
+    return record() != null && new LinkId(link).mayResume(new LinkId(record().upstream().link()));
+  }
+
+  /** Returns whether this cluster is a standby of a third cluster. */
+  public boolean followsOtherThan(ClusterState other) {
+    return checkpoint != null && !follows(other);
   }
 
   boolean isInPairWith(ClusterState other) {
@@ -247,7 +261,7 @@ public record ClusterState(
     }
     // Without a recorded link, the revision of a sink's checkpoint is only an estimate.
     return checkpoint.sourceLog() == SourceLog.RESTORED
-        || (laterRevision && !upstream().link().isEmpty());
+        || (laterRevision && checkpoint.link().isKnown());
   }
 
   /**

@@ -10,6 +10,7 @@ package io.picsou.rsm.etcd.internal.planner;
  * @param baseRevision the source revision before the link's first entry, or 0 if it is not known
  * @param replacing whether the connectors were registered by a release without role records, and
  *     are still making their first copy
+ * @param backlog what the topics hold. It is observed only for a promotion without the source
  * @param problem the message that explains {@code UNREACHABLE} or {@code FOREIGN}, and otherwise
  *     empty
  */
@@ -19,11 +20,24 @@ public record Connectors(
     String link,
     long baseRevision,
     boolean replacing,
+    Backlog backlog,
     String problem) {
+
+  /**
+   * What is known about the topics of a link.
+   *
+   * @param received the last entry in the target's topic, or 0
+   * @param sourceRevision the highest revision of the source in either topic, or 0
+   * @param stopsOnRestore whether the source connector is known to send nothing from a cluster that
+   *     was restored or wiped
+   */
+  public record Backlog(long received, long sourceRevision, boolean stopsOnRestore) {
+    public static final Backlog UNKNOWN = new Backlog(0, 0, false);
+  }
 
   /** The observation of a command that does not manage connectors. */
   public static final Connectors UNMANAGED =
-      new Connectors(Presence.UNMANAGED, Presence.UNMANAGED, "", 0, false, "");
+      new Connectors(Presence.UNMANAGED, Presence.UNMANAGED, "", 0, false, Backlog.UNKNOWN, "");
 
   /** Which of one side's two connectors are registered. */
   public enum Presence {

@@ -12,6 +12,8 @@ import io.picsou.rsm.etcd.internal.records.Ancestry.Promotion;
  * @param reverse the connectors from the target to the source
  * @param differences the result of {@link Step.Compare}, or null before that step
  * @param drained whether {@link Step.Drain} has run
+ * @param upstreamIsLive whether a third cluster is known to be replicating to the source. It is
+ *     observed only for a switch
  * @param nonce random text from which the planner makes new IDs
  */
 public record Observation(
@@ -21,11 +23,18 @@ public record Observation(
     Connectors reverse,
     Differences differences,
     boolean drained,
+    boolean upstreamIsLive,
     String nonce) {
 
   /** Returns this observation with the result of a comparison added. */
   public Observation with(Differences found) {
-    return new Observation(source, target, forward, reverse, found, drained, nonce);
+    return new Observation(source, target, forward, reverse, found, drained, upstreamIsLive, nonce);
+  }
+
+  /** Returns the highest revision that clients are known to have been able to see, or 0. */
+  public long highestSourceRevision() {
+    long upstream = source.followsOtherThan(target) ? source.checkpoint().revision() : 0;
+    return Math.max(Math.max(source.revision(), upstream), forward.backlog().sourceRevision());
   }
 
   /**

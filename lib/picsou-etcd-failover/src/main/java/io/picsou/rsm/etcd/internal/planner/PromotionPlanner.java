@@ -56,11 +56,11 @@ final class PromotionPlanner {
       if (target.hasLaterHistoryThan(source) || target.isAheadOf(source)) {
         return Plan.refuse(Refusal.SOURCE_OUTDATED);
       }
-      promoting = promotingRecord(/* incomplete= */ false);
+      promoting = promotingRecord(Branch.NONE);
       if (connectors.areManaged()) {
         steps.add(new Step.Validate(Side.TARGET));
       }
-      if (connectors.areComplete() && linkMatchesCheckpoint()) {
+      if (connectors.areComplete() && target.wasFilledBy(connectors.link())) {
         steps.add(new Step.ResumeConnectors());
       }
       steps.addAll(
@@ -90,10 +90,11 @@ final class PromotionPlanner {
     if (source.role() == Role.PROMOTING) {
       return Refusal.SOURCE_PROMOTING;
     }
-    // An older release may have left a checkpoint from the time when the target was the primary.
-    return source.checkpoint() != null && !source.follows(target)
-        ? Refusal.SOURCE_IS_STANDBY
-        : null;
+    boolean unsafe =
+        target.role() == Role.STANDBY
+            && source.followsOtherThan(target)
+            && (observed.upstreamIsLive() || source.checkpoint().isIncomplete());
+    return unsafe ? Refusal.SOURCE_IS_STANDBY : null;
   }
 
   /**
@@ -148,29 +149,35 @@ final class PromotionPlanner {
     if (isPrimaryOfSource()) {
       return Plan.of();
     }
+    if (connectors.areManaged() && target.checkpoint() != null && !target.hasOwnCheckpoint()) {
+      return Plan.refuse(Refusal.NOT_A_STANDBY);
+    }
+    if (!observed.drained() && canDrain()) {
+      return Plan.of(new Step.Drain());
+    }
     if (target.role() == null) {
       return Plan.refuse(Refusal.NOT_A_STANDBY);
     }
+    refusal = allowIncomplete ? null : checkBacklog();
+    if (refusal != null) {
+      return Plan.refuse(refusal);
+    }
     List<Step> steps = new ArrayList<>();
     if (target.role() == Role.STANDBY) {
-      if (connectors.areManaged() && target.checkpoint() != null && !target.hasOwnCheckpoint()) {
-        return Plan.refuse(Refusal.NOT_A_STANDBY);
-      }
       if (connectors.atTarget() == Presence.UNREACHABLE && !allowIncomplete) {
         return Plan.refuse(Refusal.CANNOT_DRAIN);
       }
-      if (!observed.drained() && canDrain()) {
-        return Plan.of(new Step.Drain());
-      }
+
       boolean incomplete =
           target.checkpoint() == null
               || target.checkpoint().isIncomplete()
-              || connectors.replacing();
+              || (connectors.replacing() && !target.checkpoint().link().isKnown());
       if (incomplete && !allowIncomplete) {
         return Plan.refuse(Refusal.TARGET_INCOMPLETE);
       }
+      Branch branch = new Branch(0, 0, 0, incomplete, sourceHasLostHistory());
       steps.addAll(
-          List.of(new Step.Confirm(), new Step.Fence(promotingRecord(incomplete), !incomplete)));
+          List.of(new Step.Confirm(), new Step.Fence(promotingRecord(branch), !incomplete)));
     }
     if (target.role() == Role.STANDBY || target.role() == Role.PROMOTING) {
       steps.add(new Step.FinishPromotion());
@@ -195,18 +202,44 @@ final class PromotionPlanner {
     return Plan.of(steps);
   }
 
+  /** Returns whether the entries in transit continue the target's copy, or can fill it again. */
   private boolean canDrain() {
-    if (target.checkpoint() == null || !connectors.areManaged()) {
+    if (!connectors.areManaged()) {
       return target.checkpoint() != null;
     }
-    // The topics of a source that was wiped may hold a snapshot that deletes every key.
-    boolean wiped = source.isReachable() && !target.followsForCertain(source);
-    return !wiped && connectors.atTarget() == Presence.BOTH && linkMatchesCheckpoint();
+    if (connectors.atTarget() != Presence.BOTH) {
+      return false;
+    }
+    if (target.checkpoint() == null) {
+      return target.role() == null && connectors.backlog().received() > 0;
+    }
+    // Connectors that follow a wiped source send a snapshot that deletes every key.
+    return target.wasFilledBy(connectors.link())
+        && (connectors.backlog().stopsOnRestore() || !sourceHasLostHistory());
   }
 
-  private boolean linkMatchesCheckpoint() {
-    String recorded = target.upstream().link();
-    return recorded.isEmpty() || recorded.equals(connectors.link());
+  /** Returns a refusal if the target's topic has entries that no drain applies, or else null. */
+  private Refusal checkBacklog() {
+    long received = connectors.backlog().received();
+    if (received == 0 || canDrain()) {
+      return null;
+    }
+    if (connectors.atTarget() == Presence.BOTH && !target.wasFilledBy(connectors.link())) {
+      return Refusal.TARGET_OUTDATED;
+    }
+    return target.checkpoint() != null && received > target.checkpoint().position()
+        ? Refusal.UNAPPLIED_ENTRIES
+        : null;
+  }
+
+  /** Returns whether the source is known to be restored or wiped since the target's checkpoint. */
+  private boolean sourceHasLostHistory() {
+    if (target.checkpoint() == null) {
+      return false;
+    }
+    return target.checkpoint().sourceLog() == Checkpoint.SourceLog.RESTORED
+        || (source.isReachable()
+            && (!target.followsForCertain(source) || target.isAheadOf(source)));
   }
 
   /**
@@ -232,11 +265,10 @@ final class PromotionPlanner {
   }
 
   /** Returns the record that {@link Step.Fence} writes. That step fills in the branch point. */
-  private RoleRecord promotingRecord(boolean incomplete) {
+  private RoleRecord promotingRecord(Branch branch) {
     return promotedRecord(Role.PROMOTING, target.scope())
         .withUpstream(upstream())
-        .withBranch(
-            new Branch(/* revision= */ 0, /* position= */ 0, /* promotedAt= */ 0, incomplete));
+        .withBranch(branch);
   }
 
   /** Returns the record of the target after a new promotion. */
@@ -271,7 +303,7 @@ final class PromotionPlanner {
         origin == null ? source.clusterId() : origin.clusterId(),
         (origin == null ? target.scope() : origin.scope()).prefix(),
         checkpoint.key(),
-        connectors.link(),
+        checkpoint.link().isKnown() ? checkpoint.link().text() : connectors.link(),
         /* baseRevision= */ 0);
   }
 }

@@ -17,7 +17,7 @@ public enum Refusal {
   TARGET_HIDDEN,
   /** A planned switch has already moved the source's clients to a third cluster. */
   SOURCE_DEMOTED,
-  /** The source of a planned switch is itself a standby of a third cluster. */
+  /** The source of a planned switch is a standby that is incomplete, or still replicated to. */
   SOURCE_IS_STANDBY,
   /** The source was promoted, and the target is not its standby. */
   SOURCE_IS_PRIMARY,
@@ -43,6 +43,10 @@ public enum Refusal {
   NOT_A_STANDBY,
   /** The target's copy of the source is incomplete. */
   TARGET_INCOMPLETE,
+  /** The target was restored from a backup that is older than the link which has newer data. */
+  TARGET_OUTDATED,
+  /** The target's topic has entries, but its sink is gone, or applying them could delete data. */
+  UNAPPLIED_ENTRIES,
   /** The target's connectors cannot apply the entries that they have received. */
   CANNOT_DRAIN
 }

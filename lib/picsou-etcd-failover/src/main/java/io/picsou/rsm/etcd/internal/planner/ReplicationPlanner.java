@@ -165,10 +165,10 @@ final class ReplicationPlanner {
    * numbers its entries from 1, so no other link can resume from it.
    */
   private boolean connectorsMatchCheckpoint() {
-    String recorded = target.upstream().link();
+
     return connectors.areComplete()
         && !connectors.replacing()
-        && (recorded.isEmpty() || recorded.equals(connectors.link()));
+        && target.wasFilledBy(connectors.link());
   }
 
   private boolean sourceWasRestored() {
@@ -273,7 +273,7 @@ final class ReplicationPlanner {
     recordSource(steps);
     if (connectors.areManaged()) {
       steps.add(new Step.RemoveConnectors());
-      if (target.hasOwnCheckpoint() && target.upstream().link().isEmpty()) {
+      if (target.hasOwnCheckpoint() && !target.checkpoint().link().isKnown()) {
         // If the plan is interrupted, the new link must not be resumed from the old checkpoint.
         steps.add(new Step.WriteRecord(Side.TARGET, standbyRecord(NO_LINK, 0), false));
       }
@@ -297,8 +297,8 @@ final class ReplicationPlanner {
   /** Returns the record that the source has once the plan has run, or null if it has none. */
   private RoleRecord sourceRecord() {
     RoleRecord present = source.record();
-    boolean followsThirdCluster = source.checkpoint() != null && !source.follows(target);
-    if (source.access() != Access.WRITABLE || followsThirdCluster) {
+
+    if (source.access() != Access.WRITABLE || source.followsOtherThan(target)) {
       return present;
     }
     boolean recorded =

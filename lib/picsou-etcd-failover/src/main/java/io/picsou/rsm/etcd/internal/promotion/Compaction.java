@@ -15,7 +15,11 @@ record Compaction(KvClient etcd, Standby standby, RevisionPlan plan) {
    * first, and then rejects the future revision.
    */
   boolean isAllowed() throws InterruptedException {
-    return tryAt(Long.MAX_VALUE);
+    return isAllowed(etcd);
+  }
+
+  static boolean isAllowed(KvClient etcd) throws InterruptedException {
+    return tryAt(etcd, Long.MAX_VALUE);
   }
 
   /**
@@ -26,6 +30,10 @@ record Compaction(KvClient etcd, Standby standby, RevisionPlan plan) {
    *     have written
    */
   boolean tryAt(long revision) throws InterruptedException {
+    return tryAt(etcd, revision);
+  }
+
+  private static boolean tryAt(KvClient etcd, long revision) throws InterruptedException {
     try {
       etcd.compact(revision);
     } catch (HistoryUnavailableException e) {

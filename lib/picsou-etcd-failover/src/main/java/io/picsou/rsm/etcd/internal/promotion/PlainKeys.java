@@ -17,8 +17,9 @@ import java.util.Set;
  *     truncated at {@link KeyRewriter#MAX_KEYS} + 1 keys, so that callers can detect an overflow
  * @param growth the estimated number of bytes by which the database grows if the outdated keys are
  *     written again
+ * @param ownKeys how many keys were left out as the standby's own
  */
-record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth) {
+record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth, long ownKeys) {
   /** A key that has to be written again, with the size of its value. */
   record Outdated(ByteString key, int valueBytes) {}
 
@@ -39,11 +40,16 @@ record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth) {
     Checksum checksum = Checksum.EMPTY;
     List<Outdated> outdated = new ArrayList<>();
     long growth = 0;
+    long ownKeys = 0;
     Page page;
     do {
       page = reader.next();
       for (Page.Item item : page.items()) {
         if (leased.contains(item.suffix())) {
+          continue;
+        }
+        if (standby.isOwnKey().test(item)) {
+          ownKeys++;
           continue;
         }
         if (!item.leased()) {
@@ -56,6 +62,7 @@ record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth) {
       }
     } while (!page.last());
     int largestValueBytes = outdated.stream().mapToInt(Outdated::valueBytes).max().orElse(0);
-    return new PlainKeys(checksum, outdated, growth + Storage.copies(growth, largestValueBytes));
+    return new PlainKeys(
+        checksum, outdated, growth + Storage.copies(growth, largestValueBytes), ownKeys);
   }
 }

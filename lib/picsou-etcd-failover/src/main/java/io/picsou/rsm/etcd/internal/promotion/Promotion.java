@@ -19,6 +19,12 @@ import java.util.function.Consumer;
  * One instance serves all ranges of a command, because they share the quota. Not thread-safe.
  */
 public final class Promotion {
+  /** The warning for a user who may not compact the standby. */
+  public static final String MAY_NOT_COMPACT =
+      "this user may not compact the standby. After a promotion, and before clients connect, run"
+          + " `etcdctl compact REVISION` there as root, with the revision that the promotion prints."
+          + " Otherwise clients that resume a watch miss changes without an error";
+
   /** How long one request may be retried. */
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -37,14 +43,22 @@ public final class Promotion {
     this.skipped = Set.copyOf(skipped);
   }
 
+  /** Returns whether the user of a client may compact its cluster. It changes nothing. */
+  public static boolean mayCompact(KvClient etcd) throws InterruptedException {
+    return Compaction.isAllowed(etcd);
+  }
+
   /**
    * Checks that the standby allows the promotion of a range. It changes nothing.
    *
+   * @return the warnings for the operator
    * @throws RsmException if it does not, with a message that names the ways forward
    */
-  public void check(Standby standby) throws InterruptedException {
+  public List<String> check(Standby standby) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
-      check(standby, new PromotionPlan(etcd, standby, skipped));
+      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped);
+      check(standby, plan);
+      return plan.warnings();
     }
   }
 
@@ -85,6 +99,8 @@ public final class Promotion {
       out.accept(
           Readiness.space(plan.storage(), plan.revisionGrowth() + plan.leaseGrowth() + growth));
       out.accept(Readiness.duration(plan, plain.checksum().keys(), rewritten));
+      Readiness.ownKeys(plain).ifPresent(out);
+      plan.warnings().forEach(out);
       check(standby, plan);
     }
   }
@@ -115,6 +131,7 @@ public final class Promotion {
         out.accept("warning: the revision was not raised: " + revision.obstacle());
       }
       out.accept(rewrite(owner, standby, plan, plain));
+      Readiness.ownKeys(plain).ifPresent(out);
       new LeaseRestorer(etcd, owner, standby, plan).run();
       leaseBytes.remove(standby.checkpointKey());
       out.accept(Readiness.leases(plan, "restored"));

@@ -164,14 +164,7 @@ final class PromotionPlan {
               .formatted(RequestLimits.MIN_OPS));
     }
     checkLargestKey(objections);
-    if (!skipped.contains(Skip.COMPACTION)
-        && !compaction().isAllowed()
-        && !compaction().isUnnecessary()) {
-      objections.add(
-          "This user may not compact it, so clients that resume a watch would miss changes without"
-              + " an error. Repeat the command as a user with the root role. "
-              + Skip.COMPACTION.advice());
-    }
+
     if (!objections.isEmpty()) {
       long deleted = leases.keys().stream().filter(LeasedKey::isDeleted).count();
       if (deleted > 0) {
@@ -187,6 +180,23 @@ final class PromotionPlan {
               + separator
               + String.join(separator, objections));
     }
+  }
+
+  /** Returns what the operator has to do, because the promotion cannot. */
+  List<String> warnings() throws InterruptedException {
+    List<String> warnings = new ArrayList<>();
+    if (!skips(Skip.COMPACTION) && !compaction().isAllowed() && !compaction().isUnnecessary()) {
+      warnings.add("warning: " + Promotion.MAY_NOT_COMPACT);
+    }
+    if (revision.isReachable() && standby.seenRevision() > revision.gap().source()) {
+      warnings.add(
+          String.format(
+              Locale.ROOT,
+              "warning: the old primary has reached revision %,d, which is too far ahead to reach by"
+                  + " writing. After the promotion, restart all clients that watch or cache revisions",
+              standby.seenRevision()));
+    }
+    return warnings;
   }
 
   /** The probe is a put, so it is not sent to a standby in which it could raise the alarm. */

@@ -4,6 +4,7 @@ import static io.picsou.rsm.etcd.internal.promotion.PromotionPlan.mebibytes;
 
 import java.util.Collections;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Describes the parts of a {@link PromotionPlan} for the operator, one line each. Stateless. */
 final class Readiness {
@@ -94,6 +95,18 @@ final class Readiness {
               leases.stale()));
     }
     return text.toString();
+  }
+
+  static Optional<String> ownKeys(PlainKeys plain) {
+    return plain.ownKeys() == 0
+        ? Optional.empty()
+        : Optional.of(
+            String.format(
+                Locale.ROOT,
+                "own keys: %,d are neither written again nor verified, because the sink has not"
+                    + " recorded them as replicated. If some are, restart the clients that cache"
+                    + " their mod revisions",
+                plain.ownKeys()));
   }
 
   static String staleComparisons(String obstacle) {

@@ -40,12 +40,13 @@ record RevisionPlan(
     // If the source is itself a standby, the mirror records the revision of the first primary.
     long source =
         Math.max(seenByMirror, standby.isSourceLost() ? applied : standby.sourceRevision());
+    long own = revision(etcd, standby);
+    // A source that was restored with a bump is out of reach, but its earlier revisions are not.
+    if (new RevisionGap(standby.seenRevision(), own).isClosable()) {
+      source = Math.max(source, standby.seenRevision());
+    }
     return new RevisionPlan(
-        applied,
-        new RevisionGap(source, revision(etcd, standby)),
-        standby.isSourceLost(),
-        recorded != null,
-        isSkipped);
+        applied, new RevisionGap(source, own), standby.isSourceLost(), recorded != null, isSkipped);
   }
 
   private static Long fact(KvClient etcd, Standby standby, SourceFact fact)

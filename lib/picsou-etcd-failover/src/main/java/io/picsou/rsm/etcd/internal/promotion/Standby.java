@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.Page;
+import java.util.function.Predicate;
 
 /**
  * One replicated key range of a standby.
@@ -13,13 +15,28 @@ import io.picsou.rsm.etcd.keys.KeyIntervals;
  * @param checkpoint what the checkpoint held before the fence: a mirror's source revision, or a
  *     sink's sequence number
  * @param sourceRevision the source's current revision, or 0 if the source is lost
+ * @param seenRevision a revision that a lost source is known to have reached, or 0
+ * @param isOwnKey selects the keys of the standby's own clients, which a promotion leaves alone
  */
 public record Standby(
     EtcdConfig config,
     ByteString checkpointKey,
     KeyIntervals scope,
     long checkpoint,
-    long sourceRevision) {
+    long sourceRevision,
+    long seenRevision,
+    Predicate<Page.Item> isOwnKey) {
+
+  /** Describes a range that has only replicated keys. */
+  public Standby(
+      EtcdConfig config,
+      ByteString checkpointKey,
+      KeyIntervals scope,
+      long checkpoint,
+      long sourceRevision) {
+    this(config, checkpointKey, scope, checkpoint, sourceRevision, 0, key -> false);
+  }
+
   LeaseKeys leaseKeys() {
     return LeaseKeys.of(checkpointKey, config.appliedPrefix());
   }

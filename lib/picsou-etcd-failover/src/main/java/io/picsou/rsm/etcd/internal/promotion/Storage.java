@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.Status;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.client.MemberMetrics;
 import io.picsou.rsm.etcd.internal.readiness.Quota;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -37,6 +37,9 @@ final class ModelCluster {
   /** Null if there is none, or if it is fenced. */
   Position checkpoint;
 
+  /** Whether the link is stored with the checkpoint, as older releases have not done. */
+  boolean recordsLink = true;
+
   /** Whether connectors that read this cluster have left their keys in it. */
   boolean knowsLog;
 
@@ -56,6 +59,7 @@ final class ModelCluster {
   ModelCluster copy() {
     ModelCluster copy = new ModelCluster(name);
     copy.up = up;
+    copy.recordsLink = recordsLink;
     copy.workersUp = workersUp;
     copy.revision = revision;
     copy.keys = new TreeMap<>(keys);
@@ -93,7 +97,7 @@ final class ModelCluster {
   @Override
   public String toString() {
     return name
-        + List.of(up, workersUp, knowsLog, restored, lostHistory, servesClients)
+        + List.of(up, recordsLink, workersUp, knowsLog, restored, lostHistory, servesClients)
         + revision
         + keys
         + record

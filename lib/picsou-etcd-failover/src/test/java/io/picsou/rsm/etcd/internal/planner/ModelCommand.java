@@ -133,6 +133,7 @@ final class ModelCommand {
         managesConnectors ? pair.observeConnectors(1 - from) : Connectors.UNMANAGED,
         null,
         drained,
+        /* upstreamIsLive= */ false,
         "id" + pair.ids);
   }
 
@@ -162,13 +163,7 @@ final class ModelCommand {
     } else if (step instanceof Step.FinishPromotion) {
       Branch branch = target().record.branch();
       long promotedAt = target().revision;
-      promote(
-          target()
-              .record
-              .withRole(Role.PRIMARY)
-              .withBranch(
-                  new Branch(
-                      branch.revision(), branch.position(), promotedAt, branch.incomplete())));
+      promote(target().record.withRole(Role.PRIMARY).withBranch(branch.withPromotedAt(promotedAt)));
     }
     return true;
   }
@@ -220,7 +215,8 @@ final class ModelCommand {
     Link link = pair.links[from];
     if (managesConnectors && link.atTarget()) {
       require(
-          link.id().equals(target().checkpoint.link()), "a link resumes from another's checkpoint");
+          target().checkpoint == null || link.id().equals(target().checkpoint.link()),
+          "a link resumes from another's checkpoint");
       pair.applyReceived(from);
     }
   }
@@ -281,18 +277,14 @@ final class ModelCommand {
       require(checkpoint != null && checkpoint.complete(), "3: an incomplete copy is promoted");
       Position received = pair.links[from].received();
       boolean applied = received == null || received.content().equals(checkpoint.content());
-      boolean sourceIsWiped = source().up && !source().knowsLog;
+
       require(
-          applied
-              || !managesConnectors
-              || sourceIsWiped
-              || ModelPair.hasForeignWrites(target(), SCOPE),
+          applied || !managesConnectors || ModelPair.hasForeignWrites(target(), SCOPE),
           "3: received entries are dropped");
     }
     long revision = checkpoint == null ? 0 : checkpoint.revision();
     target().checkpoint = null;
-    target()
-        .write(record.withBranch(new Branch(revision, revision, 0, record.branch().incomplete())));
+    target().write(record.withBranch(record.branch().at(revision, revision)));
     source().servesClients = false;
   }
 

@@ -7,6 +7,7 @@ import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
 import io.picsou.rsm.etcd.internal.planner.Connectors.Presence;
 import io.picsou.rsm.etcd.internal.planner.ModelCluster.Position;
 import io.picsou.rsm.etcd.internal.planner.ModelCluster.Value;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,18 @@ final class ModelPair {
       return new Link(id, atSource, atTarget, now, received);
     }
   }
+
+  /** A rule of an earlier release, with which the model must find a violation. */
+  enum OldRule {
+    NONE,
+    SINK_TRUSTS_ANY_CHECKPOINT,
+    PLANNER_IGNORES_TOPICS
+  }
+
+  OldRule oldRule = OldRule.NONE;
+
+  /** A backup of side b as a standby, or null. It never changes. */
+  ModelCluster backup;
 
   final boolean connectors;
   final ModelCluster[] sides;
@@ -68,6 +81,8 @@ final class ModelPair {
     this.invalidSettings = other.invalidSettings;
     this.secondPair = other.secondPair;
     this.ids = other.ids;
+    this.oldRule = other.oldRule;
+    this.backup = other.backup;
   }
 
   ModelPair copy() {
@@ -93,8 +108,7 @@ final class ModelPair {
     sides[side] = empty;
     promised.retainAll(values());
     // Source connectors fail, because of etcd.on.restore.
-    links[0] = links[0].running(false);
-    links[1] = links[1].running(false);
+    links[side] = links[side].running(false);
     ids++;
   }
 
@@ -110,6 +124,15 @@ final class ModelPair {
     links[side] = links[side].running(false);
   }
 
+  /** The standby b is restored from its own backup, while its connectors keep running. */
+  void restoreStandby() {
+    ModelCluster restored = backup.copy();
+    restored.workersUp = sides[1].workersUp;
+    sides[1] = restored;
+    promised.retainAll(values());
+    ids++;
+  }
+
   /** All values in both clusters. */
   List<String> values() {
     List<String> values = new ArrayList<>(sides[0].content("").values());
@@ -121,7 +144,7 @@ final class ModelPair {
   void receive(int from) {
     Link link = links[from];
     ModelCluster source = sides[from];
-    if (link.atSource() && link.atTarget() && source.up && workersUp()) {
+    if (link.atSource() && link.atTarget() && source.up && source.knowsLog && workersUp()) {
       Position state = new Position(link.id(), true, source.revision, source.content(SCOPE), 0, 0);
       links[from] = new Link(link.id(), true, true, link.running(), state);
     }
@@ -134,9 +157,33 @@ final class ModelPair {
   /** The sink applies its topic. */
   void applyReceived(int from) {
     Position received = links[from].received();
-    if (received != null && sides[1 - from].workersUp) {
-      apply(sides[1 - from], received.revision(), received.content(), SCOPE, true);
+    ModelCluster target = sides[1 - from];
+    if (received == null || !target.workersUp || !target.up) {
+      return;
     }
+    if (target.checkpoint == null && target.record == null && target.content(SCOPE).isEmpty()) {
+      target.checkpoint =
+          new Position(received.link(), false, 0, Map.of(), target.revision, target.revision);
+    }
+    if (target.checkpoint == null) {
+      return;
+    }
+    if (oldRule != OldRule.SINK_TRUSTS_ANY_CHECKPOINT
+        && !new LinkId(received.link()).mayResume(recordedLink(target))) {
+      links[from] = links[from].running(false);
+      return;
+    }
+    ModelCommand.require(
+        received.link().equals(target.checkpoint.link()),
+        "6: a sink runs on the checkpoint of another link");
+    apply(target, received.revision(), received.content(), SCOPE, true);
+  }
+
+  private static LinkId recordedLink(ModelCluster cluster) {
+    if (cluster.record != null) {
+      return new LinkId(cluster.record.upstream().link());
+    }
+    return cluster.recordsLink ? new LinkId(cluster.checkpoint.link()) : LinkId.UNKNOWN;
   }
 
   /**
@@ -200,7 +247,8 @@ final class ModelPair {
                 position.revision(),
                 position.writtenAt(),
                 connectors ? null : new Checkpoint.Origin(peer, List.of(peer), scope(SCOPE)),
-                sourceLog(sides[1 - side]));
+                sourceLog(sides[1 - side]),
+                recordedLink(cluster));
     return new ClusterState(
         Access.WRITABLE,
         cluster.name,
@@ -231,7 +279,12 @@ final class ModelPair {
     Link link = links[from];
     Presence atTarget = presence(1 - from, link.atTarget());
     String id = atTarget == Presence.BOTH ? link.id() : "";
-    return new Connectors(presence(from, link.atSource()), atTarget, id, 0, false, "");
+    Connectors.Backlog backlog =
+        oldRule == OldRule.PLANNER_IGNORES_TOPICS
+            ? Connectors.Backlog.UNKNOWN
+            : new Connectors.Backlog(
+                id.isEmpty() || link.received() == null ? 0 : link.received().revision(), 0, true);
+    return new Connectors(presence(from, link.atSource()), atTarget, id, 0, false, backlog, "");
   }
 
   private Presence presence(int side, boolean registered) {
@@ -251,6 +304,6 @@ final class ModelPair {
         sides[0].toString(),
         sides[1].toString(),
         links[0] + " " + links[1],
-        promised + " " + invalidSettings + " " + secondPair);
+        promised + " " + invalidSettings + " " + secondPair + " " + (backup != null));
   }
 }

@@ -4,6 +4,7 @@ import static io.picsou.rsm.etcd.internal.planner.ModelCommand.require;
 import static io.picsou.rsm.etcd.internal.planner.ModelPair.SCOPE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.Hashing;
 import io.picsou.rsm.etcd.internal.planner.ModelCommand.Outcome;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,8 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Explores every sequence of events up to a length, breadth first, from an empty pair, a healthy
  * pair, a pair of a release without role records, and a pair after each kind of failover. An event
  * is any command on either side, complete or interrupted after any step; a client write; a lost or
- * returning cluster or Connect cluster; a wiped or restored cluster; stopped, removed or refused
- * connectors; or a second pair. {@code -Dpicsou.depth} sets the length. The invariants are:
+ * returning cluster or Connect cluster; a wiped or restored primary or standby; entries that reach
+ * a topic, or are applied from it; stopped, removed or refused connectors; or a second pair. {@code
+ * -Dpicsou.depth} sets the length. The invariants are:
  *
  * <ol>
  *   <li>Every acknowledged write is in a cluster or a rescue file, unless a client replaced it.
@@ -34,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *   <li>Success means that the command's goal holds.
  *   <li>A refused command has changed nothing.
  *   <li>From every state, documented commands lead to a healthy pair.
+ *   <li>A sink either counts the entries of its own link, or fails.
  * </ol>
  */
 @Tag("slow")
@@ -64,18 +68,35 @@ class PlannerModelTest {
   @ParameterizedTest(name = "connectors: {0}")
   @ValueSource(booleans = {false, true})
   void noSequenceOfEventsViolatesAnInvariant(boolean connectors) {
-    addInitialStates(connectors);
+    explore(connectors, ModelPair.OldRule.NONE);
+    System.out.printf("%,d states within %d events%n", seen.size(), DEPTH);
+    assertThat(seen).hasSizeGreaterThan(1_000);
+  }
+
+  @Test
+  void findsTheSinkThatStandsStillOnARestoredStandby() {
+    assertThatThrownBy(() -> explore(true, ModelPair.OldRule.SINK_TRUSTS_ANY_CHECKPOINT))
+        .hasMessageContainingAll("checkpoint of another link", "b is restored from its backup");
+  }
+
+  @Test
+  void findsTheWritesThatAWipedPrimaryLeavesInATopic() {
+    assertThatThrownBy(() -> explore(true, ModelPair.OldRule.PLANNER_IGNORES_TOPICS))
+        .hasMessageContainingAll("received entries are dropped", "a is wiped");
+  }
+
+  private void explore(boolean connectors, ModelPair.OldRule oldRule) {
+    addInitialStates(connectors, oldRule);
     for (int depth = 0; depth < DEPTH; depth++) {
       List<Node> level = next;
       next = new ArrayList<>();
       level.forEach(this::expand);
     }
-    System.out.printf("%,d states within %d events%n", seen.size(), DEPTH);
-    assertThat(seen).hasSizeGreaterThan(1_000);
   }
 
-  private void addInitialStates(boolean connectors) {
+  private void addInitialStates(boolean connectors, ModelPair.OldRule oldRule) {
     ModelPair empty = new ModelPair(connectors);
+    empty.oldRule = oldRule;
     List.of("in/1", "in/2", "out").forEach(key -> empty.put(0, key));
     add(null, "a has keys, b is empty", empty);
 
@@ -85,6 +106,7 @@ class PlannerModelTest {
     ModelPair released = healthy.copy();
     released.sides[0].record = null;
     released.sides[1].record = null;
+    released.sides[1].recordsLink = false;
     add(null, "b is a standby of a, without role records", released);
 
     add(
@@ -92,6 +114,11 @@ class PlannerModelTest {
         "clients have switched to b",
         after(after(healthy, 0, new Request.Switch()), 1, START));
 
+    ModelPair relinked = after(healthy, 0, NEW_COPY);
+    relinked.backup = healthy.sides[1];
+    relinked.put(0, "in/a");
+    relinked.receive(0);
+    add(null, "b has a backup from before its last copy, and a write is on its way", relinked);
     ModelPair disaster = healthy.copy();
     disaster.put(0, "in/a");
     disaster.sides[0].up = false;
@@ -115,6 +142,9 @@ class PlannerModelTest {
     for (int side = 0; side < 2; side++) {
       expandEnvironment(node, side);
       expandCommands(node, side);
+    }
+    if (node.pair().backup != null && node.pair().sides[1].checkpoint != null) {
+      event(node, "b is restored from its backup", ModelPair::restoreStandby);
     }
     if (node.pair().connectors) {
       event(node, "workers refuse the settings", pair -> pair.invalidSettings = true);
@@ -251,7 +281,7 @@ class PlannerModelTest {
 
   private void event(Node node, String name, Consumer<ModelPair> change) {
     ModelPair pair = node.pair().copy();
-    change.accept(pair);
+    checked(new Node(pair, node, name), () -> change.accept(pair));
     add(node, name, pair);
   }
 

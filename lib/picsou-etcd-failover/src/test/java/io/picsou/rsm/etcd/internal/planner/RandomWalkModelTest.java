@@ -360,6 +360,7 @@ class RandomWalkModelTest {
         require(
             !writable
                 || source.follows(target)
+                || (before == Role.STANDBY && (resumed || !command.hasLiveUpstream()))
                 || (source.record() != null
                     && source.record().role() == Role.DEMOTED
                     && (before != Role.DEMOTED || resumed)),

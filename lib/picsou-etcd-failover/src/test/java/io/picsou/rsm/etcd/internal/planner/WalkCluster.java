@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.Completeness;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint.SourceLog;
 import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.keys.Page;
@@ -280,7 +281,8 @@ final class WalkCluster {
         position.revision(),
         position.writtenAt(),
         new Checkpoint.Origin(position.clusterId(), List.of(position.address()), scope(prefix)),
-        SourceLog.UNREMARKABLE);
+        SourceLog.UNREMARKABLE,
+        LinkId.UNKNOWN);
   }
 
   @Override

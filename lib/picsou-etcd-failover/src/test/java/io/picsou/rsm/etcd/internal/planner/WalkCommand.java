@@ -115,6 +115,7 @@ final class WalkCommand {
             Connectors.UNMANAGED,
             null,
             /* drained= */ true,
+            /* upstreamIsLive= */ hasLiveUpstream(),
             "n" + world.nextId());
     plan = Planner.plan(observed, request);
     if (!plan.steps().isEmpty() && plan.steps().get(0) instanceof Step.Compare compare) {
@@ -125,6 +126,14 @@ final class WalkCommand {
     steps.addAll(plan.steps());
     planned = true;
     return plan.refusal() == null ? null : Outcome.REFUSED;
+  }
+
+  /** The mirror into the source counts as running for as long as its own source is up. */
+  boolean hasLiveUpstream() {
+    Checkpoint checkpoint = source.observe(prefix, Access.WRITABLE).checkpoint();
+    return checkpoint != null
+        && world.clusters.stream()
+            .anyMatch(each -> each.up && checkpoint.origin().addresses().contains(each.address));
   }
 
   private Outcome planAgain() {

@@ -100,7 +100,8 @@ public final class BackupAdoption {
     return Result.ADOPTED;
   }
 
-  private static long baseRevision(Entry entry) {
+  /** Returns the base revision that the first entry of a log names, or 0. */
+  static long baseRevision(Entry entry) {
     return entry.headers().stream()
         .filter(header -> header.name().equals(HEADER) && header.value() != null)
         .map(header -> ByteString.copyFrom(header.value()))

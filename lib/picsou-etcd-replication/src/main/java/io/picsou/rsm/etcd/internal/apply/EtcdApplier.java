@@ -15,6 +15,7 @@ import io.picsou.rsm.etcd.internal.conflict.TwoWayConflictResolver;
 import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
@@ -23,6 +24,7 @@ import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
 import io.picsou.rsm.etcd.internal.write.IdleCheckpointTimer;
+import io.picsou.rsm.etcd.internal.write.LinkGuard;
 import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -109,10 +111,17 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   private boolean hasReadLeases;
 
+  private final LinkId link;
+
+  /** Whether the entries before the log's first snapshot are no basis for a complete copy. */
+  private boolean beginsWithSnapshot;
+
+  private boolean hasCheckpoint;
+
   /** The sequence number of the last entry that was added to the pending batch. */
   private long lastAccepted = UNKNOWN;
 
-  private EtcdApplier(EtcdConfig config, String rsmId, Duration timeout) {
+  private EtcdApplier(EtcdConfig config, String rsmId, LinkId link, Duration timeout) {
     this.target = new KvClient(config, timeout);
     this.checkpoint = SinkCheckpoint.of(config.appliedPrefix(), rsmId);
     this.tracksAnyLog = rsmId.isEmpty();
@@ -127,6 +136,11 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     this.writer =
         new CheckpointedWriter(
             target, config, checkpoint.key(), sinkKeys.scanned(), scope, timeout);
+    this.link = link;
+    this.beginsWithSnapshot = link.baseRevision() > 0;
+    if (link.isKnown()) {
+      writer.restrictTo(new LinkGuard(sinkKeys, link));
+    }
     this.backup = new BackupAdoption(writer, sinkKeys, scope);
     this.foreignKeys = new ForeignKeyGuard(config, target, writer, checkpoint, rsmId, scope);
     this.revisions = new RevisionApplier(target, writer, foreignKeys, sinkKeys);
@@ -149,7 +163,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
         config
             .getDuration(EtcdConfig.REQUEST_TIMEOUT)
             .plus(config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
-    EtcdApplier applier = new EtcdApplier(config, rsmId, timeout);
+    EtcdApplier applier = prepare(config, rsmId, timeout);
     try {
       applier.readCheckpoint();
       return applier;
@@ -169,7 +183,13 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    *     caller can repeat the call to keep waiting, any number of times.
    */
   public static EtcdApplier prepare(EtcdConfig config, String rsmId, Duration timeout) {
-    return new EtcdApplier(config, rsmId, timeout);
+    return prepare(config, rsmId, LinkId.UNKNOWN, timeout);
+  }
+
+  /** Like {@link #prepare(EtcdConfig, String, Duration)}, for the entries of a known link. */
+  public static EtcdApplier prepare(
+      EtcdConfig config, String rsmId, LinkId link, Duration timeout) {
+    return new EtcdApplier(config, rsmId, link, timeout);
   }
 
   @Override
@@ -196,6 +216,13 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   private void accept(Entry entry) throws InterruptedException {
     boolean isChunk = SnapshotChunk.isChunk(entry.payload());
+    if (!hasCheckpoint && link.isKnown()) {
+      beginsWithSnapshot |= BackupAdoption.baseRevision(entry) > 0;
+      if (beginsWithSnapshot && !(isChunk && entry.isStart())) {
+        // A wiped standby is filled as after a gap, so it is incomplete until the snapshot ends.
+        return;
+      }
+    }
     if (entry.sequence() != position() + 1 && !(isChunk && entry.isStart())) {
       throw RsmException.fatal(
           "entry %d came where entry %d belongs: it cannot be applied to etcd %s"
@@ -463,7 +490,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * @throws SetBackException if the checkpoint has moved backwards
    */
   private void updateApplied(long stored, long expected) {
-    if (stored < applied) {
+    boolean exists = writer.checkpoint().getVersion() > 0;
+    if (stored < applied || (hasCheckpoint && !exists)) {
       throw new SetBackException(
           "etcd %s: key %s says that entry %d was applied last, but it was entry %d: the cluster was"
                   .formatted(target, checkpoint, stored, applied)
@@ -476,6 +504,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     }
     lastResponseNanos = System.nanoTime();
     applied = stored;
+    hasCheckpoint = exists;
     pending.dropUpTo(stored);
   }
 

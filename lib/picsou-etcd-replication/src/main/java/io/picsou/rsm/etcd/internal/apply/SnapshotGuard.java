@@ -59,8 +59,9 @@ public final class SnapshotGuard {
       if (!first.items().isEmpty()) {
         throw RsmException.fatal(
             ("etcd %s: the log resumes with a snapshot, which would change keys that were"
-                    + " there before the log: %s. Set %s=%s if they may become equal to the"
-                    + " source; or empty the cluster, or use another one")
+                    + " there before the log: %s. If they may become equal to the source, run"
+                    + " picsou connect start --replace, or set %s=%s on a sink that you"
+                    + " registered by hand. Otherwise use another cluster")
                 .formatted(
                     target,
                     KeyText.someOf(first.items().stream().map(Page.Item::suffix).toList()),
@@ -85,7 +86,8 @@ public final class SnapshotGuard {
       throw RsmException.fatal(
           ("another client has written to %s in etcd %s since entry %s was applied. The"
                   + " snapshot that follows would undo that, so nothing was changed. If clients"
-                  + " use this cluster now, stop the sink. If not, delete those keys; or delete"
+                  + " use this cluster now, stop the sink. If not, delete those keys, or run"
+                  + " picsou connect start --replace. For a sink that you registered by hand, delete"
                   + " key %s and set %s=%s")
               .formatted(
                   KeyText.someOf(foreignWrites),

@@ -154,7 +154,9 @@ public final class ForeignKeyGuard {
       throw RsmException.fatal(
           ("another client has written to %s in etcd %s, and log %s is about to change that."
                   + " Check that this is the right cluster. If clients use it now, stop the sink."
-                  + " If the log may overwrite foreign keys, set %s=%s%s")
+                  + " If the log may overwrite these keys, delete them and restart the task, or run"
+                  + " picsou connect start --replace, which saves them to a rescue file. For a sink"
+                  + " that you registered by hand, set %s=%s%s")
               .formatted(
                   KeyText.someOf(conflicts),
                   target,

@@ -52,7 +52,7 @@ public final class HistoryGate {
       if (recorded != null) {
         return now.continues(recorded) ? CONSISTENT : RESTARTED;
       }
-      if (now.continues(RaftPosition.NEW_CLUSTER)) {
+      if (!now.showsPastRestore()) {
         return CONSISTENT;
       }
       // The cluster was restored at some time, which may have been before the checkpoint.

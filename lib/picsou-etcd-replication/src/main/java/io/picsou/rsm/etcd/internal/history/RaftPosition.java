@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
  * a new log, even if the cluster keeps its ID. The stored form is {@code TERM:INDEX:SURPLUS}.
  * Immutable.
  *
+ * @param term only older releases compare it
  * @param surplus the index minus the revision. An entry makes at most one revision, whereas a
  *     restored cluster starts with all revisions of its backup, and hardly any entries
  */

@@ -6,7 +6,10 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.StatusResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.MemberMetrics;
+import io.picsou.rsm.etcd.internal.request.Requests;
 
 /** Takes {@link RaftSample}s of a cluster. It needs no write permission. Not thread-safe. */
 public final class RaftProbe {
@@ -15,6 +18,10 @@ public final class RaftProbe {
 
   private final KvClient requests;
   private final RangeRequest read;
+
+  /** The settings of the one member whose metrics may replace its status, or null. */
+  private final EtcdConfig member;
+
   private ResponseHeader before;
   private StatusResponse status;
   private int statusFailures;
@@ -25,6 +32,12 @@ public final class RaftProbe {
    * @param key any key that the etcd user may read
    */
   public RaftProbe(KvClient requests, ByteString key) {
+    this(requests, key, null);
+  }
+
+  /** Creates a probe of one member. If that refuses its status, the probe waits for its metrics. */
+  public RaftProbe(KvClient requests, ByteString key, EtcdConfig member) {
+    this.member = member;
     this.requests = requests;
     this.read = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
   }
@@ -88,8 +101,20 @@ public final class RaftProbe {
         throw e;
       }
       statusFailures = 0;
-      return StatusResponse.getDefaultInstance();
+      return member != null && Requests.isDenied(e)
+          ? statusFromMetrics()
+          : StatusResponse.getDefaultInstance();
     }
+  }
+
+  private StatusResponse statusFromMetrics() throws InterruptedException {
+    // A member may apply entries before it updates the gauge, but it does update the gauge before
+    // it serves a further linearizable read.
+    header();
+    long index =
+        MemberMetrics.read(member, member.endpoints().get(0))
+            .gauge("etcd_server_proposals_committed_total");
+    return StatusResponse.newBuilder().setHeader(before).setRaftIndex(index).build();
   }
 
   private void reset() {

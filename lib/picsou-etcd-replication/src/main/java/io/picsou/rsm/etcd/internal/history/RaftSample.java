@@ -14,15 +14,22 @@ public record RaftSample(long term, long index, long revisionBefore, long revisi
     return new RaftPosition(term, index, index - revisionAfter);
   }
 
-  /** Returns whether this can be a later state of the Raft log that has reached the position. */
+  /**
+   * Returns whether this can be a later state of the Raft log that has reached the position. The
+   * term does not count: a member that has installed a Raft snapshot reports its old term until the
+   * next write.
+   */
   public boolean continues(RaftPosition earlier) {
-    return term >= earlier.term()
-        && index >= earlier.index()
-        && index - revisionBefore >= earlier.surplus();
+    return index >= earlier.index() && index - revisionBefore >= earlier.surplus();
   }
 
   /** Returns whether the Raft log is long enough to have made all revisions after the given one. */
   boolean reachesBackTo(long revision) {
     return index >= revisionBefore - revision;
+  }
+
+  /** Returns whether the cluster has more revisions than its Raft log can have made. */
+  public boolean showsPastRestore() {
+    return !continues(RaftPosition.NEW_CLUSTER);
   }
 }

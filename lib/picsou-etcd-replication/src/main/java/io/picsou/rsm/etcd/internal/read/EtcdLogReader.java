@@ -12,6 +12,7 @@ import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.conflict.ReverseLinkProbe;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.lease.ReadAhead;
 import io.picsou.rsm.etcd.internal.readiness.PeriodicRequest;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
@@ -122,7 +123,10 @@ public final class EtcdLogReader implements CommittedLogReader {
     this.lastRevision = sequencer.last().revision();
     boolean resumes = after.sequence() > 0;
     this.snapshots =
-        rsmId == null ? null : new SnapshotCoordinator(config, rsmId, connector, resumes);
+        rsmId == null
+            ? null
+            : new SnapshotCoordinator(
+                config, rsmId, connector, resumes, sequencer.storedRaftPosition());
     this.leases = rsmId == null ? null : new LeaseReplicator(config, rsmId, resumes);
     // A log that begins after a base revision is meant to leave out the keys before it.
     this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
@@ -438,8 +442,10 @@ public final class EtcdLogReader implements CommittedLogReader {
       }
       throw e;
     }
+    RaftPosition raft = snapshots == null ? null : snapshots.raftRecorder().offsetPosition();
     ready.add(
-        new EntryBuffer.Item(entry, sequencer.offset(watch.clusterId()), revision.revision()));
+        new EntryBuffer.Item(
+            entry, sequencer.offset(watch.clusterId(), raft), revision.revision()));
     return true;
   }
 

@@ -14,6 +14,8 @@ import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.apply.BackupAdoption;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.conflict.Echo;
+import io.picsou.rsm.etcd.internal.history.OffsetDigest;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
@@ -44,6 +46,7 @@ public final class RevisionSequencer {
   private final KeyIntervals replicatedKeys;
   private final ByteString appliedPrefix;
   private final long base;
+  private final RaftPosition storedRaftPosition;
 
   private long shift;
   private LastRevision last;
@@ -66,7 +69,14 @@ public final class RevisionSequencer {
     this.base = config.baseRevision();
     this.shift = after.shift() == null ? -base : after.shift();
     this.lastSequence = after.sequence();
-    this.last = LastRevision.stored(lastSequence - shift, after.digest());
+    OffsetDigest stored = OffsetDigest.parse(after.digest(), lastSequence - shift);
+    this.last = LastRevision.stored(lastSequence - shift, stored.digest());
+    this.storedRaftPosition = stored.raft();
+  }
+
+  /** Returns the position in the offset that this sequencer has started from, or null. */
+  RaftPosition storedRaftPosition() {
+    return storedRaftPosition;
   }
 
   /** The revision that was read last. */
@@ -86,7 +96,13 @@ public final class RevisionSequencer {
 
   /** Returns the offset from which a reader resumes after the last entry. */
   public EtcdOffset offset(String clusterId) {
-    return new EtcdOffset(lastSequence, shift == -base ? null : shift, clusterId, last.toString());
+    return offset(clusterId, null);
+  }
+
+  /** Like {@link #offset(String)}, with a position of the Raft log unless that is null. */
+  EtcdOffset offset(String clusterId, RaftPosition raft) {
+    String digest = new OffsetDigest(last.toString(), raft).format(last.revision());
+    return new EtcdOffset(lastSequence, shift == -base ? null : shift, clusterId, digest);
   }
 
   /**

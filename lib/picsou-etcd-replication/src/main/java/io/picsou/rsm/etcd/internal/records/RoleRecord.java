@@ -96,9 +96,26 @@ public record RoleRecord(
    * @param promotedAt this cluster's revision at the end of the promotion. Later revisions are
    *     writes of clients
    * @param incomplete whether the operator promoted an incomplete copy
+   * @param restored whether the old primary was known to be restored from a backup, so that it uses
+   *     revisions up to the branch point a second time
    */
-  public record Branch(long revision, long position, long promotedAt, boolean incomplete) {
+  public record Branch(
+      long revision, long position, long promotedAt, boolean incomplete, boolean restored) {
     public static final Branch NONE = new Branch(0, 0, 0, false);
+
+    /** Creates the branch point from a primary that is not known to be restored. */
+    public Branch(long revision, long position, long promotedAt, boolean incomplete) {
+      this(revision, position, promotedAt, incomplete, false);
+    }
+
+    /** Returns this branch point at the checkpoint that is being fenced. */
+    public Branch at(long lastRevision, long lastPosition) {
+      return new Branch(lastRevision, lastPosition, promotedAt, incomplete, restored);
+    }
+
+    public Branch withPromotedAt(long ownRevision) {
+      return new Branch(revision, position, ownRevision, incomplete, restored);
+    }
   }
 
   /** Returns a record without upstream or branch point. */
@@ -186,7 +203,8 @@ public record RoleRecord(
             fields.number("branch"),
             fields.number("position"),
             fields.number("promoted-at"),
-            fields.number("incomplete") > 0),
+            fields.number("incomplete") > 0,
+            fields.number("restored") > 0),
         fields.number("has-standby") > 0,
         fields.text("cluster"),
         new Ancestry(
@@ -214,6 +232,7 @@ public record RoleRecord(
     append(text, "position", branch.position());
     append(text, "promoted-at", branch.promotedAt());
     append(text, "incomplete", branch.incomplete() ? 1 : 0);
+    append(text, "restored", branch.restored() ? 1 : 0);
     append(text, "has-standby", hasStandby ? 1 : 0);
     if (!clusterId.isEmpty()) {
       append(text, "cluster", clusterId);

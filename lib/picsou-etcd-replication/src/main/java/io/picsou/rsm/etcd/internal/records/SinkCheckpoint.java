@@ -28,7 +28,8 @@ public record SinkCheckpoint(ByteString key) {
     if (Fence.isFence(stored.getValue())) {
       throw RsmException.fatal(
           ("The checkpoint %s is %s. The sink must not write to this cluster any more: delete the"
-                  + " connector. See docs/failover.md")
+                  + " connector. If the cluster is a standby that was restored from an old backup, run"
+                  + " picsou connect start instead. See docs/failover.md")
               .formatted(stored.getKey().toStringUtf8(), value));
     }
     if (stored.getVersion() > 0 && !ReservedKeys.isSequence(stored.getValue())) {

@@ -36,6 +36,11 @@ public record SinkKeys(String prefix, String log) {
     return key("state/");
   }
 
+  /** Returns the key that holds the {@link LinkId} that the checkpoint belongs to. */
+  public ByteString link() {
+    return key("link/");
+  }
+
   /** Returns the key that holds a {@link PartialEntry}. */
   public ByteString partial() {
     return key("partial/");

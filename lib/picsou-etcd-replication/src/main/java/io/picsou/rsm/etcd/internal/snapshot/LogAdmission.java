@@ -20,6 +20,10 @@ public final class LogAdmission {
   private final boolean takesSnapshots;
   private final long timeoutNanos;
   private boolean admitted;
+
+  /** Whether this reader has asked if a connector of its own name still reads the log. */
+  private boolean challenged;
+
   private Long waitingSinceNanos;
   private String outage;
 
@@ -55,8 +59,14 @@ public final class LogAdmission {
     }
     RsmException conflict = store.conflict();
     if (conflict != null) {
+      boolean successor = ownership.maySucceed(state);
       if (hasTimedOut()) {
-        throw conflict;
+        if (!successor || !challenged || state.marker() != null) {
+          throw conflict;
+        }
+        ownership.succeed();
+      } else if (successor && !challenged) {
+        challenged = store.challenge(state);
       }
       outage = conflict.getMessage();
     } else if (takesSnapshots && ownership.lacksEvidence(state) && awaitsMarker(state)) {

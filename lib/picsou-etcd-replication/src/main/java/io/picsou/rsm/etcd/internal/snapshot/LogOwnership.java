@@ -16,7 +16,8 @@ import io.picsou.rsm.etcd.internal.snapshot.SnapshotMarkerStore.State;
  * <ul>
  *   <li>The name is free. The newcomer registers it, and its connector becomes the {@link
  *       LogOwner}.
- *   <li>The name has an owner. The newcomer must have the recorded settings.
+ *   <li>The name has an owner. The newcomer must have the recorded settings, unless it is the
+ *       owner's successor: it has the same connector name, and nobody reads the log any more.
  *   <li>The name has no owner, because an older release reads the log. The newcomer must match the
  *       log's snapshot marker, and requests one if there is none.
  * </ul>
@@ -112,6 +113,21 @@ final class LogOwnership {
 
   private boolean replaces(LogOwner owner) {
     return mayReplace && owner.connector().equals(own.connector());
+  }
+
+  /** Returns whether only a connector of this reader's name has read the log, with no restore. */
+  boolean maySucceed(State state) {
+    LogOwner owner = state.owner();
+    return owner != null
+        && !owner.shared()
+        && !own.connector().isEmpty()
+        && owner.connector().equals(own.connector())
+        && !state.markerValue().equals(RestoreGuard.RESTORED);
+  }
+
+  /** Lets this reader replace the settings that its predecessor has recorded. */
+  void succeed() {
+    mayReplace = true;
   }
 
   /** Returns whether another log may have the name, and only a snapshot marker could show that. */

@@ -11,13 +11,14 @@ import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stores a {@link RaftPosition} in the source cluster, once for each Raft log. A backup then
- * contains the position, and a cluster that is restored from it falls short of it. The position is
- * not in the offsets, because all replicas need it, and older releases reject unknown fields. Not
+ * contains the position, and a cluster that is restored from it falls short of it. All replicas
+ * share it. If the user may not write that key, the position goes into the offsets instead. Not
  * thread-safe.
  */
 public final class RaftRecorder {
@@ -47,6 +48,12 @@ public final class RaftRecorder {
   private int paddedBatches;
   private TxnRequest write;
   private boolean refused;
+
+  /** Whether the user may not write the key for the position. */
+  private boolean usesOffsets;
+
+  private RaftPosition offsetPosition;
+
   private long retryAtNanos = System.nanoTime();
 
   /**
@@ -54,13 +61,32 @@ public final class RaftRecorder {
    *
    * @param required whether to store a position if there is none. An existing one is always kept up
    *     to date, because {@code etcd.on.restore} may change back
+   * @param offsetPosition the position in the reader's offset, or null
    */
-  RaftRecorder(SnapshotMarkerStore store, KvClient requests, String rsmId, boolean required) {
+  RaftRecorder(
+      SnapshotMarkerStore store,
+      KvClient requests,
+      RaftProbe probe,
+      String rsmId,
+      boolean required,
+      RaftPosition offsetPosition) {
     this.store = store;
     this.requests = requests;
-    this.probe = new RaftProbe(requests, store.historyKey());
+    this.probe = probe;
     this.rsmId = rsmId;
     this.required = required;
+    this.offsetPosition = required ? offsetPosition : null;
+  }
+
+  /** Returns the position that the reader must store in its offsets, or null. */
+  public RaftPosition offsetPosition() {
+    return offsetPosition;
+  }
+
+  /** Returns the position in the cluster, or else the one in the offsets, or null. */
+  RaftPosition recorded(SnapshotMarkerStore.State state, boolean hasEntries) {
+    RaftPosition shared = state.raftPosition(hasEntries);
+    return shared == null ? offsetPosition : shared;
   }
 
   /**
@@ -75,7 +101,7 @@ public final class RaftRecorder {
     }
     try {
       if (trusted != null || isOutdated()) {
-        record();
+        recordWhereAllowed();
       }
       checkedWatch = watch;
     } catch (UnansweredException e) {
@@ -101,7 +127,7 @@ public final class RaftRecorder {
       return false;
     }
     RaftSample sample = probe.sample();
-    RaftPosition recorded = state.raftPosition(true);
+    RaftPosition recorded = recorded(state, true);
     if (sample == null || (recorded != null && sample.continues(recorded))) {
       return false;
     }
@@ -110,8 +136,30 @@ public final class RaftRecorder {
     return true;
   }
 
+  private void recordWhereAllowed() throws InterruptedException {
+    if (!usesOffsets) {
+      try {
+        record();
+        offsetPosition = null;
+        return;
+      } catch (RsmException e) {
+        if (!required || !Requests.isDenied(e)) {
+          throw e;
+        }
+        usesOffsets = true;
+      }
+    }
+    // A Raft log that has made all revisions of its cluster is evidence enough.
+    if (offsetPosition != null || trusted.showsPastRestore()) {
+      if (write == null) {
+        offsetPosition = trusted.position();
+      }
+      record();
+    }
+  }
+
   private void record() throws InterruptedException {
-    String what = "writing the key " + store.historyKey().toStringUtf8();
+    String what = "writing the key " + key().toStringUtf8();
     for (; paddedBatches < PADDING_BATCHES; paddedBatches++) {
       requests.calls(what, Collections.nCopies(KvClient.MAX_IN_FLIGHT, put(ByteString.EMPTY, -1)));
     }
@@ -120,12 +168,22 @@ public final class RaftRecorder {
       if (padded == null || !padded.continues(trusted.position())) {
         return;
       }
-      write = put(SnapshotMarkerStore.historyValue(padded.position()), expectedRevision);
+      if (usesOffsets) {
+        offsetPosition = padded.position();
+        // Only a record stores an offset, so an idle cluster needs one more revision.
+        write = Requests.txn(List.of(Requests.rewrite(key())));
+      } else {
+        write = put(SnapshotMarkerStore.historyValue(padded.position()), expectedRevision);
+      }
     }
     requests.call(what, write);
   }
 
   private TxnRequest put(ByteString value, long modRevision) {
-    return Requests.compareAndPut(store.historyKey(), modRevision, value).build();
+    return Requests.compareAndPut(key(), modRevision, value).build();
+  }
+
+  private ByteString key() {
+    return usesOffsets ? store.registrationKey() : store.historyKey();
   }
 }

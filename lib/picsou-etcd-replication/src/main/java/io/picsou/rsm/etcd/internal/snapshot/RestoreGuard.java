@@ -34,11 +34,18 @@ public final class RestoreGuard {
 
   private final SnapshotMarkerStore store;
   private final RaftProbe probe;
+  private final RaftRecorder recorder;
   private final String rsmId;
   private final boolean enabled;
 
-  RestoreGuard(SnapshotMarkerStore store, RaftProbe probe, String rsmId, boolean enabled) {
+  RestoreGuard(
+      SnapshotMarkerStore store,
+      RaftProbe probe,
+      RaftRecorder recorder,
+      String rsmId,
+      boolean enabled) {
     this.probe = probe;
+    this.recorder = recorder;
     this.store = store;
     this.rsmId = rsmId;
     this.enabled = enabled;
@@ -111,7 +118,7 @@ public final class RestoreGuard {
   private boolean judge(
       SnapshotMarkerStore.State state, String rewritten, boolean hasEntries, long lastRevision)
       throws InterruptedException {
-    RaftPosition recorded = state.raftPosition(hasEntries);
+    RaftPosition recorded = recorder.recorded(state, hasEntries);
     if (rewritten == null && !hasEntries && recorded == null) {
       return true; // The log is new, so nothing has been replicated.
     }
@@ -135,9 +142,8 @@ public final class RestoreGuard {
         ("Log %s has missed revisions, and nothing shows whether its etcd cluster has compacted them"
                 + " or was restored from a backup. Replication has stopped, so that the target keeps"
                 + " its data. If the cluster was not restored, run picsou connect start --replace, or"
-                + " set %s=snapshot until the log has resumed. To avoid this, let the source's user"
-                + " read etcd's status and write the key %s")
-            .formatted(rsmId, EtcdConfig.ON_RESTORE, store.historyKey().toStringUtf8()));
+                + " set %s=snapshot until the log has resumed")
+            .formatted(rsmId, EtcdConfig.ON_RESTORE));
   }
 
   private RsmException failure() {

@@ -6,8 +6,8 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.history.RaftProbe;
-import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
@@ -100,8 +100,14 @@ public final class SnapshotCoordinator implements AutoCloseable {
    *
    * @param connector the name of the connector that runs this reader, or empty
    * @param resumes whether an earlier reader has already read entries of this log
+   * @param offsetPosition the position of the Raft log in that reader's offset, or null
    */
-  public SnapshotCoordinator(EtcdConfig config, String rsmId, String connector, boolean resumes) {
+  public SnapshotCoordinator(
+      EtcdConfig config,
+      String rsmId,
+      String connector,
+      boolean resumes,
+      RaftPosition offsetPosition) {
     List<ByteString> reserved = ReservedKeys.of(config.appliedPrefix()).prefixes();
     KeyIntervals keys = config.replicatedKeys().without(reserved);
     this.rsmId = rsmId;
@@ -114,10 +120,22 @@ public final class SnapshotCoordinator implements AutoCloseable {
     this.admission = new LogAdmission(config, store, ownership, resumes);
     this.registration = new LogRegistration(store, ownership, rsmId, config.leases(), resumes);
     this.raftRequests = new KvClient(config, REQUEST_TIMEOUT);
-    RaftProbe probe =
-        new RaftProbe(raftRequests, new SinkKeys(config.appliedPrefix(), rsmId).sourceName());
-    this.restoreGuard = new RestoreGuard(store, probe, rsmId, config.failsOnRestore());
-    this.raftRecorder = new RaftRecorder(store, raftRequests, rsmId, config.failsOnRestore());
+    ByteString readable = store.registrationKey();
+    this.raftRecorder =
+        new RaftRecorder(
+            store,
+            raftRequests,
+            new RaftProbe(raftRequests, readable, config),
+            rsmId,
+            config.failsOnRestore(),
+            offsetPosition);
+    this.restoreGuard =
+        new RestoreGuard(
+            store,
+            new RaftProbe(raftRequests, readable, config),
+            raftRecorder,
+            rsmId,
+            config.failsOnRestore());
     this.joinTimeoutMicros =
         Math.max(
             PEER_TIMEOUT_MICROS,

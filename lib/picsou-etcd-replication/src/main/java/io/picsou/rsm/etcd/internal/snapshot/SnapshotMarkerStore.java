@@ -76,6 +76,10 @@ public final class SnapshotMarkerStore {
     this.refusalTimeout = config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT);
   }
 
+  ByteString registrationKey() {
+    return registrationKey;
+  }
+
   ByteString historyKey() {
     return historyKey;
   }
@@ -279,6 +283,12 @@ public final class SnapshotMarkerStore {
    */
   boolean requestSnapshot(long expectedRevision) throws InterruptedException {
     return write(ByteString.copyFromUtf8("begin"), expectedRevision);
+  }
+
+  /** Requests a snapshot despite a {@link #conflict}. Only a running log answers with a marker. */
+  boolean challenge(State state) throws InterruptedException {
+    conflict = null;
+    return requestSnapshot(state.markerRevision());
   }
 
   /**

@@ -86,6 +86,9 @@ public final class CheckpointedWriter implements AutoCloseable {
 
   private long generation;
 
+  /** Null unless the writer belongs to a link of {@code picsou connect}. */
+  private LinkGuard linkGuard;
+
   /** When the transaction in flight was first sent, or null if there is none. */
   private Long sentNanos;
 
@@ -128,6 +131,11 @@ public final class CheckpointedWriter implements AutoCloseable {
         new ForeignWriteDetector(target, config, pages, checkpointKey, scope, timeout);
   }
 
+  /** Restricts the writer to the checkpoints of one link. Call it before any other method. */
+  public void restrictTo(LinkGuard guard) {
+    linkGuard = guard;
+  }
+
   /** Returns the checkpoint as last read or written. Its version is 0 if the key does not exist. */
   public KeyValue checkpoint() {
     return checkpoint;
@@ -151,9 +159,11 @@ public final class CheckpointedWriter implements AutoCloseable {
     RangeResponse response =
         target.range(
             "reading the checkpoint " + KeyText.of(checkpointKey),
-            RangeRequest.newBuilder().setKey(checkpointKey).build());
+            linkGuard == null
+                ? RangeRequest.newBuilder().setKey(checkpointKey).build()
+                : linkGuard.request());
     long before = checkpoint.getModRevision();
-    checkpoint = Requests.firstKey(response);
+    checkpoint = linkGuard == null ? Requests.firstKey(response) : linkGuard.checkpointIn(response);
     if (checkpoint.getModRevision() != before
         || response.getHeader().getRevision() < targetRevision) {
       invalidate();
@@ -455,6 +465,9 @@ public final class CheckpointedWriter implements AutoCloseable {
       List<RequestOp> extraOperations,
       LeaseLedger.Update records) {
     List<RequestOp> operations = new ArrayList<>(extraOperations);
+    if (linkGuard != null && checkpoint.getVersion() == 0) {
+      operations.addAll(linkGuard.creationOperations());
+    }
     if (foreignWrites.checkedRevision() >= 0) {
       // Without permission to watch, detection lags behind the checkpoint. The next writer cannot
       // distinguish this writer's keys from foreign ones, so it must not start any earlier.

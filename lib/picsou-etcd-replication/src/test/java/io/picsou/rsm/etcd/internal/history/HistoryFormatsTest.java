@@ -2,6 +2,7 @@ package io.picsou.rsm.etcd.internal.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -38,9 +39,9 @@ class HistoryFormatsTest {
   }
 
   @Example
-  void eachNumberOfAPositionCanShowARestore() {
+  void theIndexAndTheSurplusShowARestoreButAnOldTermDoesNot() {
     assertThat(Raft.of(RECORDED, new RaftSample(3, 900, 800, 810), 800)).isEqualTo(Raft.CONSISTENT);
-    assertThat(Raft.of(RECORDED, new RaftSample(2, 900, 800, 800), 800)).isEqualTo(Raft.RESTARTED);
+    assertThat(Raft.of(RECORDED, new RaftSample(2, 900, 800, 800), 800)).isEqualTo(Raft.CONSISTENT);
     assertThat(Raft.of(RECORDED, new RaftSample(3, 899, 700, 700), 800)).isEqualTo(Raft.RESTARTED);
     assertThat(Raft.of(RECORDED, new RaftSample(3, 900, 801, 801), 800)).isEqualTo(Raft.RESTARTED);
   }
@@ -51,5 +52,20 @@ class HistoryFormatsTest {
     assertThat(Raft.of(null, new RaftSample(2, 100, 900, 900), 800)).isEqualTo(Raft.UNKNOWN);
     assertThat(Raft.of(null, new RaftSample(2, 99, 900, 900), 800)).isEqualTo(Raft.RESTARTED);
     assertThat(Raft.of(RECORDED, null, 800)).isEqualTo(Raft.UNKNOWN);
+  }
+
+  @Property(seed = "1")
+  void olderReleasesIgnoreTheEvidenceInAnOffset(
+      @ForAll @LongRange(min = 1, max = 1L << 49) long revision,
+      @ForAll @LongRange(min = -(1L << 49), max = 1L << 49) long surplus,
+      @ForAll long checksum) {
+    String plain = new LastRevision(revision, checksum).toString();
+    OffsetDigest digest = new OffsetDigest(plain, new RaftPosition(0, 0, surplus));
+    String text = digest.format(revision);
+    assertThat(OffsetDigest.parse(text, revision)).isEqualTo(digest);
+    assertThat(OffsetDigest.parse(text, revision + 1_000).raft()).isNull();
+    assertThat(OffsetDigest.parse(plain, revision)).isEqualTo(new OffsetDigest(plain, null));
+    assertThat(LastRevision.isText(text)).isTrue();
+    assertThat(LastRevision.stored(revision, text).digest()).isZero();
   }
 }

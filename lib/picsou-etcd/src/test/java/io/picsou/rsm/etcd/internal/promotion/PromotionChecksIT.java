@@ -13,6 +13,7 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.TestCertificate;
+import io.picsou.rsm.etcd.internal.client.MemberMetrics;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.nio.file.Path;
@@ -276,7 +277,11 @@ class PromotionChecksIT {
       denied = catchThrowable(() -> guest.compact(2)) != null;
     }
     if (denied) {
-      assertRefused(standby, "may not compact", "root role", "--skip compaction");
+      assertThat(Pair.readiness(standby)).contains("warning: " + Promotion.MAY_NOT_COMPACT);
+      assertThat(new Promotion(Set.of()).check(standby))
+          .containsExactly("warning: " + Promotion.MAY_NOT_COMPACT);
+      assertPromotes(standby);
+      assertThat(output).last().asString().contains("run `etcdctl compact", "as root");
       assertPromotes(standby, Skip.COMPACTION);
       assertThat(output).anyMatch(line -> line.contains("run `etcdctl compact"));
       client.compact(client.revision());
@@ -394,5 +399,22 @@ class PromotionChecksIT {
     assertThat(output)
         .contains(
             "verified: 3 keys are as at the fence, 3 of them with a lease; 2 more have expired");
+  }
+
+  @Test
+  void theLastKnownRevisionOfALostSourceIsExceededOrReported() throws Exception {
+    start();
+    addPlain(1, 1);
+    Standby plain = standby();
+    Standby near =
+        new Standby(
+            plain.config(), plain.checkpointKey(), plain.scope(), 10, 0, 9_000, key -> false);
+    assertThat(Pair.readiness(near)).anyMatch(line -> line.contains("(source 9,000,"));
+    Standby far =
+        new Standby(
+            plain.config(), plain.checkpointKey(), plain.scope(), 10, 0, 9_000_000, key -> false);
+    assertThat(Pair.readiness(far))
+        .anyMatch(line -> line.contains("empty writes"))
+        .anyMatch(line -> line.contains("9,000,000") && line.contains("restart"));
   }
 }

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.internal.promotion;
+package io.picsou.rsm.etcd.internal.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
  *
  * @param text the page, or an empty string if the member does not serve it
  */
-record MemberMetrics(String text) {
+public record MemberMetrics(String text) {
   private static final Logger LOG = LoggerFactory.getLogger(MemberMetrics.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_BYTES = 8 << 20;
 
-  static MemberMetrics read(EtcdConfig config, String url) {
+  public static MemberMetrics read(EtcdConfig config, String url) {
     try {
       HttpURLConnection connection =
           (HttpURLConnection) URI.create(url + "/metrics").toURL().openConnection(Proxy.NO_PROXY);
@@ -62,7 +62,7 @@ record MemberMetrics(String text) {
   }
 
   /** Returns the value of a gauge without labels, or 0 if the page has none. */
-  long gauge(String name) {
+  public long gauge(String name) {
     Double value =
         text.lines()
             .filter(line -> line.startsWith(name + " "))

@@ -1,0 +1,168 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import io.etcd.jetcd.api.RequestOp;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.planner.Observation;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import io.picsou.rsm.etcd.internal.promotion.Ownership;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Runs the steps of one plan, and holds what they acquire until it is closed. A request that is
+ * planned again gets a new attempt. Not thread-safe.
+ */
+final class Attempt implements AutoCloseable {
+  /** A source is treated as read-only if writing its role record takes longer than this. */
+  private static final Duration SOURCE_WRITE_TIMEOUT = Duration.ofSeconds(5);
+
+  private final Context context;
+  private final Request request;
+  private final Observation observed;
+  private final Replication replication;
+  private final CatchUp catchUp;
+  private final RoleStore targetStore;
+  private final Promoter promoter;
+
+  /** This is null until {@link Step.CreateConnectors} has run. */
+  private Replication.Link createdLink;
+
+  /** This is null unless this attempt is replacing the pair's connectors or their topics. */
+  private Ownership connectorOwnership;
+
+  Attempt(Context context, Request request) {
+    this.context = context;
+    this.request = request;
+    this.observed = context.observer().last();
+    this.replication = context.replication();
+    this.catchUp = context.catchUp();
+    this.targetStore = context.observer().store(Side.TARGET);
+    this.promoter = new Promoter(context, request);
+  }
+
+  Outcome run(Step step) throws InterruptedException {
+    if (step instanceof Step.WriteRecord write) {
+      return writeRecord(write);
+    } else if (step instanceof Step.RemoveConnectors) {
+      return removeConnectors();
+    } else if (step instanceof Step.Seed seed) {
+      return context.seeder().seed(seed, observed.target().checkpoint(), createdLink);
+    } else if (step instanceof Step.ResumeConnectors) {
+      return resumeConnectors();
+    } else if (step instanceof Step.AwaitLastWrites) {
+      return awaitUnlessOvertaken(catchUp::awaitLastWrites);
+    } else if (step instanceof Step.Drain) {
+      awaitUnlessOvertaken(catchUp::drain);
+      return Outcome.STALE; // The checkpoint may have moved.
+    } else if (step instanceof Step.Fence fence) {
+      return promoter.fence(fence, context.observer().reachableSource());
+    } else if (step instanceof Step.VerifySource) {
+      return verifySource();
+    } else if (step instanceof Step.FinishPromotion) {
+      return promoter.finish();
+    } else if (step instanceof Step.Validate validate) {
+      replication.validate(validate.sourceSide());
+    } else if (step instanceof Step.CreateConnectors) {
+      createdLink = replication.createConnectors();
+    } else if (step instanceof Step.AwaitCopy) {
+      catchUp.awaitCopy();
+    } else if (!(step instanceof Step.Confirm)) {
+      throw new IllegalStateException("unexpected step " + step);
+    }
+    return Outcome.DONE;
+  }
+
+  private Outcome writeRecord(Step.WriteRecord step) throws InterruptedException {
+    RoleRecord record = step.record();
+    RoleStore store = context.observer().store(step.side());
+    if (step.side() == Side.TARGET) {
+      return Outcome.doneIf(store.write(context.target().etcd(), record, List.of(), List.of()));
+    }
+    List<RequestOp> fence =
+        step.fence()
+            ? List.of(RoleStore.fenceOperation(observed.source().checkpoint().key(), record))
+            : List.of();
+    try (KvClient etcd = new KvClient(context.source().config(), SOURCE_WRITE_TIMEOUT)) {
+      return Outcome.doneIf(store.write(etcd, record, List.of(), fence));
+    } catch (RsmException e) {
+      // Mirrors and promotions work without write access to the source, so plan again without it.
+      // Connectors need that access in any case.
+      if (observed.forward().areManaged()) {
+        throw e;
+      }
+      store.markReadOnly();
+      return Outcome.STALE;
+    }
+  }
+
+  private Outcome removeConnectors() throws InterruptedException {
+    if (request instanceof Request.Replicate && !tryOwnConnectors()) {
+      return Outcome.STALE;
+    }
+    replication.removeConnectors();
+    return Outcome.DONE;
+  }
+
+  private Outcome resumeConnectors() throws InterruptedException {
+    if (replication.needsExclusiveAccess() && !tryOwnConnectors()) {
+      return Outcome.STALE;
+    }
+    boolean resumed = replication.resumeConnectors(catchUp::position);
+    releaseConnectors();
+    return Outcome.doneIf(resumed);
+  }
+
+  private Outcome verifySource() throws InterruptedException {
+    // The keys differ while another command creates them again.
+    if (!promoter.tryOwn()) {
+      return Outcome.STALE;
+    }
+    catchUp.verifySource();
+    return Outcome.DONE;
+  }
+
+  /**
+   * Workers have no transactions, so two commands would remove each other's new connectors. The
+   * second one waits for the first, and returns false.
+   */
+  private boolean tryOwnConnectors() throws InterruptedException {
+    Site target = context.target();
+    connectorOwnership = new Ownership(target.config(), target.checkpointKey());
+    return context.acquireOrAwait(
+        connectorOwnership, targetStore.unchanged(), "changing the role of");
+  }
+
+  private void releaseConnectors() {
+    if (connectorOwnership != null) {
+      connectorOwnership.close();
+      connectorOwnership = null;
+    }
+  }
+
+  private interface Wait {
+    void run() throws InterruptedException;
+  }
+
+  /** A wait for replication also fails if another command fences the target, which is no error. */
+  private Outcome awaitUnlessOvertaken(Wait wait) throws InterruptedException {
+    try {
+      wait.run();
+      return Outcome.DONE;
+    } catch (RsmException e) {
+      if (e.retriable() || !targetStore.read(null).state().isPromoted()) {
+        throw e;
+      }
+      return Outcome.STALE;
+    }
+  }
+
+  @Override
+  public void close() {
+    promoter.release();
+    releaseConnectors();
+  }
+}

@@ -1,0 +1,53 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.picsou.rsm.etcd.internal.conflict.ForeignKeySet;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.keys.KeyText;
+import io.picsou.rsm.etcd.keys.Page;
+import java.util.function.Predicate;
+
+/**
+ * Tells the keys of a standby's own clients from the replicated ones, by what the sink has
+ * recorded. It uses create revisions, because a promotion changes mod revisions.
+ */
+final class OwnKeys {
+  private OwnKeys() {}
+
+  /** Returns a test that holds for each key that is not known to be replicated. */
+  static Predicate<Page.Item> read(Site standby, ByteString checkpointKey)
+      throws InterruptedException {
+    if (LeaseKeys.isMirror(checkpointKey)) {
+      return key -> false; // A mirror tolerates no other key in its range.
+    }
+    SinkKeys keys = standby.sinkKeys(checkpointKey);
+    ForeignKeySet foreign;
+    try {
+      KeyValue stored = get(standby, keys.foreignKeys());
+      foreign =
+          stored.getVersion() == 0
+              ? new ForeignKeySet()
+              : ForeignKeySet.parse(stored.getValue().toStringUtf8());
+    } catch (IllegalArgumentException e) {
+      return key -> true; // A damaged list proves nothing, and must not prevent a promotion.
+    }
+    Predicate<Page.Item> listed = key -> foreign.contains(key.suffix());
+    if (!standby.scope().include().isEmpty()) {
+      return listed; // The operator has named the replicated keys.
+    }
+    long adopted = SinkKeys.parseRevision(get(standby, keys.adopted()).getValue());
+    long firstWrite = get(standby, checkpointKey).getCreateRevision();
+    KeyValue scanned = get(standby, keys.scanned());
+    long listedUpTo = SinkKeys.parseRevision(scanned.getValue());
+    long lastWrite = scanned.getModRevision();
+    return listed
+        .or(key -> key.created() > adopted && key.created() < firstWrite)
+        .or(key -> key.created() > listedUpTo && key.created() != lastWrite);
+  }
+
+  private static KeyValue get(Site site, ByteString key) throws InterruptedException {
+    return site.etcd().get("reading " + KeyText.of(key), key, 0);
+  }
+}

@@ -1,0 +1,103 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.planner.Observation;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.promotion.Promotion;
+import io.picsou.rsm.etcd.internal.promotion.Standby;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Gathers what a {@link Promotion} needs to know about the target, and checks that the target
+ * allows it. It changes nothing. Not thread-safe.
+ */
+final class PromotionCheck {
+  private static final long UNCHECKED = -1;
+
+  private final Site target;
+  private final Observer observer;
+  private final Operator operator;
+  private final Promotion promotion;
+
+  /** The checkpoint that has passed the check, which is slow because it reads all leased keys. */
+  private long checkedPosition = UNCHECKED;
+
+  PromotionCheck(Site target, Observer observer, Operator operator) {
+    this.target = target;
+    this.observer = observer;
+    this.operator = operator;
+    this.promotion = operator.promotion();
+  }
+
+  Promotion promotion() {
+    return promotion;
+  }
+
+  /** Fails if the target does not allow the promotion, for example because of its quota. */
+  void check(Request request, ClusterState state) throws InterruptedException {
+    if (state.checkpoint() == null || state.checkpoint().position() != checkedPosition) {
+      Standby standby = standby(request, state);
+      List<String> warnings = promotion.check(standby);
+      if (checkedPosition == UNCHECKED) {
+        warnings.forEach(operator::say);
+      }
+      checkedPosition = standby.checkpoint();
+    }
+  }
+
+  /** Prints how ready the target is, for a dry run. It then fails if {@link #check} would. */
+  void report(Request request, ClusterState state) throws InterruptedException {
+    Standby standby = standby(request, state);
+    reportCopyAge(request, standby);
+    promotion.report(standby, operator::say);
+  }
+
+  /** Says which writes a promotion without the primary can lose. It needs only the target. */
+  void reportCopyAge(Request request, Standby standby) throws InterruptedException {
+    if (request instanceof Request.PromoteLost) {
+      ByteString key = CopyAge.key(target.config(), standby.checkpointKey());
+      operator.say(
+          CopyAge.describe(target.name(), CopyAge.read(target.etcd(), key), Instant.now()));
+    }
+  }
+
+  private Standby standby(Request request, ClusterState state) throws InterruptedException {
+    Checkpoint checkpoint = state.checkpoint();
+    if (checkpoint != null) {
+      return standby(request, checkpoint.key(), checkpoint.position(), checkpoint.revision());
+    }
+    return state.role() == Role.PROMOTING
+        ? fencedStandby(request, state.record())
+        : standby(request, target.checkpointKey(), 0, 0);
+  }
+
+  private Standby standby(Request request, ByteString checkpointKey, long position, long revision)
+      throws InterruptedException {
+    Observation observed = observer.last();
+    // In a switch from a standby, the cluster that clients have used is lost as well.
+    boolean planned =
+        request instanceof Request.Switch && !observed.source().followsOtherThan(observed.target());
+    return new Standby(
+        target.config(),
+        checkpointKey,
+        target.scope().keys().without(target.reserved().prefixes()),
+        position,
+        planned ? RoleStore.header(observer.reachableSource()).getRevision() : 0,
+        planned ? 0 : Math.max(revision, observed.highestSourceRevision()),
+        OwnKeys.read(target, checkpointKey));
+  }
+
+  /** Describes the target after the fence that has written the given record. */
+  Standby fencedStandby(Request request, RoleRecord promoting) throws InterruptedException {
+    Branch branch = promoting.branch();
+    return standby(
+        request, promoting.upstream().checkpoint(), branch.position(), branch.revision());
+  }
+}

@@ -1,0 +1,76 @@
+package io.picsou.rsm.etcd.internal.records;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The ID of a link of {@code picsou connect}. Each link numbers its entries from 1, so a checkpoint
+ * has a meaning only for its own link. Immutable.
+ *
+ * <p>The ID of a link that the command starts ends with its base revision, as in {@code
+ * a-to-b-20260131-235959-3fa2c1-r812}. Such a link begins with a snapshot, and is recorded with
+ * each of its checkpoints. Older releases generate IDs without that suffix.
+ *
+ * @param text the ID, or empty if the link is unknown
+ */
+public record LinkId(String text) {
+  public static final LinkId UNKNOWN = new LinkId("");
+
+  private static final String VERSION = "v1 ";
+  private static final Pattern TAG =
+      Pattern.compile(
+          "(?<id>.+-to-.+-\\d{8}-\\d{6}-[0-9a-f]{6}(-r(?<base>\\d{1,18}))?)(-\\d{1,9})?(-received)?");
+
+  /** Returns the link that a sink's {@code topic.link.id} or topic is named after, if any. */
+  public static LinkId ofTag(String tag) {
+    Matcher form = TAG.matcher(tag.strip());
+    return form.matches() ? new LinkId(form.group("id")) : UNKNOWN;
+  }
+
+  /**
+   * Returns the link whose entries a checkpoint counts. Whoever begins a copy records it in {@link
+   * SinkKeys#link}, but older releases only in the role record. The later of the two holds, unless
+   * it is left over from a checkpoint that was deleted.
+   */
+  public static LinkId ofCheckpoint(KeyValue checkpoint, KeyValue role, KeyValue link) {
+    if (Math.max(role.getModRevision(), link.getModRevision()) < checkpoint.getCreateRevision()) {
+      return UNKNOWN;
+    }
+    if (link.getModRevision() > role.getModRevision()) {
+      String value = link.getValue().toStringUtf8();
+      return value.startsWith(VERSION) ? new LinkId(value.substring(VERSION.length())) : UNKNOWN;
+    }
+    try {
+      return new LinkId(RoleRecord.parse(role.getValue().toStringUtf8()).upstream().link());
+    } catch (IllegalArgumentException e) {
+      return UNKNOWN;
+    }
+  }
+
+  /** Returns the ID for a log that begins after the given revision. */
+  public LinkId startingAfter(long baseRevision) {
+    return new LinkId(text + "-r" + baseRevision);
+  }
+
+  /** Returns the base revision in the ID, or 0 if it has none. */
+  public long baseRevision() {
+    Matcher form = TAG.matcher(text);
+    return form.matches() && form.group("base") != null ? Long.parseLong(form.group("base")) : 0;
+  }
+
+  public boolean isKnown() {
+    return !text.isEmpty();
+  }
+
+  /** Returns whether this link may resume from a checkpoint for which that link is recorded. */
+  public boolean mayResume(LinkId recorded) {
+    return recorded.isKnown() ? equals(recorded) : baseRevision() == 0;
+  }
+
+  /** Returns the value of {@link SinkKeys#link}. */
+  public ByteString value() {
+    return ByteString.copyFromUtf8(VERSION + text);
+  }
+}
