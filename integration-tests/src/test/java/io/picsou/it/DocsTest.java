@@ -170,4 +170,28 @@ class DocsTest {
     }
     return file.toString().endsWith(".md");
   }
+
+  @Test
+  void noExampleLetsARestoredPrimaryOverwriteItsStandby() throws IOException {
+    List<String> unsafe = new ArrayList<>();
+    for (MarkdownPage page : pages()) {
+      String text = Files.readString(page.file());
+      CURL_BODY
+          .matcher(text)
+          .results()
+          .map(match -> match.group(1))
+          .filter(
+              body ->
+                  body.contains(".EtcdSourceConnector")
+                      && !body.contains("\"etcd.on.restore\": \"fail\""))
+          .forEach(body -> unsafe.add(name(page) + ": " + body));
+      text.replace("\\\n", " ")
+          .lines()
+          .filter(line -> line.matches("\\s*(\\./)?picsou mirror .*:2379.*"))
+          .filter(line -> !line.matches(".*--(until-synced|check|dry-run).*"))
+          .filter(line -> line.contains("--replace") || !line.contains("--on-restore=fail"))
+          .forEach(line -> unsafe.add(name(page) + ": " + line));
+    }
+    assertThat(unsafe).isEmpty();
+  }
 }
