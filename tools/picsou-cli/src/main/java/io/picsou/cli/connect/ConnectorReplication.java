@@ -138,10 +138,7 @@ final class ConnectorReplication implements Replication {
   private Connectors.Backlog backlog(
       PairConnectors sending, PairConnectors receiving, ClusterState target)
       throws InterruptedException {
-    long received =
-        has(receiving, ConnectorRole.PICSOU_SOURCE)
-            ? workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE)
-            : 0;
+    long received = has(receiving, ConnectorRole.PICSOU_SOURCE) ? lastReceived(target) : 0;
     long base = Math.max(target.upstream().baseRevision(), new LinkId(link.id()).baseRevision());
     long revision = SourceFact.revisionOf(received, -base);
     String onRestore = "";
@@ -153,6 +150,19 @@ final class ConnectorReplication implements Replication {
       onRestore = link.settings(ConnectorRole.ETCD_SOURCE).get(EtcdConfig.ON_RESTORE);
     }
     return new Connectors.Backlog(received, revision, onRestore.equals("fail"));
+  }
+
+  /** Returns the last entry in the target's topic, or 0 if it is unknown and not essential. */
+  private long lastReceived(ClusterState target) throws InterruptedException {
+    try {
+      return workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
+    } catch (RsmException e) {
+      if (!allowIncomplete && target.role() != RoleRecord.Role.PROMOTING) {
+        throw e;
+      }
+      workers.say("Cannot read the offsets at %s: %s".formatted(link.to().name(), e.getMessage()));
+      return 0;
+    }
   }
 
   private static boolean has(PairConnectors connectors, ConnectorRole role) {

@@ -216,7 +216,7 @@ public final class Mirror implements AutoCloseable {
   }
 
   private MirrorGate gate(MirrorWriter writer) {
-    return new MirrorGate(settings.range(), context, source, writer, options.rescueDirectory());
+    return new MirrorGate(settings.range(), context, source, writer, options);
   }
 
   private boolean stopsOnRestore() {

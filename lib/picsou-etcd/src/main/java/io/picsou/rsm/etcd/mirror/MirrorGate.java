@@ -44,7 +44,7 @@ final class MirrorGate {
   private final MirrorContext context;
   private final ClusterClient source;
   private final MirrorWriter target;
-  private final Path rescueDirectory;
+  private final MirrorOptions options;
 
   /**
    * Creates the gate.
@@ -56,12 +56,12 @@ final class MirrorGate {
       MirrorContext context,
       ClusterClient source,
       MirrorWriter target,
-      Path rescueDirectory) {
+      MirrorOptions options) {
     this.range = range;
     this.context = context;
     this.source = source;
     this.target = target;
-    this.rescueDirectory = rescueDirectory;
+    this.options = options;
   }
 
   /**
@@ -158,7 +158,7 @@ final class MirrorGate {
   void save(Judgment judgment) throws InterruptedException {
     boolean probable = judgment.verdict() == Verdict.PROBABLE;
     RescueFile.Kind kind = probable ? RescueFile.Kind.SUPERSEDED : RescueFile.Kind.DIVERGED;
-    RescueFile rescue = new RescueFile(rescueDirectory);
+    RescueFile rescue = new RescueFile(options.rescueDirectory());
     Path file;
     try {
       try {
@@ -168,7 +168,11 @@ final class MirrorGate {
         file = rescue.commit();
       }
     } catch (RsmException e) {
-      if (!probable) {
+      // A restore can escape the Raft log, so a mirror that must stop at one deletes no unsaved
+      // key.
+      if (!probable
+          || (options.failsOnRestore()
+              && compare(CURRENT_REVISION, (key, value) -> {}).losesKeys())) {
         throw e;
       }
       // The Raft log shows that the history continues, so the file is only a precaution.

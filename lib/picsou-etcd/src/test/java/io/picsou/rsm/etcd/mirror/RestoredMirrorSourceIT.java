@@ -182,7 +182,9 @@ class RestoredMirrorSourceIT {
     restore();
     overtakeAndCompact();
     hideRestoreFromRaft();
-
+    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false, true);
+    assertThatThrownBy(() -> MirrorRun.sync(settings, unwritable))
+        .hasMessageContaining("--rescue-dir");
     assertThat(MirrorRun.sync(settings, fail)).anyMatch(line -> line.contains("precaution"));
     assertEqual();
     assertThat(rescued()).contains("shop/order/0 paid", "shop/order/4 paid");
@@ -267,7 +269,7 @@ class RestoredMirrorSourceIT {
     backUpAndOrder();
     source.delete("shop/order/4");
     overtakeAndCompact();
-    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false, true);
+    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false, false);
     assertThat(MirrorRun.sync(settings, unwritable))
         .anyMatch(line -> line.contains("without a rescue file"));
     assertEqual();

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /**
  * Tells the keys of a standby's own clients from the replicated ones, by what the sink has
- * recorded. It uses create revisions, because a promotion changes mod revisions.
+ * recorded. A replicated key remains one when a promotion raises its mod revision.
  */
 final class OwnKeys {
   private OwnKeys() {}
@@ -43,7 +43,7 @@ final class OwnKeys {
     long listedUpTo = SinkKeys.parseRevision(scanned.getValue());
     long lastWrite = scanned.getModRevision();
     return listed
-        .or(key -> key.created() > adopted && key.created() < firstWrite)
+        .or(key -> key.created() > adopted && key.revision() < firstWrite)
         .or(key -> key.created() > listedUpTo && key.created() != lastWrite);
   }
 

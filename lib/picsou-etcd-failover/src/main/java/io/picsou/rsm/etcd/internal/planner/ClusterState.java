@@ -185,7 +185,9 @@ public record ClusterState(
     if (checkpoint != null) {
       return new LinkId(link).mayResume(checkpoint.link());
     }
-    return record() != null && new LinkId(link).mayResume(new LinkId(record().upstream().link()));
+    return record() != null
+        && !record().upstream().equals(Upstream.NONE)
+        && new LinkId(link).mayResume(new LinkId(record().upstream().link()));
   }
 
   /** Returns whether this cluster is a standby of a third cluster. */

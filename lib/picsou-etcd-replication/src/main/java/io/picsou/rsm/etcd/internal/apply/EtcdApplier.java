@@ -214,14 +214,20 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     return Math.max(applied(), lastAccepted);
   }
 
+  /** A wiped standby is filled as after a gap, so it is incomplete until a snapshot ends. */
+  private boolean awaitsSnapshot() {
+    return beginsWithSnapshot && !hasCheckpoint;
+  }
+
   private void accept(Entry entry) throws InterruptedException {
     boolean isChunk = SnapshotChunk.isChunk(entry.payload());
+    // Unless the link's ID has a base revision, the operator may have seeded the target by hand.
+    boolean mayAdopt = entry.sequence() == 1 && !isChunk && link.baseRevision() == 0;
     if (!hasCheckpoint && link.isKnown()) {
       beginsWithSnapshot |= BackupAdoption.baseRevision(entry) > 0;
-      if (beginsWithSnapshot && !(isChunk && entry.isStart())) {
-        // A wiped standby is filled as after a gap, so it is incomplete until the snapshot ends.
-        return;
-      }
+    }
+    if (awaitsSnapshot() && !mayAdopt && !(isChunk && entry.isStart())) {
+      return;
     }
     if (entry.sequence() != position() + 1 && !(isChunk && entry.isStart())) {
       throw RsmException.fatal(
@@ -240,6 +246,10 @@ public final class EtcdApplier implements StandbyApplier.Shared {
         case UNFINISHED ->
             throw new UnansweredException(
                 "still checking whether the target is a backup of the source");
+      }
+      if (awaitsSnapshot()) {
+        LOG.warn("etcd {} is no backup of the base revision, so it waits for a snapshot", target);
+        return;
       }
     }
     ChangeSet changes = changesOf(entry);

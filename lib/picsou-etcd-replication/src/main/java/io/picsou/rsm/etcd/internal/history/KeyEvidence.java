@@ -12,7 +12,7 @@ public final class KeyEvidence {
   private final boolean readAtCheckpoint;
   private final long newestCreated;
   private boolean losesWrites;
-
+  private boolean losesKeys;
   private ByteString contradicting;
   private ByteString undeleted;
   private boolean hasLastChange;
@@ -50,7 +50,7 @@ public final class KeyEvidence {
       }
     } else {
       lost = !same;
-
+      losesKeys |= source == null;
       boolean unchanged = source == null ? readAtCheckpoint : source.revision() <= checkpoint;
       if (lost && upToDate && unchanged && contradicting == null) {
         contradicting = copy.suffix();
@@ -62,6 +62,11 @@ public final class KeyEvidence {
     }
     losesWrites |= lost;
     return lost;
+  }
+
+  /** Returns whether a resynchronization would delete keys of the copy. */
+  public boolean losesKeys() {
+    return losesKeys;
   }
 
   /** Returns whether {@link #add} has returned true for any key. */

@@ -17,7 +17,8 @@ import io.picsou.rsm.etcd.internal.snapshot.SnapshotMarkerStore.State;
  *   <li>The name is free. The newcomer registers it, and its connector becomes the {@link
  *       LogOwner}.
  *   <li>The name has an owner. The newcomer must have the recorded settings, unless it is the
- *       owner's successor: it has the same connector name, and nobody reads the log any more.
+ *       owner's successor: it has the same connector name and base revision, and nobody reads the
+ *       log any more.
  *   <li>The name has no owner, because an older release reads the log. The newcomer must match the
  *       log's snapshot marker, and requests one if there is none.
  * </ul>
@@ -120,6 +121,8 @@ final class LogOwnership {
     LogOwner owner = state.owner();
     return owner != null
         && !owner.shared()
+        // With another numbering, a sink would skip the entries up to its checkpoint.
+        && owner.baseRevision() == own.baseRevision()
         && !own.connector().isEmpty()
         && owner.connector().equals(own.connector())
         && !state.markerValue().equals(RestoreGuard.RESTORED);

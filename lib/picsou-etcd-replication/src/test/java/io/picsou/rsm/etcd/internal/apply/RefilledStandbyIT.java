@@ -101,6 +101,19 @@ class RefilledStandbyIT {
     assertRefused(OLD);
   }
 
+  @Test
+  void aLinkWithoutABaseRevisionInItsIdAdoptsABackup() throws InterruptedException {
+    long base = target.put("k", "1");
+    try (EtcdApplier sink = sink(OLD)) {
+      Entry first =
+          new Entry(1, null, new EtcdRevision(List.of()).encode(), BackupAdoption.headers(base));
+      sink.apply(Frame.of(List.of(first)));
+      assertThat(target.content())
+          .containsEntry("k", "1")
+          .containsEntry("picsou/applied/state/a", "v1 complete");
+    }
+  }
+
   private static byte[] chunk(ByteString first, ByteString end) {
     return new SnapshotChunk(KeyIntervals.ALL, new KeyInterval(first, end), List.of()).encode();
   }
