@@ -12,6 +12,10 @@
   <artifactId>picsou-log</artifactId>
   <description>The interfaces for readers and appliers of committed logs, with log files and a generator.</description>
 
+  <properties>
+    <undocumented>false</undocumented>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>
@@ -30,7 +34,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>net.jqwik</groupId>

@@ -7,7 +7,7 @@ import java.util.Map;
  *
  * @param sequence the last entry before the position, or 0 at the start of the log
  * @param marks the metadata that {@link CommittedLogReader#marks} returned for that entry; empty if
- *     there is none
+ *     there is none or it is no longer known
  */
 public record LogPosition(long sequence, Map<String, String> marks) {
   /** The beginning of a log. */

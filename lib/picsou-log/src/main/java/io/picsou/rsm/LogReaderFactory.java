@@ -11,8 +11,8 @@ import java.util.Map;
 @FunctionalInterface
 public interface LogReaderFactory {
   /**
-   * Opens the log of one replica. The server need not be running yet. It is better to connect in
-   * {@link CommittedLogReader#read}, which may wait and is retried.
+   * Opens the log of one replica. The call is repeated if it throws a retriable {@link
+   * RsmException}. Several readers of one log may be open at once, at different positions.
    *
    * @param settings the connector's settings that begin with {@code reader.}, with that prefix
    *     removed

@@ -1,11 +1,10 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.sink.internal.apply.FileTarget;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.file.FileConfig;
 import org.apache.kafka.common.config.AbstractConfig;
 
-/** Appends to a log file. */
+/** Appends to a log or a text file. */
 public final class FileSinkTask extends ApplierSinkTask {
   /** Called by the worker. */
   public FileSinkTask() {
@@ -14,6 +13,6 @@ public final class FileSinkTask extends ApplierSinkTask {
 
   @Override
   EntryApplier open(AbstractConfig config, String rsm) {
-    return FileTarget.open(new FileConfig(config).path());
+    return new FileConfig(config).openApplier();
   }
 }

@@ -6,22 +6,24 @@ import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.file.FileConfig;
-import java.util.Map;
-import org.apache.kafka.common.config.ConfigDef;
+import java.util.Set;
 
-/** Reads a log file, follows it as it grows, and writes one record for each entry. */
+/** Reads a log or a text file, follows it as it grows, and writes one record for each entry. */
 public final class FileSourceConnector extends AbstractSourceConnector {
   /** The offset field that holds the byte position after the entry. */
   static final String POSITION = "position";
 
+  /** The offset field that identifies the bytes before that position. */
+  static final String CHECKSUM = "checksum";
+
   static final OffsetFormat OFFSETS =
-      new OffsetFormat(Map.of(POSITION, OffsetFormat::isNonNegativeInteger));
+      OffsetFormat.withFields(Set.of(POSITION, CHECKSUM), OffsetFormat::isNonNegativeInteger);
 
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(
           RecordSettings.source(),
           RsmSettings.source(),
-          new SettingsGroup("Log file", FileConfig.define(new ConfigDef())));
+          new SettingsGroup("Log file", FileConfig.readerSettings()));
 
   /** Called by the worker. */
   public FileSourceConnector() {

@@ -1,27 +1,25 @@
 package io.picsou.connect.source;
 
+
 import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.file.FileConfig;
-import io.picsou.rsm.file.FileLogReader;
-import io.picsou.rsm.file.FileLogReader.IfMissing;
-import java.nio.file.Path;
+import io.picsou.rsm.internal.FileOffset;
+import io.picsou.rsm.internal.ResumableFileReader;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * Reads a log file. Offsets contain the byte position, so that a restart does not scan the file.
+ * Reads a file. Offsets contain the byte position, so that a restart does not scan the file, and a
+ * checksum, so that it never continues in another file.
  */
 public final class FileSourceTask extends LogSourceTask {
   /** The metric for the number of bytes in the file that have not been read yet. */
   private record Unread(long lagBytes) {}
 
-  private FileLogReader file;
-  private Path path;
-  private long position;
+  private ResumableFileReader file;
 
   /** Called by the worker. */
   public FileSourceTask() {
@@ -30,27 +28,29 @@ public final class FileSourceTask extends LogSourceTask {
 
   @Override
   CommittedLogReader open(AbstractConfig config, Map<String, Object> offset) {
-    Number storedPosition = (Number) offset.getOrDefault(FileSourceConnector.POSITION, 0L);
-    path = new FileConfig(config).path();
-    file =
-        FileLogReader.open(
-            path, OffsetFormat.sequence(offset), storedPosition.longValue(), IfMissing.WAIT);
+    Number position = (Number) offset.getOrDefault(FileSourceConnector.POSITION, 0L);
+    Number checksum =
+        (Number) offset.getOrDefault(FileSourceConnector.CHECKSUM, FileOffset.NO_CHECKSUM);
+    FileOffset after =
+        new FileOffset(OffsetFormat.sequence(offset), position.longValue(), checksum.longValue());
+    file = new FileConfig(config).openReader(after);
     return file;
   }
 
   @Override
   List<Supplier<? extends Record>> metrics() {
-    return List.of(() -> new Unread(Math.max(0, path.toFile().length() - file.offset())));
-  }
-
-  @Override
-  void onRead(Frame frame) {
-    position = file.offset() - frame.sizeBytes();
+    return List.of(() -> new Unread(file.unreadBytes()));
   }
 
   @Override
   Map<String, Object> offset(long last, long bytes) {
-    position += bytes;
-    return Map.of(OffsetFormat.SEQUENCE, last, FileSourceConnector.POSITION, position);
+    FileOffset offset = file.offsetAfter(last);
+    return Map.of(
+        OffsetFormat.SEQUENCE,
+        last,
+        FileSourceConnector.POSITION,
+        offset.position(),
+        FileSourceConnector.CHECKSUM,
+        offset.checksum());
   }
 }

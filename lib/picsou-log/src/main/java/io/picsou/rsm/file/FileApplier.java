@@ -55,6 +55,12 @@ public final class FileApplier implements EntryApplier {
   }
 
   @Override
+  public void keepUp() {
+    flush();
+    log.requireUntouched();
+  }
+
+  @Override
   public void close() {
     log.close();
   }

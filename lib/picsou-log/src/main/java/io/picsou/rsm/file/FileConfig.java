@@ -1,11 +1,16 @@
 package io.picsou.rsm.file;
 
+import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.internal.FileOffset;
+import io.picsou.rsm.internal.ResumableFileReader;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.NonEmptyStringWithoutControlChars;
 import org.apache.kafka.common.config.ConfigDef.Type;
+import org.apache.kafka.common.config.ConfigException;
 
 /**
  * The settings of a log file, as a fragment of the configuration of the connectors that read or
@@ -13,6 +18,9 @@ import org.apache.kafka.common.config.ConfigDef.Type;
  */
 public final class FileConfig {
   public static final String PATH = "file.path";
+
+  private static final String FORMAT = "file.format";
+  private static final String SEGMENT_BYTES = "file.segment.bytes";
 
   private final AbstractConfig config;
 
@@ -29,8 +37,60 @@ public final class FileConfig {
         ConfigDef.NO_DEFAULT_VALUE,
         NonEmptyStringWithoutControlChars.nonEmptyStringWithoutControlChars(),
         Importance.HIGH,
-        "Path of the log file, on a local disk of the worker that runs the task. Its"
-            + " directory must exist.");
+        "Path of the file, or of a directory of log segments, on a local disk of the worker that"
+            + " runs the task. Its parent directory must exist.");
+  }
+
+  /** Returns the settings that {@link #openReader} needs. */
+  public static ConfigDef readerSettings() {
+    return define(new ConfigDef())
+        .define(
+            FORMAT,
+            Type.STRING,
+            "records",
+            ConfigDef.ValidString.in("records", "lines"),
+            Importance.HIGH,
+            "How the file stores entries. records: Picsou's log format. lines: an append-only text"
+                + " or JSON Lines file, with one entry per line.");
+  }
+
+  /** Returns the settings that {@link #openApplier} needs. */
+  public static ConfigDef applierSettings() {
+    return readerSettings()
+        .define(
+            SEGMENT_BYTES,
+            Type.LONG,
+            0L,
+            ConfigDef.Range.atLeast(0),
+            Importance.MEDIUM,
+            "Writes the log as a directory of segments of at most this size, which picsou log trim"
+                + " can delete. With 0, a new log is a single file, and an existing directory gets"
+                + " segments of 128 MiB. Needs file.format=records.");
+  }
+
+  /** Creates a reader that waits for the file, and fails if the offset belongs to another one. */
+  public ResumableFileReader openReader(FileOffset after) {
+    return new LogFollower(
+        path(), format(), after, /* waitsIfMissing= */ true, /* positionIsHint= */ false);
+  }
+
+  /** Opens the file for writing, and creates it if necessary. */
+  public EntryApplier openApplier() {
+    return format() == FileFormat.LINES
+        ? LineApplier.open(path(), Disk.LOCAL)
+        : new FileApplier(FileLogAppender.open(path(), config.getLong(SEGMENT_BYTES)));
+  }
+
+  /** Checks the rule between two of the {@link #applierSettings}. */
+  public static void checkApplier(AbstractConfig config) {
+    long segmentBytes = config.getLong(SEGMENT_BYTES);
+    if (segmentBytes > 0 && new FileConfig(config).format() == FileFormat.LINES) {
+      throw new ConfigException(SEGMENT_BYTES, segmentBytes, "segments need file.format=records");
+    }
+  }
+
+  private FileFormat format() {
+    return FileFormat.valueOf(config.getString(FORMAT).toUpperCase(Locale.ROOT));
   }
 
   public Path path() {

@@ -10,15 +10,16 @@ import io.picsou.rsm.RsmException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends entries to a log file, and holds the lock that makes it the only writer. Opening it finds
- * the last intact record, truncates any torn tail, and ensures that all remaining entries are on
- * disk.
+ * Appends entries to a log file or a directory of segments, and holds the lock that makes it the
+ * only writer. Opening it finds the last intact record, truncates any torn tail, and ensures that
+ * all remaining entries are on disk.
  *
  * <p>Not thread-safe. After a failed write or sync, nothing more can be appended, because the
  * content of the disk is unknown until the log is opened again.
@@ -35,46 +36,75 @@ public final class FileLogAppender implements AutoCloseable {
    */
   private static final long CHECKPOINT_EVERY_BYTES = 64 << 20;
 
+  static final long DEFAULT_SEGMENT_BYTES = 128 << 20;
+
   private final Path path;
   private final Disk disk;
   private final LogLock lock;
-  private final FileChannel channel;
+  private final boolean segmented;
+  private final long segmentBytes;
   private final TornTail cut;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+
+  /** The log itself, or its last segment. */
+  private Path file;
+
+  private FileChannel channel;
+  private WrittenFile written;
+
+  /** The size of the file including the buffer. */
+  private long size;
+
   private long last;
   private boolean hasGaps;
   private LogCheckpoint durable;
   private LogCheckpoint saved;
   private boolean failed;
 
-  private FileLogAppender(
-      Path path, Disk disk, LogLock lock, FileChannel channel, LogRecovery.End end) {
+  private FileLogAppender(Path path, long segmentBytes, Disk disk, LogLock lock)
+      throws IOException {
     this.path = path;
     this.disk = disk;
     this.lock = lock;
-    this.channel = channel;
-    this.last = end.last();
-    this.hasGaps = end.hasGaps();
-    this.durable = new LogCheckpoint(end.last(), end.offset());
-    this.saved = LogCheckpoint.START;
-    this.cut = end.tail();
+    this.segmented = Files.isDirectory(path);
+    this.segmentBytes = segmentBytes == 0 ? DEFAULT_SEGMENT_BYTES : segmentBytes;
+    Long base = segmented ? Segments.bases(path).pollLast() : null;
+    this.cut = openFile(base == null ? 1 : base);
   }
 
   /**
-   * Opens a log for appending, creating it if necessary. Its directory must exist.
+   * Opens a log for appending, creating it as a single file if necessary. Its parent directory must
+   * exist. If the path is a directory, the log consists of segments of 128 MiB.
    *
    * @throws CorruptLogException if it is corrupt before its end
    * @throws RsmException if it has another writer, is not a log file, or cannot be written
    */
   public static FileLogAppender open(Path path) {
-    return open(path, Disk.LOCAL);
+    return open(path, 0);
   }
 
-  static FileLogAppender open(Path path, Disk disk) {
+  /**
+   * Like {@link #open(Path)}, but creates a new log as a directory of segments.
+   *
+   * @param segmentBytes the maximum size of a segment with more than one entry, or 0 for the
+   *     behavior of {@link #open(Path)}
+   * @throws RsmException also if the log exists as a single file
+   */
+  public static FileLogAppender open(Path path, long segmentBytes) {
+    return open(path, segmentBytes, Disk.LOCAL);
+  }
+
+  static FileLogAppender open(Path path, long segmentBytes, Disk disk) {
+    if (segmentBytes < 0) {
+      throw new IllegalArgumentException("the segment size " + segmentBytes + " is below 0");
+    }
     try {
+      if (segmentBytes > 0 || Files.isDirectory(path)) {
+        Segments.prepare(path, disk);
+      }
       LogLock lock = LogLock.acquire(path);
       try {
-        return open(path, disk, lock);
+        return new FileLogAppender(path, segmentBytes, disk, lock);
       } catch (IOException | RuntimeException e) {
         lock.close();
         throw e;
@@ -84,14 +114,22 @@ public final class FileLogAppender implements AutoCloseable {
     }
   }
 
-  private static FileLogAppender open(Path path, Disk disk, LogLock lock) throws IOException {
-    FileChannel channel = disk.open(path, CREATE, READ, WRITE);
+  /** Creates or recovers the file to append to. Returns the torn tail that was cut off, or null. */
+  private TornTail openFile(long base) throws IOException {
+    file = segmented ? Segments.file(path, base) : path;
+    channel = disk.open(file, CREATE, READ, WRITE);
     try {
-      LogRecovery.End end = LogRecovery.recover(path, channel, disk);
+      LogRecovery.End end = LogRecovery.recover(file, base, channel, disk);
       if (end.tail() != null) {
-        LOG.warn("{}: cut off a {}", path, end.tail());
+        LOG.warn("{}: cut off a {}", file, end.tail());
       }
-      return new FileLogAppender(path, disk, lock, channel, end);
+      written = WrittenFile.of(file);
+      last = end.last();
+      size = end.offset();
+      hasGaps = end.hasGaps();
+      durable = new LogCheckpoint(last, size);
+      saved = size == LogHeader.BYTES ? durable : LogCheckpoint.START;
+      return end.tail();
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -117,13 +155,55 @@ public final class FileLogAppender implements AutoCloseable {
   public void append(Frame run) {
     requireHealthy();
     boolean gap = run.first() > last + 1 && EntryCodec.decodeAt(run.bytes(), 0).isStart();
-    if (gap) {
-      allowGaps();
-    } else if (run.first() != last + 1) {
+    if (!gap && run.first() != last + 1) {
       throw RsmException.fatal(
           "cannot append entry %d to %s, whose last entry is %d: entries must continue the log"
               .formatted(run.first(), path, last));
     }
+    Frame rest = run;
+    while (segmented && size + rest.sizeBytes() > segmentBytes) {
+      int count = entriesThatFit(rest);
+      if (count == rest.count()) {
+        break;
+      }
+      if (count > 0) {
+        write(rest.slice(rest.first(), rest.first() + count - 1));
+        rest = rest.slice(last + 1, rest.last());
+      }
+      attempt("start a new segment of", this::roll);
+    }
+    write(rest);
+  }
+
+  /** Segments are cut by entries and not by frames, so that equal logs have equal files. */
+  private int entriesThatFit(Frame run) {
+    int count = 0;
+    for (int at = 0; at < run.sizeBytes(); at += run.sizeAt(at), count++) {
+      if (size + at > LogHeader.BYTES && size + at + run.sizeAt(at) > segmentBytes) {
+        break;
+      }
+    }
+    return count;
+  }
+
+  private void roll() throws IOException {
+    drainAndForce();
+    requireUntouched();
+    channel.close();
+    disk.delete(LogCheckpoint.file(file));
+    openFile(last + 1);
+  }
+
+  /** Fails if another program has deleted, truncated or replaced the file. */
+  void requireUntouched() {
+    written.require(size - buffer.position(), durable.sequence());
+  }
+
+  private void write(Frame run) {
+    if (run.first() > last + 1) {
+      allowGaps();
+    }
+    size += run.sizeBytes();
     ByteBuffer bytes = run.bytes();
     int end = bytes.limit();
     while (bytes.position() < end) {
@@ -185,7 +265,7 @@ public final class FileLogAppender implements AutoCloseable {
   private void saveCheckpoint() {
     if (!durable.equals(saved)) {
       try {
-        durable.save(path, disk);
+        durable.save(file, disk);
         saved = durable;
       } catch (IOException e) {
         LOG.warn(
@@ -225,8 +305,8 @@ public final class FileLogAppender implements AutoCloseable {
   @Override
   public void close() {
     try (lock;
-        channel) {
-      if (channel.isOpen() && !failed) {
+        FileChannel open = channel) {
+      if (open.isOpen() && !failed) {
         drain();
         saveCheckpoint();
       }

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.READ;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,76 +13,171 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
- * An open log file that may grow. At the end of the file, it reads again only after the size or
- * modification time has changed. Not thread-safe.
+ * An open file or segment that may grow. After every read, it verifies that the bytes before the
+ * new entries are still those that were read, so it never joins two logs. At the end of the file,
+ * it reads again only after the size or modification time has changed. Not thread-safe.
  */
 final class FollowedFile implements AutoCloseable {
+  private static final String REMEDY =
+      "Put the original back and restart the task. To replicate the new content, give it another rsm.id, topic and target";
+
   private final Path path;
+  private final FileFormat format;
+  private final long base;
+  private final FileOffset start;
+  private final boolean positionIsHint;
   private final FileChannel channel;
 
   /** Identifies the opened file, to detect its replacement. Null if the file system has no keys. */
   private final Object fileKey;
 
-  private final LogCheckpoint startPosition;
+  /** Both are null until the header of the file is complete. */
+  private EntryScanner scanner;
 
-  /** Null until the header of the file is complete. */
-  private LogScanner scanner;
+  private Fingerprint fingerprint;
 
+  /** The returned entries that the fingerprint does not cover yet, or null. */
+  private Frame uncovered;
+
+  private long last;
   private boolean atEnd;
 
   /** The file's attributes from before the last read that reached its end, or null if unknown. */
   private Stamp stamp;
 
-  /** Size and time of the last change. */
-  private record Stamp(long size, FileTime modified) {}
-
-  private FollowedFile(
-      Path path, FileChannel channel, Object fileKey, LogCheckpoint startPosition) {
-    this.path = path;
-    this.channel = channel;
-    this.fileKey = fileKey;
-    this.startPosition = startPosition;
-  }
+  /** The size and time of the last change, or how the path has stopped naming this file. */
+  private record Stamp(long size, FileTime modified, String gone) {}
 
   /**
-   * Opens a log for reading after a position. If the position's byte offset is wrong, the reader
-   * scans from the writer's checkpoint or from the start.
+   * Opens a file for reading after an offset.
    *
+   * @param base the sequence number that is expected first in the file
+   * @param positionIsHint whether to ignore a wrong byte position in an offset without a checksum
    * @throws NoSuchFileException if there is no such file
    */
-  static FollowedFile open(Path path, LogCheckpoint startPosition) throws IOException {
-    FileChannel channel = FileChannel.open(path, READ);
-    try {
-      Object fileKey = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
-      return new FollowedFile(path, channel, fileKey, startPosition);
-    } catch (IOException | RuntimeException e) {
-      channel.close();
-      throw e;
-    }
+  FollowedFile(Path path, FileFormat format, long base, FileOffset start, boolean positionIsHint)
+      throws IOException {
+    this.path = path;
+    this.format = format;
+    this.base = base;
+    this.start = start;
+    this.positionIsHint = positionIsHint;
+    this.last = start.sequence();
+    this.fileKey = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+    this.channel = FileChannel.open(path, READ);
   }
 
   /**
    * Returns the next entries without waiting, or null if the file has no more yet.
    *
-   * @throws RsmException if the file was removed or replaced, or ends before the start position
+   * @throws RsmException if the file no longer has the bytes that were read from it
    */
   Frame next(int maxBytes) throws IOException {
     Stamp currentStamp = atEnd ? readStamp() : null;
     if (atEnd && currentStamp.equals(stamp)) {
       return null;
     }
-    Frame frame = ensureScanner() ? readFrame(maxBytes) : null;
+    Frame frame = scanner != null || seekToStart() ? readFrame(maxBytes) : null;
     atEnd = frame == null;
     stamp = currentStamp;
     return frame;
   }
 
-  /**
-   * Returns the byte offset after the last returned record, or 0 until the header has been read.
-   */
-  long offset() {
+  private Frame readFrame(int maxBytes) throws IOException {
+    FileOffset before = offsetAfter(last);
+    try {
+      uncovered = scanner.next(maxBytes);
+    } catch (RsmException e) {
+      verify(before); // Another file's bytes would look like corruption.
+      throw e;
+    }
+    verify(before);
+    last = uncovered == null ? last : uncovered.last();
+    return uncovered;
+  }
+
+  private void verify(FileOffset offset) throws IOException {
+    if (!Fingerprint.matches(channel, format, offset)) {
+      long size = channel.size();
+      String finding =
+          size < offset.position() ? "has shrunk to " + size + " bytes" : "has other content now";
+      throw anotherLog(path, finding, offset.sequence());
+    }
+  }
+
+  /** Creates the scanner. Returns false while the header is incomplete. */
+  private boolean seekToStart() throws IOException {
+    if (format == FileFormat.RECORDS && !LogHeader.isComplete(channel, path)) {
+      if (last >= base) {
+        throw anotherLog(path, "ends at entry " + (base - 1), last);
+      }
+      return false;
+    }
+    long position = last < base ? format.headerBytes() : startPosition();
+    fingerprint = Fingerprint.read(channel, format, position);
+    if (last >= base && start.hasChecksum()) {
+      verify(start);
+    }
+    scanner = format.scanner(path, channel, position, last + 1);
+    return true;
+  }
+
+  private long startPosition() throws IOException {
+    if (start.hasChecksum()
+        || (format == FileFormat.RECORDS && LogSearch.endsAt(channel, start.position(), last))) {
+      return start.position();
+    }
+    long found = scanToStart();
+    if (start.position() > 0 && found != start.position() && !positionIsHint) {
+      throw anotherLog(path, "has entries of other sizes now", last);
+    }
+    return found;
+  }
+
+  private long scanToStart() throws IOException {
+    EntryScanner scan = format.scanner(path, channel, format.headerBytes(), base);
+    if (format == FileFormat.RECORDS) {
+      LogCheckpoint saved = LogCheckpoint.load(path, channel);
+      if (saved.sequence() >= base && saved.sequence() <= last) {
+        scan = format.scanner(path, channel, saved.offset(), saved.sequence() + 1);
+      }
+    }
+    while (scan.nextSequence() <= last) {
+      Frame frame = scan.next(LogScanner.BLOCK_BYTES);
+      if (frame == null) {
+        throw anotherLog(path, "ends at entry " + (scan.nextSequence() - 1), last);
+      }
+      if (frame.last() > last) {
+        Frame unread = frame.slice(Math.max(frame.first(), last + 1), frame.last());
+        return scan.offset() - format.stored(unread).remaining();
+      }
+    }
+    return scan.offset();
+  }
+
+  /** Returns the offset after an entry of the last frame. Calls must be in ascending order. */
+  FileOffset offsetAfter(long sequence) {
+    if (uncovered != null && sequence >= uncovered.first()) {
+      fingerprint.add(format.stored(uncovered.slice(uncovered.first(), sequence)));
+      uncovered = sequence == last ? null : uncovered.slice(sequence + 1, last);
+    }
+    return fingerprint.offset(sequence);
+  }
+
+  /** Returns the offset after all entries that were read, if any of them is in this file. */
+  Optional<FileOffset> end() {
+    return scanner == null || last < base ? Optional.empty() : Optional.of(offsetAfter(last));
+  }
+
+  long base() {
+    return base;
+  }
+
+  /** Returns the byte position after the last returned entry, or 0 until the header was read. */
+  long position() {
     return scanner == null ? 0 : scanner.offset();
   }
 
@@ -90,60 +186,32 @@ final class FollowedFile implements AutoCloseable {
     return scanner == null ? null : scanner.tail();
   }
 
-  private Frame readFrame(int maxBytes) throws IOException {
-    long after = startPosition.sequence();
-    Frame frame = scanner.next(maxBytes);
-    while (frame != null && frame.last() <= after) {
-      frame = scanner.next(maxBytes);
-    }
-    if (scanner.nextSequence() <= after) {
-      throw truncatedException(scanner.nextSequence() - 1);
-    }
-    return frame == null ? null : frame.slice(Math.max(frame.first(), after + 1), frame.last());
+  /** Returns whether the path had stopped naming this file before the last read. */
+  boolean isGone() {
+    return stamp != null && stamp.gone() != null;
   }
 
-  /** Creates the scanner if necessary. Returns false while the header is incomplete. */
-  private boolean ensureScanner() throws IOException {
-    if (scanner == null) {
-      if (LogHeader.isComplete(channel, path)) {
-        LogCheckpoint start =
-            startPosition.isValidFor(channel) ? startPosition : usableCheckpoint();
-        scanner = new LogScanner(path, channel, start.offset(), start.sequence() + 1);
-      } else if (startPosition.sequence() > 0) {
-        throw truncatedException(0);
-      }
-    }
-    return scanner != null;
-  }
-
-  private LogCheckpoint usableCheckpoint() throws IOException {
-    LogCheckpoint saved = LogCheckpoint.load(path, channel);
-    return saved.sequence() <= startPosition.sequence() ? saved : LogCheckpoint.START;
+  RsmException goneException() {
+    return RsmException.fatal(
+        "%s was %s while it was being read, after entry %d. %s"
+            .formatted(path, stamp.gone(), last, REMEDY));
   }
 
   private Stamp readStamp() throws IOException {
     try {
       BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
-      if (Objects.equals(found.fileKey(), fileKey)) {
-        return new Stamp(found.size(), found.lastModifiedTime());
-      }
-      throw goneException("replaced by another file");
+      return Objects.equals(found.fileKey(), fileKey)
+          ? new Stamp(found.size(), found.lastModifiedTime(), null)
+          : new Stamp(0, null, "replaced by another file");
     } catch (NoSuchFileException e) {
-      throw goneException("removed");
+      return new Stamp(0, null, "removed");
     }
   }
 
-  private RsmException goneException(String how) {
+  static RsmException anotherLog(Path path, String finding, long read) {
     return RsmException.fatal(
-        "%s was %s while it was being read; if the new log continues the old one, start the reader again"
-            .formatted(path, how));
-  }
-
-  private RsmException truncatedException(long last) {
-    return RsmException.fatal(
-        ("%s ends at entry %d, but entries up to %d were read from it before: it was cut or"
-                + " replaced; restore it, or reset the reader's position")
-            .formatted(path, last, startPosition.sequence()));
+        "%s %s, but entries up to %d were read from it before: it was rotated, truncated or replaced. %s"
+            .formatted(path, finding, read, REMEDY));
   }
 
   @Override

@@ -1,15 +1,11 @@
 package io.picsou.rsm.file;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -35,10 +31,12 @@ record LogCheckpoint(long sequence, long offset) {
   /** Returns the saved checkpoint of a log if it is valid, or else {@link #START}. */
   static LogCheckpoint load(Path log, FileChannel channel) throws IOException {
     Path file = file(log);
-    if (!Files.exists(file)) {
+    Optional<LogCheckpoint> saved;
+    try {
+      saved = parse(Files.readString(file, ISO_8859_1).strip());
+    } catch (NoSuchFileException e) {
       return START;
     }
-    Optional<LogCheckpoint> saved = parse(Files.readString(file, ISO_8859_1).strip());
     if (saved.isPresent() && saved.get().isValidFor(channel)) {
       return saved.get();
     }
@@ -53,13 +51,7 @@ record LogCheckpoint(long sequence, long offset) {
 
   /** Replaces the checkpoint of a log; a crash at any moment leaves the old one or the new one. */
   void save(Path log, Disk disk) throws IOException {
-    Path written = log.resolveSibling(log.getFileName() + ".checkpoint.new");
-    String text = "entry " + sequence + " ends at byte " + offset + "\n";
-    try (FileChannel channel = disk.open(written, CREATE, TRUNCATE_EXISTING, WRITE)) {
-      FileBytes.write(channel, ByteBuffer.wrap(text.getBytes(ISO_8859_1)), 0);
-      channel.force(false);
-    }
-    Files.move(written, file(log), ATOMIC_MOVE);
+    disk.replace(file(log), "entry " + sequence + " ends at byte " + offset + "\n");
   }
 
   private static Optional<LogCheckpoint> parse(String text) {
@@ -70,7 +62,7 @@ record LogCheckpoint(long sequence, long offset) {
         : Optional.empty();
   }
 
-  private static Path file(Path log) {
+  static Path file(Path log) {
     return log.resolveSibling(log.getFileName() + ".checkpoint");
   }
 }

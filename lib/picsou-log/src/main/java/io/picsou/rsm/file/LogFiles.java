@@ -8,14 +8,17 @@ import io.picsou.rsm.RsmException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** Inspects log files (docs/log-format.md) without changing them. Thread-safe. */
+/** Inspects and trims logs (docs/log-format.md). Thread-safe. */
 public final class LogFiles {
   private LogFiles() {}
 
@@ -35,30 +38,69 @@ public final class LogFiles {
    * @param progress receives the number of verified bytes from time to time
    */
   public static LogReport verify(Path path, LongConsumer progress) {
-    try (FileChannel channel = FileChannel.open(path, READ)) {
-      Tally tally = new Tally();
-      LogScanner scanner = new LogScanner(path, channel, LogHeader.BYTES, 1);
-      if (!LogHeader.isComplete(channel, path)) {
-        return tally.report(unfinishedHeader(channel), null);
+    Tally tally = new Tally();
+    try {
+      if (!Files.isDirectory(path)) {
+        return tally.report(scan(path, 1, null, tally, progress), null);
       }
-      try {
-        Frame frame = scanner.next(LogScanner.BLOCK_BYTES);
-        while (frame != null) {
-          tally.add(frame);
-          progress.accept(scanner.offset());
-          frame = scanner.next(LogScanner.BLOCK_BYTES);
+      NavigableSet<Long> bases = Segments.bases(path);
+      TornTail tail = null;
+      for (long base : bases) {
+        try {
+          tail = scan(Segments.file(path, base), base, bases.higher(base), tally, progress);
+        } catch (NoSuchFileException e) {
+          if (first(path) <= base) {
+            throw e;
+          }
+          tally = new Tally(); // A trim has deleted everything up to here.
         }
-        return tally.report(scanner.tail(), null);
-      } catch (CorruptLogException e) {
-        return tally.report(null, e);
       }
+      return tally.report(tail, null);
+    } catch (CorruptLogException e) {
+      return tally.report(null, e);
     } catch (IOException e) {
       throw new RsmException("cannot read log " + path + ": " + e, false, e);
     }
   }
 
-  private static TornTail unfinishedHeader(FileChannel channel) throws IOException {
-    return new TornTail(0, channel.size(), 1, "unfinished file header");
+  /** Adds a file to the tally, and returns its torn tail or null. The last has no next base. */
+  private static TornTail scan(
+      Path file, long base, Long nextBase, Tally tally, LongConsumer progress) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, READ)) {
+      LogScanner scanner = new LogScanner(file, channel, LogHeader.BYTES, base);
+      boolean hasHeader = LogHeader.isComplete(channel, file);
+      Frame frame = hasHeader ? scanner.next(LogScanner.BLOCK_BYTES) : null;
+      while (frame != null) {
+        tally.add(frame);
+        progress.accept(LogHeader.BYTES + tally.bytes);
+        frame = scanner.next(LogScanner.BLOCK_BYTES);
+      }
+      if (nextBase != null && (scanner.nextSequence() != nextBase || scanner.tail() != null)) {
+        throw Segments.broken(file, scanner.nextSequence(), scanner.offset(), nextBase);
+      }
+      return hasHeader
+          ? scanner.tail()
+          : new TornTail(0, channel.size(), base, "unfinished file header");
+    }
+  }
+
+  /** Returns the lowest sequence number that has not been trimmed from a log. */
+  public static long first(Path path) throws IOException {
+    Long base = Files.isDirectory(path) ? Segments.bases(path).pollFirst() : null;
+    return base == null ? 1 : base;
+  }
+
+  /**
+   * Deletes the oldest segments of a log, but never the last one. Its writer and its readers may be
+   * running.
+   *
+   * @param before this entry and all later ones are kept
+   * @param keepBytes at least this many bytes are kept
+   * @return the new {@link #first} sequence number
+   * @throws RsmException if the log is a single file, or another trim is running
+   */
+  public static long trim(Path path, long before, long keepBytes) throws IOException {
+    return Segments.trim(path, before, keepBytes, Disk.LOCAL);
   }
 
   /** Accumulates the statistics of a report. */

@@ -58,7 +58,7 @@ final class LogHeader {
               .formatted(path, found.getInt(MAGIC.length), VERSION_WITH_GAPS));
     }
     throw RsmException.fatal(
-        "%s is not a Picsou log file (wrong bytes at its start); check file.path, or restore the file"
+        "%s is not a Picsou log file (wrong bytes at its start); check file.path, or restore the file. For a text or JSON Lines file, set file.format=lines in the connector"
             .formatted(path));
   }
 

@@ -8,12 +8,15 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 
 /**
- * Ensures that a log has one writer across all processes, by locking a file beside it.
+ * Ensures that a log has one writer across all processes, by locking a file beside it or in its
+ * directory.
  *
  * <p>The log itself cannot be locked, because a process loses a POSIX lock as soon as any of its
  * readers closes the file. For the same reason, a second writer in this process must be rejected
@@ -38,39 +41,51 @@ final class LogLock implements AutoCloseable {
    */
   static LogLock acquire(Path log) throws IOException {
     Path real = log.toAbsolutePath().getParent().toRealPath().resolve(log.getFileName());
-    Path lockFile = real.resolveSibling(real.getFileName() + ".lock");
+    Path lockFile =
+        Files.isDirectory(log)
+            ? log.toRealPath().resolve(Segments.LOCK)
+            : real.resolveSibling(real.getFileName() + ".lock");
+    return hold(
+        lockFile,
+        where ->
+            "%s is being written by %s; a log has one writer: stop the other or choose another file.path"
+                .formatted(log, where));
+  }
+
+  /** Acquires a separate lock, which keeps out other trims but not the writer. */
+  static LogLock acquireForTrim(Path log) throws IOException {
+    return hold(
+        log.toRealPath().resolve("trim.lock"),
+        where -> "%s is being trimmed by %s; try again later".formatted(log, where));
+  }
+
+  private static LogLock hold(Path lockFile, UnaryOperator<String> refusal) throws IOException {
     if (!HELD.add(lockFile)) {
-      throw heldElsewhere(log, "this process");
+      throw RsmException.fatal(refusal.apply("this process"));
     }
     try {
-      return new LogLock(lockFile, lock(log, lockFile));
+      return new LogLock(lockFile, lock(lockFile, refusal));
     } catch (IOException | RuntimeException e) {
       HELD.remove(lockFile);
       throw e;
     }
   }
 
-  private static FileChannel lock(Path log, Path lockFile) throws IOException {
+  private static FileChannel lock(Path lockFile, UnaryOperator<String> refusal) throws IOException {
     FileChannel channel = FileChannel.open(lockFile, CREATE, WRITE);
     try {
       FileLock lock = channel.tryLock();
       if (lock == null) {
-        throw heldElsewhere(log, "another process");
+        throw RsmException.fatal(refusal.apply("another process"));
       }
       return channel;
     } catch (OverlappingFileLockException e) {
       channel.close();
-      throw heldElsewhere(log, "this process");
+      throw RsmException.fatal(refusal.apply("this process"));
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
     }
-  }
-
-  private static RsmException heldElsewhere(Path log, String where) {
-    return RsmException.fatal(
-        "%s is being written by %s; a log has one writer: stop the other or choose another file.path"
-            .formatted(log, where));
   }
 
   @Override

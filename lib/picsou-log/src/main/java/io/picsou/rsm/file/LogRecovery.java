@@ -26,8 +26,10 @@ final class LogRecovery {
    * <p>After a failed fsync, the page cache may hold pages that are marked clean but never reached
    * the disk. Reading them proves nothing, and the next fsync skips them. Everything after the last
    * checkpoint is therefore written again.
+   *
+   * @param base the sequence number that is expected first in the file
    */
-  static End recover(Path path, FileChannel channel, Disk disk) throws IOException {
+  static End recover(Path path, long base, FileChannel channel, Disk disk) throws IOException {
     LogCheckpoint synced = LogCheckpoint.START;
     int version = LogHeader.VERSION;
     if (LogHeader.isComplete(channel, path)) {
@@ -39,12 +41,13 @@ final class LogRecovery {
     if (synced.equals(LogCheckpoint.START)) {
       FileBytes.write(channel, LogHeader.encode(version), 0);
     }
-    LogScanner scanner = new LogScanner(path, channel, synced.offset(), synced.sequence() + 1);
+    LogScanner scanner =
+        new LogScanner(path, channel, synced.offset(), Math.max(base, synced.sequence() + 1));
     rewrite(scanner, channel);
     channel.truncate(scanner.offset());
     channel.force(true);
     channel.position(scanner.offset());
-    forceDirectory(path, disk);
+    disk.forceDirectory(path.toRealPath().getParent());
     boolean hasGaps = version == LogHeader.VERSION_WITH_GAPS;
     return new End(scanner.nextSequence() - 1, scanner.offset(), scanner.tail(), hasGaps);
   }
@@ -56,15 +59,6 @@ final class LogRecovery {
       FileBytes.write(channel, frame.bytes(), at);
       at = scanner.offset();
       frame = scanner.next(LogScanner.BLOCK_BYTES);
-    }
-  }
-
-  /** Makes a new file's name durable; only POSIX systems let a directory be opened for that. */
-  private static void forceDirectory(Path path, Disk disk) throws IOException {
-    if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      try (FileChannel directory = disk.open(path.toRealPath().getParent())) {
-        directory.force(true);
-      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.picsou.rsm.file;
 
+
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
@@ -12,7 +13,7 @@ import java.nio.file.Path;
  * Reads the records of an open log file in large blocks, and verifies each without copying it.
  * Frames share the bytes of their block, so a block is never reused. Not thread-safe.
  */
-final class LogScanner {
+final class LogScanner implements EntryScanner {
   static final int BLOCK_BYTES = 256 << 10;
 
   /**
@@ -55,32 +56,23 @@ final class LogScanner {
     this.nextSequence = nextSequence;
   }
 
-  /** The file position of the next record. */
-  long offset() {
+  @Override
+  public long offset() {
     return blockOffset + block.position();
   }
 
-  long nextSequence() {
+  @Override
+  public long nextSequence() {
     return nextSequence;
   }
 
-  /**
-   * Returns the torn tail after the last intact record, or null if there is none or it has not been
-   * reached.
-   */
-  TornTail tail() {
+  @Override
+  public TornTail tail() {
     return tail;
   }
 
-  /**
-   * Returns the next intact records, at least one regardless of its size.
-   *
-   * @return null at the end of the file or at a torn {@link #tail}; call again after the file has
-   *     changed
-   * @throws CorruptLogException if the log is corrupt
-   * @throws RsmException if the file is now shorter than what was already read
-   */
-  Frame next(int maxBytes) throws IOException {
+  @Override
+  public Frame next(int maxBytes) throws IOException {
     tail = null;
     Frame frame = take(maxBytes);
     String damage = null;

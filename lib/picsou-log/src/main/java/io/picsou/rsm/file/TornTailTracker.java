@@ -37,7 +37,7 @@ final class TornTailTracker {
     if (found == null || logged || nowNanos - since < WARN_AFTER_NANOS) {
       return false;
     }
-    LOG.warn("{} ends in a {}; waiting for its writer to truncate it and continue", path, found);
+    LOG.warn("{} ends in a {}; waiting for its writer to complete or truncate it", path, found);
     logged = true;
     return true;
   }

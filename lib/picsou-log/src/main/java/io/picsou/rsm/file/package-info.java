@@ -1,10 +1,14 @@
 /**
- * A log in a local file (docs/log-format.md), with one writer and any number of readers.
+ * A log in a local file or in a directory of {@code Segments} (docs/log-format.md), with one writer
+ * and any number of readers.
  *
  * <p>{@code FileApplier} writes through {@code FileLogAppender}, which holds the {@code LogLock}
- * and runs {@code LogRecovery} when it opens the file. {@code FileLogReader} follows the file
+ * and runs {@code LogRecovery} when it opens the file. {@code LogFollower} follows each file
  * through {@code FollowedFile}, and {@code LogFiles} verifies a whole file. All of them read
  * records with {@code LogScanner}, which uses {@code LogSearch} to distinguish a {@code TornTail}
  * from corruption. A {@code LogCheckpoint} saves scanning a large file from its start.
+ *
+ * <p>Text files are read by {@code LineScanner} and written by {@code LineApplier}. In both
+ * formats, a {@code Fingerprint} detects that a file is no longer the one that was read.
  */
 package io.picsou.rsm.file;

@@ -29,6 +29,9 @@ final class FailingDisk implements Disk {
   /** How many bytes still fit; the write that exceeds them is cut short, the next one fails. */
   long room = Long.MAX_VALUE;
 
+  /** Runs before each write and sync. */
+  Runnable beforeChange = () -> {};
+
   FailingDisk(Path file) {
     this.file = file;
   }
@@ -51,6 +54,7 @@ final class FailingDisk implements Disk {
   }
 
   private void sync() throws IOException {
+    beforeChange.run();
     if (failingSyncs > 0) {
       failingSyncs--;
       dirty.clear();
@@ -80,11 +84,12 @@ final class FailingDisk implements Disk {
 
     @Override
     public int write(ByteBuffer from, long position) throws IOException {
+      beforeChange.run();
       if (room == 0 && from.hasRemaining()) {
         throw new IOException("No space left on device");
       }
       int end = from.limit();
-      from.limit((int) Math.min(end, from.position() + room));
+      from.limit((int) Math.min(end, from.position() + Math.min(room, end)));
       int count = cache.write(from, position);
       from.limit(end);
       room -= count;

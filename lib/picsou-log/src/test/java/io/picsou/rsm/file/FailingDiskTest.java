@@ -39,7 +39,7 @@ class FailingDiskTest {
   }
 
   private FileApplier open() {
-    return new FileApplier(FileLogAppender.open(log, disk));
+    return new FileApplier(FileLogAppender.open(log, 0, disk));
   }
 
   private long entriesOnDisk() throws IOException {

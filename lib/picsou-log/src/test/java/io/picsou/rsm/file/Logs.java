@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
+import io.picsou.rsm.CommittedLogReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ final class Logs {
   }
 
   /** Reads all that is there. */
-  static List<Entry> readAll(FileLogReader reader, int maxBytes) throws InterruptedException {
+  static List<Entry> readAll(CommittedLogReader reader, int maxBytes) throws InterruptedException {
     List<Entry> entries = new ArrayList<>();
     for (Frame frame = reader.read(maxBytes, NOW); frame != null; ) {
       entries.addAll(frame.entries());

@@ -1,16 +1,12 @@
 package io.picsou.cli.log;
 
-import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
-import io.picsou.core.entry.Frame;
 import io.picsou.core.proof.CommitProver;
 import io.picsou.rsm.file.FileLogAppender;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -32,16 +28,16 @@ import picocli.CommandLine.Spec;
       "An entry holds its line byte for byte, without the trailing LF. A CR before the LF"
           + " stays in the entry unless --crlf is given. An entry can have up to 64 MiB,"
           + " including its key.",
-      "Returns once the entries are durable."
+      "Lines are written as they arrive, and are durable whenever the input pauses or ends."
     })
 final class AppendCommand implements Callable<Integer> {
-  private static final int FRAME_BYTES = 256 << 10;
-  private static final int MAX_FRAME_ENTRIES = 1 << 12;
-
   /** An upper bound for the size of a commit proof. */
   private static final int PROOF_BYTES = 64 << 10;
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "The log file.")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "The log file, or the directory of segments.")
   private Path file;
 
   @Parameters(index = "1..*", paramLabel = "TEXT", description = "Payloads, one per entry.")
@@ -79,6 +75,14 @@ final class AppendCommand implements Callable<Integer> {
       description = "Add a commit proof to every entry, signed with the keys from 'log keygen'.")
   private Path keys;
 
+  @Option(
+      names = "--segment-bytes",
+      paramLabel = "N",
+      description =
+          "Write the log as a directory of segments of at most this size. Default: a single file,"
+              + " or 128 MiB if FILE is a directory")
+  private long segmentBytes;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -87,26 +91,37 @@ final class AppendCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "give texts or --count, and neither --count nor --bytes below 0");
     }
-    if (!texts.isEmpty()) {
-      append(texts.stream().map(AppendCommand::utf8).toList().iterator());
-    } else if (count > 0) {
-      SplittableRandom random = new SplittableRandom(seed);
-      append(LongStream.range(0, count).mapToObj(i -> payload(random)).iterator());
-    } else {
-      return appendInput();
+    if (segmentBytes < 0) {
+      throw new ParameterException(spec.commandLine(), "--segment-bytes must not be below 0");
     }
-    return ExitCode.OK;
+    CommitProver prover = keys == null ? null : new KeyDirectory(keys).prover();
+    try (FileLogAppender log = FileLogAppender.open(file, segmentBytes)) {
+      BlockWriter writer = new BlockWriter(log, key == null ? null : utf8(key), prover);
+      int exitCode = ExitCode.OK;
+      if (!texts.isEmpty()) {
+        texts.forEach(text -> writer.add(utf8(text)));
+      } else if (count > 0) {
+        SplittableRandom random = new SplittableRandom(seed);
+        LongStream.range(0, count).forEach(i -> writer.add(payload(random)));
+      } else {
+        exitCode = appendInput(writer);
+      }
+      writer.force();
+      spec.commandLine().getOut().println(file + ": " + log.last() + " entries");
+      return exitCode;
+    }
   }
 
   /**
    * Appends standard input. The lines before an oversized one are kept, so that the user can
    * resume.
    */
-  private int appendInput() throws IOException {
+  private int appendInput(BlockWriter writer) {
     long maxLineBytes = EntryCodec.MAX_ENTRY_BYTES - EntryCodec.OVERHEAD_BYTES;
     maxLineBytes -= (key == null ? 0 : utf8(key).length) + (keys == null ? 0 : PROOF_BYTES);
-    InputLines lines = new InputLines(System.in, maxLineBytes, crlf);
-    append(lines);
+    InputLines lines =
+        new InputLines(System.in, maxLineBytes, crlf, () -> writer.beforeRead(System.in));
+    lines.forEachRemaining(writer::add);
     PrintWriter err = spec.commandLine().getErr();
     if (lines.withCr() > 0) {
       err.println(
@@ -130,25 +145,5 @@ final class AppendCommand implements Callable<Integer> {
 
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private void append(Iterator<byte[]> payloads) throws IOException {
-    CommitProver prover = keys == null ? null : new KeyDirectory(keys).prover();
-    byte[] keyBytes = key == null ? null : utf8(key);
-    try (FileLogAppender log = FileLogAppender.open(file)) {
-      long sequence = log.last();
-      while (payloads.hasNext()) {
-        List<Entry> entries = new ArrayList<>();
-        for (int size = 0;
-            payloads.hasNext() && size < FRAME_BYTES && entries.size() < MAX_FRAME_ENTRIES; ) {
-          byte[] payload = payloads.next();
-          entries.add(new Entry(++sequence, keyBytes, payload, List.of()));
-          size += payload.length + 1;
-        }
-        log.append(Frame.of(prover == null ? entries : prover.prove(entries)));
-      }
-      log.force();
-      spec.commandLine().getOut().println(file + ": " + log.last() + " entries");
-    }
   }
 }

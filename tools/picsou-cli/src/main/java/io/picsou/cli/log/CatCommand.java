@@ -6,6 +6,8 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.entries.DecodedEntry;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.file.FileLogReader.IfMissing;
+import io.picsou.rsm.file.LogFiles;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,15 +33,14 @@ import picocli.CommandLine.Spec;
 final class CatCommand implements Callable<Integer> {
   private static final int READ_BYTES = 1 << 20;
 
-  @Parameters(paramLabel = "FILE", description = "The log file.")
+  @Parameters(paramLabel = "FILE", description = "The log file, or the directory of segments.")
   private Path file;
 
   @Option(
       names = "--from",
       paramLabel = "SEQUENCE",
-      defaultValue = "1",
-      description = "The first entry to print. Default: ${DEFAULT-VALUE}")
-  private long from;
+      description = "The first entry to print. Default: the first that the log still has")
+  private Long from;
 
   @Option(names = "--to", paramLabel = "SEQUENCE", description = "The last entry to print.")
   private long to = Long.MAX_VALUE;
@@ -55,8 +56,9 @@ final class CatCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws InterruptedException {
-    if (from < 1 || to < from) {
+  public Integer call() throws IOException, InterruptedException {
+    long first = from == null ? Math.min(to, LogFiles.first(file)) : from;
+    if (first < 1 || to < first) {
       throw new ParameterException(
           spec.commandLine(), "--from must be at least 1 and --to not below --from");
     }
@@ -65,7 +67,7 @@ final class CatCommand implements Callable<Integer> {
     if (etcd) {
       form = this::etcdJson;
     }
-    try (FileLogReader reader = FileLogReader.open(file, from - 1, 0, IfMissing.FAIL)) {
+    try (FileLogReader reader = FileLogReader.open(file, first - 1, 0, IfMissing.FAIL)) {
       Frame frame = reader.read(READ_BYTES, Duration.ZERO);
       while (frame != null && print(frame, form, out)) {
         frame = reader.read(READ_BYTES, Duration.ZERO);

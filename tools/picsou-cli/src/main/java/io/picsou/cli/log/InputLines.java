@@ -16,6 +16,7 @@ final class InputLines implements Iterator<byte[]> {
   private static final int BLOCK_BYTES = 64 << 10;
 
   private final InputStream in;
+  private final Runnable beforeRead;
   private final long maxBytes;
   private final boolean dropCr;
   private final byte[] block = new byte[BLOCK_BYTES];
@@ -29,9 +30,11 @@ final class InputLines implements Iterator<byte[]> {
   /**
    * @param maxBytes the most bytes that a line may have
    * @param dropCr whether a CR before the LF is a part of the line's end
+   * @param beforeRead runs before each read of the stream, which may block
    */
-  InputLines(InputStream in, long maxBytes, boolean dropCr) {
+  InputLines(InputStream in, long maxBytes, boolean dropCr, Runnable beforeRead) {
     this.in = in;
+    this.beforeRead = beforeRead;
     this.maxBytes = maxBytes;
     this.dropCr = dropCr;
   }
@@ -95,6 +98,7 @@ final class InputLines implements Iterator<byte[]> {
 
   private boolean fill() throws IOException {
     if (position == end) {
+      beforeRead.run();
       position = 0;
       end = Math.max(0, in.read(block));
     }

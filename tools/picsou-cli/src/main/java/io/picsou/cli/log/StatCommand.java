@@ -52,7 +52,7 @@ final class StatCommand implements Callable<Integer> {
     }
   }
 
-  @Parameters(paramLabel = "FILE", description = "The log file.")
+  @Parameters(paramLabel = "FILE", description = "The log file, or the directory of segments.")
   private Path file;
 
   @Option(names = "--json", description = "Print one JSON object.")

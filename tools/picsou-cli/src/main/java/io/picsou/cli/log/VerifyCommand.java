@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
       "Exits with 0 if the log is intact, and with 1 if it has a torn tail or is corrupt."
     })
 final class VerifyCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE", description = "The log file.")
+  @Parameters(paramLabel = "FILE", description = "The log file, or the directory of segments.")
   private Path file;
 
   @Spec private CommandSpec spec;

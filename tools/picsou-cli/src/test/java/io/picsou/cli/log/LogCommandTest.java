@@ -15,6 +15,7 @@ import io.picsou.core.proof.ProofVerifier;
 import io.picsou.core.proof.SigningCluster;
 import io.picsou.rsm.file.FileLogAppender;
 import io.picsou.rsm.file.FileLogReader;
+import io.picsou.rsm.file.LogFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -275,5 +276,39 @@ class LogCommandTest {
     assertThat(picsou("append", "text", "--count=1")).isEqualTo(2);
     assertThat(picsou("cat", "--from=0")).isEqualTo(2);
     assertThat(picsou("cat", "--from=3", "--to=2")).isEqualTo(2);
+  }
+
+  @Test
+  void trimDeletesWholeSegmentsAndCatStartsAfterThem() {
+    assertThat(picsou("append", "--segment-bytes=70", "a", "b", "c", "d", "e")).isZero();
+    assertThat(picsou("trim")).isEqualTo(2);
+    assertThat(picsou("trim", "--before=4")).isZero();
+    assertThat(out.toString()).contains("deleted entries 1 to 2");
+    assertThat(picsou("trim", "--keep-bytes=42")).isZero();
+    assertThat(picsou("cat")).isZero();
+    assertThat(out.toString().lines()).containsExactly("3\t-\tc", "4\t-\td", "5\t-\te");
+    assertThat(picsou("cat", "--from=2")).isOne();
+    assertThat(err.toString()).contains("entry 2 is needed next, but it was deleted");
+  }
+
+  @Test
+  void appendWritesCompleteLinesBeforeItWaitsForMore() {
+    List<Long> entriesAtRead = new ArrayList<>();
+    InputStream original = System.in;
+    System.setIn(
+        new ByteArrayInputStream("one\ntwo\nthr".getBytes(ISO_8859_1)) {
+          @Override
+          public synchronized int read(byte[] into, int from, int length) {
+            entriesAtRead.add(LogFiles.verify(log).entries());
+            return super.read(into, from, length);
+          }
+        });
+    try {
+      assertThat(picsou("append")).isZero();
+    } finally {
+      System.setIn(original);
+    }
+
+    assertThat(entriesAtRead).startsWith(0L, 2L);
   }
 }

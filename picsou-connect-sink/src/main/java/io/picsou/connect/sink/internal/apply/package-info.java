@@ -3,7 +3,6 @@
  *
  * <p>The target, not the committed offset, determines which entry comes next. {@link
  * ResumeOffsetSearch} finds that entry in the topic if the target is behind the consumer. {@link
- * FailureThrottle} limits how often an unreachable target is reported. {@link FileTarget} is the
- * target of the file sink.
+ * FailureThrottle} limits how often an unreachable target is reported.
  */
 package io.picsou.connect.sink.internal.apply;

@@ -1,0 +1,40 @@
+package io.picsou.rsm.file;
+
+import io.picsou.core.entry.EntryCodec;
+import io.picsou.core.entry.Frame;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+/** How a file stores entries. */
+enum FileFormat {
+  /** A header, and then the encoded entries. */
+  RECORDS,
+
+  /** Each payload, followed by a line feed. */
+  LINES;
+
+  int headerBytes() {
+    return this == RECORDS ? LogHeader.BYTES : 0;
+  }
+
+  EntryScanner scanner(Path path, FileChannel file, long position, long nextSequence) {
+    return this == RECORDS
+        ? new LogScanner(path, file, position, nextSequence)
+        : new LineScanner(path, file, position, nextSequence);
+  }
+
+  /** Returns the bytes that a file holds for entries that were read from it. */
+  ByteBuffer stored(Frame entries) {
+    ByteBuffer encoded = entries.sharedBytes();
+    if (this == RECORDS) {
+      return encoded;
+    }
+    int overhead = EntryCodec.OVERHEAD_BYTES;
+    ByteBuffer lines = ByteBuffer.allocate(entries.sizeBytes() - entries.count() * (overhead - 1));
+    for (int at = 0; at < entries.sizeBytes(); at += entries.sizeAt(at)) {
+      lines.put(encoded.slice(at + overhead, entries.sizeAt(at) - overhead)).put((byte) '\n');
+    }
+    return lines.flip();
+  }
+}

@@ -1,0 +1,197 @@
+package io.picsou.rsm.file;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.FileOffset;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Writes each payload as a line. Lines have no checksums or sequence numbers, so every flush
+ * records in a checkpoint file how many are durable.
+ *
+ * <p>The file is never truncated. Bytes after the checkpoint may be left by a crash, or may be
+ * somebody else's. They are compared with the entries that belong there, and are written again only
+ * if they are equal. Without a valid checkpoint, that applies to the whole file.
+ */
+final class LineApplier implements EntryApplier {
+  private final Path path;
+  private final Disk disk;
+  private final LogLock lock;
+  private final FileChannel channel;
+  private final WrittenFile written;
+  private final Fingerprint fingerprint;
+
+  /**
+   * Whether the file is known to be ours, so that zeros in it are pages lost in a power failure.
+   */
+  private final boolean hadCheckpoint;
+
+  private long size;
+  private long last;
+  private long applied;
+  private RsmException failure;
+
+  private LineApplier(Path path, Disk disk, LogLock lock, FileChannel channel) throws IOException {
+    this.path = path;
+    this.disk = disk;
+    this.lock = lock;
+    this.channel = channel;
+    this.written = WrittenFile.of(path);
+    this.size = channel.size();
+    FileOffset saved = StoredOffset.load(LogCheckpoint.file(path)).orElse(null);
+    this.hadCheckpoint = saved != null && Fingerprint.matches(channel, FileFormat.LINES, saved);
+    this.fingerprint =
+        Fingerprint.read(channel, FileFormat.LINES, hadCheckpoint ? saved.position() : 0);
+    this.last = hadCheckpoint ? saved.sequence() : 0;
+    // A checkpoint that was read may not be durable yet. An empty file must not overwrite the
+    // checkpoint of one that was moved away, because that file may be put back.
+    if (hadCheckpoint || (size == 0 && saved == null)) {
+      saveCheckpoint();
+    }
+  }
+
+  static LineApplier open(Path path, Disk disk) {
+    if (Files.isDirectory(path)) {
+      throw RsmException.fatal(
+          path + " is a directory, but file.format=lines needs a file; check file.path");
+    }
+    try {
+      LogLock lock = LogLock.acquire(path);
+      FileChannel channel = null;
+      try {
+        channel = disk.open(path, CREATE, READ, WRITE);
+        return new LineApplier(path, disk, lock, channel);
+      } catch (IOException | RuntimeException e) {
+        try (lock;
+            FileChannel opened = channel) {
+          throw e;
+        }
+      }
+    } catch (IOException e) {
+      throw new RsmException("cannot open " + path + " for appending: " + e, true, e);
+    }
+  }
+
+  @Override
+  public long applied() {
+    return applied;
+  }
+
+  @Override
+  public void apply(Frame run) {
+    ByteBuffer lines = ByteBuffer.allocate(run.sizeBytes());
+    long end = last;
+    for (Entry entry : run.entries()) {
+      if (entry.sequence() > end) {
+        String problem = problem(entry, end);
+        if (problem != null) {
+          write(lines.flip(), end);
+          flush();
+          throw RsmException.fatal(
+              "entry %d cannot be a line of %s, because %s; this log needs file.format=records"
+                  .formatted(entry.sequence(), path, problem));
+        }
+        lines.put(entry.payload()).put((byte) '\n');
+        end++;
+      }
+    }
+    write(lines.flip(), end);
+  }
+
+  private static String problem(Entry entry, long previous) {
+    byte[] payload = entry.payload();
+    if (entry.sequence() != previous + 1) {
+      return "it leaves a gap after line " + previous;
+    }
+    if (entry.key() != null || payload == null) {
+      return payload == null ? "it is a tombstone" : "it has a key";
+    }
+    return LineScanner.lineEnd(payload, 0, payload.length) < payload.length
+        ? "it contains a line feed"
+        : null;
+  }
+
+  private void write(ByteBuffer lines, long end) {
+    requireWritable();
+    try {
+      requireNoOtherContent(lines);
+      FileBytes.write(channel, lines.duplicate(), fingerprint.position());
+    } catch (IOException e) {
+      throw failed(e);
+    }
+    fingerprint.add(lines);
+    size = Math.max(size, fingerprint.position());
+    last = end;
+  }
+
+  private void requireNoOtherContent(ByteBuffer lines) throws IOException {
+    ByteBuffer found =
+        ByteBuffer.allocate((int) Math.min(lines.limit(), size - fingerprint.position()));
+    FileBytes.read(channel, found, fingerprint.position());
+    long line = last + 1;
+    for (int at = 0; at < found.position(); at++) {
+      if (found.get(at) != lines.get(at) && !(hadCheckpoint && found.get(at) == 0)) {
+        throw RsmException.fatal(
+            ("%s already has a line %d that differs from that entry of the log. Nothing was"
+                    + " overwritten. Remove the lines from there on, or choose another file.path")
+                .formatted(path, line));
+      }
+      line += lines.get(at) == '\n' ? 1 : 0;
+    }
+  }
+
+  @Override
+  public void flush() {
+    requireWritable();
+    if (applied < last) {
+      try {
+        channel.force(false);
+        saveCheckpoint();
+      } catch (IOException e) {
+        throw failed(e);
+      }
+    }
+  }
+
+  private void saveCheckpoint() throws IOException {
+    StoredOffset.save(LogCheckpoint.file(path), fingerprint.offset(last), disk);
+    applied = last;
+  }
+
+  private void requireWritable() {
+    if (failure != null) {
+      throw failure;
+    }
+    written.require(size, applied);
+  }
+
+  /** Refuses all later writes, because a second fsync would not repeat the work of a failed one. */
+  private RsmException failed(IOException e) {
+    failure =
+        new RsmException(
+            "cannot write to %s: %s. Lines up to %d are safe. Free disk space or repair the disk, then restart"
+                .formatted(path, e, applied),
+            false,
+            e);
+    return failure;
+  }
+
+  @Override
+  public void close() {
+    try (lock) {
+      channel.close();
+    } catch (IOException e) {
+      throw new RsmException("cannot close " + path + ": " + e, false, e);
+    }
+  }
+}

@@ -1,0 +1,270 @@
+package io.picsou.rsm.file;
+
+
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.FileOffset;
+import io.picsou.rsm.internal.ResumableFileReader;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.NavigableSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows a file or a directory of segments. All its state is one offset: after a restart, an I/O
+ * error or the end of a segment, it opens and verifies the file for that offset in the same way.
+ */
+final class LogFollower implements ResumableFileReader {
+  private static final Logger LOG = LoggerFactory.getLogger(LogFollower.class);
+
+  /**
+   * The bounds of the time between two polls of the file, which doubles while there is nothing new.
+   */
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** How often an idle reader lists the directory, to notice that its next segment is missing. */
+  private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Path path;
+  private final FileFormat format;
+  private final boolean waitsIfMissing;
+  private final boolean positionIsHint;
+  private final TornTailTracker tailTracker;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** The offset after all frames that were returned before the current or last poll. */
+  private FileOffset offset;
+
+  private volatile long position;
+  private volatile FollowedFile file;
+  private volatile boolean segmented;
+  private boolean missing;
+  private long nextListingNanos;
+
+  LogFollower(
+      Path path,
+      FileFormat format,
+      FileOffset after,
+      boolean waitsIfMissing,
+      boolean positionIsHint) {
+    this.path = path;
+    this.format = format;
+    this.offset = after;
+    this.position = after.sequence() == 0 ? format.headerBytes() : after.position();
+    this.waitsIfMissing = waitsIfMissing;
+    this.positionIsHint = positionIsHint;
+    this.tailTracker = new TornTailTracker(path);
+  }
+
+  @Override
+  public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
+    long start = System.nanoTime();
+    long limit = TimeUnit.NANOSECONDS.convert(timeout);
+    long pause = MIN_PAUSE_NANOS;
+    Frame frame = poll(maxBytes);
+    while (frame == null) {
+      long left = limit - (System.nanoTime() - start);
+      if (left <= 0 || closed.await(Math.min(pause, left), TimeUnit.NANOSECONDS)) {
+        return null;
+      }
+      pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
+      frame = poll(maxBytes);
+    }
+    return frame;
+  }
+
+  /** Reads the next entries without waiting. */
+  private Frame poll(int maxBytes) throws InterruptedException {
+    try {
+      while (openFile()) {
+        offset = file.end().orElse(offset);
+        Frame frame = segmented ? nextInSegment(maxBytes) : file.next(maxBytes);
+        position = file.position();
+        if (frame == null && segmented && hasNextSegment()) {
+          closeFile();
+        } else if (frame == null && file.isGone()) {
+          throw file.goneException();
+        } else {
+          tailTracker.observe(file.tail(), System.nanoTime());
+          return frame;
+        }
+      }
+      return null;
+    } catch (ClosedByInterruptException e) {
+      closeFile();
+      Thread.interrupted();
+      throw (InterruptedException) new InterruptedException("while reading " + path).initCause(e);
+    } catch (IOException e) {
+      closeFile();
+      if (isClosed()) {
+        return null;
+      }
+      throw new RsmException(
+          "cannot read %s after entry %d: %s".formatted(path, offset.sequence(), e), true, e);
+    }
+  }
+
+  /** Reads the current segment, and fails if a later one exists that its end does not lead to. */
+  private Frame nextInSegment(int maxBytes) throws IOException {
+    Frame frame = file.next(maxBytes);
+    boolean listingDue = file.isGone() || System.nanoTime() - nextListingNanos >= 0;
+    if (frame != null || !listingDue || !Files.isDirectory(path)) {
+      return frame;
+    }
+    nextListingNanos = System.nanoTime() + LISTING_NANOS;
+    Long later = Segments.bases(path).higher(file.base());
+    if (later == null) {
+      return null;
+    }
+    frame = file.next(maxBytes); // Only now is the segment known to be complete.
+    if (frame != null || hasNextSegment()) {
+      return frame;
+    }
+    Path segment = Segments.file(path, file.base());
+    long needed = offset.sequence() + 1;
+    throw Files.exists(segment)
+        ? Segments.broken(segment, needed, file.position(), later)
+        : Segments.trimmed(path, needed, later);
+  }
+
+  private boolean hasNextSegment() {
+    long needed = offset.sequence() + 1;
+    return needed > file.base() && Files.exists(Segments.file(path, needed));
+  }
+
+  private boolean openFile() throws IOException {
+    if (file == null && !isClosed()) {
+      try {
+        segmented = Files.readAttributes(path, BasicFileAttributes.class).isDirectory();
+        file =
+            segmented ? openSegment() : new FollowedFile(path, format, 1, offset, positionIsHint);
+        missing = false;
+      } catch (NoSuchFileException e) {
+        handleMissingFile();
+      }
+    }
+    if (isClosed()) {
+      closeFile();
+    }
+    return file != null;
+  }
+
+  /** Opens the segment of the next entry, and starts over whenever a trim deletes one meanwhile. */
+  private FollowedFile openSegment() throws IOException {
+    if (format == FileFormat.LINES) {
+      throw RsmException.fatal(
+          path + " is a directory, but file.format=lines needs a file; check file.path");
+    }
+    nextListingNanos = System.nanoTime();
+    while (true) {
+      NavigableSet<Long> bases = Segments.bases(path);
+      try {
+        return openOneOf(bases);
+      } catch (NoSuchFileException e) {
+        if (bases.equals(Segments.bases(path))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private FollowedFile openOneOf(NavigableSet<Long> bases) throws IOException {
+    long needed = offset.sequence() + 1;
+    Long base = bases.isEmpty() ? Long.valueOf(1) : bases.floor(needed);
+    if (base == null) {
+      throw Segments.trimmed(path, needed, bases.first());
+    }
+    if (base == needed
+        && offset.hasChecksum()
+        && !Segments.endBefore(path, bases, base).orElse(offset).equals(offset)) {
+      throw FollowedFile.anotherLog(path, "has other content now", offset.sequence());
+    }
+    return new FollowedFile(Segments.file(path, base), format, base, offset, positionIsHint);
+  }
+
+  private void handleMissingFile() {
+    if (!waitsIfMissing) {
+      throw RsmException.fatal("log " + path + " does not exist; check file.path");
+    }
+    if (!missing) {
+      missing = true;
+      if (offset.sequence() > 0) {
+        LOG.warn("{}; waiting until it is put back", outage());
+      } else {
+        LOG.info("{} does not exist yet; waiting for it", path);
+      }
+    }
+  }
+
+  @Override
+  public FileOffset offsetAfter(long sequence) {
+    return file.offsetAfter(sequence);
+  }
+
+  @Override
+  public long unreadBytes() {
+    FollowedFile open = file;
+    try {
+      long bytes =
+          segmented && open != null
+              ? Segments.bytes(path, Segments.bases(path).tailSet(open.base()))
+              : Files.size(path);
+      return Math.max(0, bytes - position);
+    } catch (IOException | RsmException e) {
+      return 0; // The next read reports it.
+    }
+  }
+
+  long position() {
+    return position;
+  }
+
+  TornTail tail() {
+    return tailTracker.tail();
+  }
+
+  @Override
+  public String outage() {
+    if (missing && offset.sequence() > 0) {
+      return "log %s was moved or deleted after entry %d was read"
+          .formatted(path, offset.sequence());
+    }
+    return missing ? "log " + path + " does not exist yet" : null;
+  }
+
+  private boolean isClosed() {
+    return closed.getCount() == 0;
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    release(file);
+  }
+
+  private void closeFile() {
+    FollowedFile open = file;
+    file = null;
+    release(open);
+  }
+
+  private void release(FollowedFile open) {
+    if (open != null) {
+      try {
+        open.close();
+      } catch (IOException e) {
+        throw new RsmException("cannot close " + path + ": " + e, false, e);
+      }
+    }
+  }
+}

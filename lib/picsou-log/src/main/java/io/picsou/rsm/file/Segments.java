@@ -1,0 +1,150 @@
+package io.picsou.rsm.file;
+
+import static java.nio.file.StandardOpenOption.READ;
+
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.FileOffset;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * The files of a log that is a directory.
+ *
+ * <p>A segment is named after its base, which is the last entry of the previous segment plus 1. The
+ * writer creates it only when the previous one is complete and durable, and a trim deletes only the
+ * oldest one. So the names alone prove that no entry is missing, and writers, readers and trims
+ * need no lock against each other.
+ */
+final class Segments {
+  static final String LOCK = "writer.lock";
+
+  private static final Pattern NAME = Pattern.compile("0[0-8]\\d{18}\\.log");
+
+  private Segments() {}
+
+  static Path file(Path log, long base) {
+    return log.resolve(String.format(Locale.ROOT, "%020d.log", base));
+  }
+
+  /** Returns the file that identifies the deleted segment before a base. */
+  private static Path trimmedFile(Path log, long base) {
+    return log.resolve(file(log, base).getFileName() + ".previous");
+  }
+
+  /**
+   * Returns the bases of all segments.
+   *
+   * @throws RsmException if the directory holds something other than a log
+   */
+  static NavigableSet<Long> bases(Path log) throws IOException {
+    NavigableSet<Long> bases = new TreeSet<>();
+    boolean hasLock = false;
+    boolean hasOthers = false;
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(log)) {
+      for (Path file : files) {
+        String name = file.getFileName().toString();
+        if (NAME.matcher(name).matches()) {
+          bases.add(Long.parseLong(name.replace(".log", "")));
+        }
+        hasLock |= name.equals(LOCK);
+        hasOthers |= !name.startsWith(".") && !name.equals("lost+found");
+      }
+    }
+    if (bases.isEmpty() && hasOthers && !hasLock) {
+      throw RsmException.fatal(
+          log + " is a directory with other files and no log segments; check file.path");
+    }
+    return bases;
+  }
+
+  /** Creates the directory if necessary, and checks that it holds nothing but a log. */
+  static void prepare(Path log, Disk disk) throws IOException {
+    refuseSingleFile(log);
+    if (!Files.exists(log)) {
+      Files.createDirectory(log);
+    }
+    if (bases(log).isEmpty()) {
+      disk.forceDirectory(log.toRealPath().getParent());
+    }
+  }
+
+  private static void refuseSingleFile(Path log) {
+    if (Files.isRegularFile(log)) {
+      throw RsmException.fatal(
+          ("%s is a single file, not a directory of segments. To convert a log file, stop its writer"
+                  + " and its readers, and move it to %s")
+              .formatted(log, file(log, 1)));
+    }
+  }
+
+  /** Returns the offset at the end of the segment before a base, unless no trace of it is left. */
+  static Optional<FileOffset> endBefore(Path log, NavigableSet<Long> bases, long base)
+      throws IOException {
+    Long previous = bases.lower(base);
+    if (previous == null) {
+      return StoredOffset.load(trimmedFile(log, base));
+    }
+    try (FileChannel file = FileChannel.open(file(log, previous), READ)) {
+      return Optional.of(Fingerprint.read(file, FileFormat.RECORDS, file.size()).offset(base - 1));
+    }
+  }
+
+  /** Returns the total size of some segments. A deleted one counts as empty. */
+  static long bytes(Path log, Set<Long> bases) {
+    return bases.stream().mapToLong(base -> file(log, base).toFile().length()).sum();
+  }
+
+  /** Implements {@link LogFiles#trim}. */
+  static long trim(Path log, long before, long keepBytes, Disk disk) throws IOException {
+    refuseSingleFile(log);
+    if (bases(log).isEmpty()) {
+      return 1;
+    }
+    try (LogLock lock = LogLock.acquireForTrim(log)) {
+      NavigableSet<Long> bases = bases(log);
+      long left = bytes(log, bases);
+      long first = bases.first();
+      for (long next : bases.tailSet(first, false)) {
+        Path oldest = file(log, first);
+        left -= Files.size(oldest);
+        if (next > before || left < keepBytes) {
+          break;
+        }
+        // This also makes the next segment's name and the previous deletion durable.
+        StoredOffset.save(trimmedFile(log, next), endBefore(log, bases, next).orElseThrow(), disk);
+        disk.delete(LogCheckpoint.file(oldest));
+        disk.delete(oldest);
+        disk.delete(trimmedFile(log, first));
+        first = next;
+      }
+      disk.forceDirectory(log);
+      return first;
+    }
+  }
+
+  static RsmException trimmed(Path log, long needed, long first) {
+    return RsmException.fatal(
+        ("%s: entry %d is needed next, but it was deleted: the log now starts at entry %d. Restore"
+                + " the deleted segments from a backup or from another replica")
+            .formatted(log, needed, first));
+  }
+
+  /** Describes a segment whose entries do not lead up to the next segment. */
+  static CorruptLogException broken(Path segment, long needed, long position, long nextBase) {
+    return new CorruptLogException(
+        segment,
+        needed,
+        position,
+        "it is incomplete or its segment was deleted, and the next segment starts at entry "
+            + nextBase);
+  }
+}

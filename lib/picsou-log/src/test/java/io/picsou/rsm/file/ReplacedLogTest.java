@@ -1,0 +1,111 @@
+package io.picsou.rsm.file;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.internal.FileOffset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The replacing logs have entries of the same sizes, and the same last entry that was read. */
+class ReplacedLogTest {
+  @TempDir Path directory;
+
+  private Path write(String name, FileFormat format, long segmentBytes, String... payloads) {
+    Path path = directory.resolve(name);
+    try (EntryApplier applier =
+        format == FileFormat.LINES
+            ? LineApplier.open(path, Disk.LOCAL)
+            : new FileApplier(FileLogAppender.open(path, segmentBytes))) {
+      applier.apply(
+          Frame.of(
+              IntStream.range(0, payloads.length)
+                  .mapToObj(i -> Entry.of(i + 1L, payloads[i].getBytes(UTF_8)))
+                  .toList()));
+      applier.flush();
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+    return path;
+  }
+
+  private static LogFollower reader(Path path, FileFormat format, FileOffset after) {
+    return new LogFollower(path, format, after, true, false);
+  }
+
+  private static FileOffset next(Path path, FileFormat format, FileOffset after)
+      throws InterruptedException {
+    try (LogFollower reader = reader(path, format, after)) {
+      return reader.offsetAfter(reader.read(1000, Logs.NOW).last());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(FileFormat.class)
+  void aFileThatIsRewrittenInPlaceIsRefusedUntilItIsPutBack(FileFormat format) throws Exception {
+    Path log = write("log", format, 0, "old", "same");
+    try (LogFollower running = reader(log, format, FileOffset.after(0))) {
+      FileOffset offset = running.offsetAfter(running.read(1000, Logs.NOW).last());
+      Files.write(log, Files.readAllBytes(write("new", format, 0, "new", "same", "more")));
+
+      assertThatThrownBy(() -> running.read(1, Logs.NOW)).hasMessageContaining("rotated");
+      assertThatThrownBy(() -> next(log, format, offset)).hasMessageContaining("rotated");
+      assertThat(next(write("copy", format, 0, "old", "same", "more"), format, offset).sequence())
+          .isEqualTo(3);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(FileFormat.class)
+  void aRenamedFileIsReadToItsEndFirst(FileFormat format) throws Exception {
+    Path log = write("log", format, 0, "one");
+    try (LogFollower running = reader(log, format, FileOffset.after(0))) {
+      Logs.readAll(running, 1000);
+      Files.move(write("log", format, 0, "one", "two"), directory.resolve("log.1"));
+      Files.createFile(log);
+
+      assertThat(running.read(1000, Logs.NOW).last()).isEqualTo(2);
+      assertThatThrownBy(() -> running.read(1, Logs.LONG)).hasMessageContaining("replaced");
+    }
+  }
+
+  @Test
+  void aTrimmedLogIsRecognizedAtItsFirstEntry() throws Exception {
+    FileFormat format = FileFormat.RECORDS;
+    Path log = write("log", format, 80, "old", "same", "more");
+    Path other = write("other", format, 80, "new", "same", "more");
+    FileOffset offset = next(log, format, FileOffset.after(0));
+
+    assertThat(LogFiles.trim(log, 3, 0)).isEqualTo(LogFiles.trim(other, 3, 0)).isEqualTo(3);
+    assertThat(next(log, format, offset).sequence()).isEqualTo(3);
+    assertThatThrownBy(() -> next(other, format, offset)).hasMessageContaining("rotated");
+  }
+
+  @Test
+  void anOffsetWithoutAChecksumIsVerifiedByItsPosition() throws Exception {
+    FileFormat format = FileFormat.RECORDS;
+    FileOffset old = new FileOffset(1, 43, FileOffset.NO_CHECKSUM);
+
+    assertThat(next(write("log", format, 0, "old", "more"), format, old).sequence()).isEqualTo(2);
+    assertThatThrownBy(() -> next(write("new", format, 0, "longer", "more"), format, old))
+        .hasMessageContaining("rotated");
+  }
+
+  /** The expected value was computed with zlib's CRC-32. */
+  @Test
+  void storedChecksumsKeepTheirMeaning() throws Exception {
+    Path text = write("text", FileFormat.LINES, 0, "abcdefg".repeat(10_000));
+
+    assertThat(next(text, FileFormat.LINES, FileOffset.after(0)))
+        .isEqualTo(new FileOffset(1, 70_001, 2214776518532044L));
+  }
+}
