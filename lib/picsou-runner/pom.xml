@@ -12,7 +12,15 @@
   <artifactId>picsou-runner</artifactId>
   <description>Runs Connect connectors in one process, without a broker; usable as a library.</description>
 
+  <properties>
+    <undocumented>false</undocumented>
+  </properties>
+
   <dependencies>
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-core</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
       <artifactId>picsou-connect-config</artifactId>

@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.record.TimestampType;
@@ -9,7 +10,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 /**
  * Consecutive records of one topic, both as source records and as sink records.
  *
- * @param first the topic offset of the first record
+ * @param first the topic offset after the previous batch; no record has a lower one
  * @param sent the records as the source task created them
  * @param records the records as sink tasks receive them
  * @param bytes their approximate size in memory
@@ -22,6 +23,7 @@ record Batch(
     List<SinkRecord> records = new ArrayList<>(sent.size());
     long offset = first;
     for (SourceRecord record : sent) {
+      offset = topic.offsetOf(record, offset);
       records.add(
           new SinkRecord(
               topic.name(),
@@ -61,6 +63,25 @@ record Batch(
 
   /** The offset after the last record. */
   long end() {
-    return first + records.size();
+    return offsetAfter(records.size());
+  }
+
+  /** Returns the offset after a number of records. */
+  long offsetAfter(int count) {
+    return count == 0 ? first : records.get(count - 1).kafkaOffset() + 1;
+  }
+
+  /** Returns the number of records with a lower offset. */
+  int countBefore(long offset) {
+    int low = 0;
+    for (int high = records.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (records.get(middle).kafkaOffset() < offset) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 }

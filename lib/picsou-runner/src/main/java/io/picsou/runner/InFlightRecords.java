@@ -13,9 +13,15 @@ final class InFlightRecords {
   /**
    * Confirmed records of one batch.
    *
-   * @param first the topic offset of the first one
+   * @param first the topic offset after the previous record
    */
-  record Released(Topic topic, long first, List<SourceRecord> records) {}
+  record Released(Topic topic, long first, List<SourceRecord> records) {
+    /** Returns the topic offset after the last record. */
+    long end() {
+      int last = records.size() - 1;
+      return topic.offsetOf(records.get(last), first + last) + 1;
+    }
+  }
 
   private final ArrayDeque<Batch> batches = new ArrayDeque<>();
   private int releasedOfHead;
@@ -44,10 +50,10 @@ final class InFlightRecords {
     List<Released> released = new ArrayList<>();
     while (!batches.isEmpty()) {
       Batch head = batches.getFirst();
-      int confirmed = (int) Math.min(head.sent().size(), head.topic().confirmed() - head.first());
+      int confirmed = head.countBefore(head.topic().confirmed());
       if (confirmed > releasedOfHead) {
         List<SourceRecord> records = head.sent().subList(releasedOfHead, confirmed);
-        released.add(new Released(head.topic(), head.first() + releasedOfHead, records));
+        released.add(new Released(head.topic(), head.offsetAfter(releasedOfHead), records));
         releasedOfHead = confirmed;
       }
       if (confirmed < head.sent().size()) {

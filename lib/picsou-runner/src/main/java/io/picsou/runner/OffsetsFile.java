@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
@@ -29,6 +31,15 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 final class OffsetsFile implements AutoCloseable {
   private static final ObjectMapper JSON =
       JsonMapper.builder().enable(DeserializationFeature.USE_LONG_FOR_INTS).build();
+
+  /**
+   * A source partition with this field holds an earlier offset of the log, from which a replay can
+   * start after a restart. Older releases carry such partitions along without reading them.
+   */
+  private static final String EARLIER = "earlier";
+
+  /** Earlier offsets are thinned out until they are about this many entries apart, or more. */
+  private static final long MIN_SPACING = 4096;
 
   /** The JSON structure of the file. */
   private record Content(Map<String, List<SourceOffset>> connectors, Map<String, Long> topics) {}
@@ -112,7 +123,7 @@ final class OffsetsFile implements AutoCloseable {
    * Records the offsets of a connector's confirmed records. They are durable after {@link #save}.
    */
   synchronized void confirmed(String connector, InFlightRecords.Released released) {
-    topics.merge(released.topic().name(), released.first() + released.records().size(), Math::max);
+    topics.merge(released.topic().name(), released.end(), Math::max);
     Map<Map<String, ?>, Map<String, ?>> latest = new HashMap<>();
     Map<String, ?> previousPartition = null;
     for (int i = released.records().size() - 1; i >= 0; i--) {
@@ -124,8 +135,62 @@ final class OffsetsFile implements AutoCloseable {
         latest.putIfAbsent(record.sourcePartition(), record.sourceOffset());
       }
     }
-    latest.forEach((partition, offset) -> put(connector, partition, offset));
+    latest.forEach(
+        (partition, offset) -> {
+          if (released.topic().isLog() && LogOffsets.identifiesLog(offset)) {
+            keepEarlier(connector, partition, released.records().get(0).sourceOffset());
+          }
+          put(connector, partition, offset);
+        });
     dirty = true;
+  }
+
+  /**
+   * Adds an earlier offset, and thins out the others. Their spacing grows with their age, so that a
+   * few dozen cover any log, and a replay skips no more entries than it is behind.
+   */
+  private void keepEarlier(String connector, Map<String, ?> partition, Map<String, ?> offset) {
+    long head = LogOffsets.sequence(offset);
+    List<Long> kept = new ArrayList<>(history(connector, partition).keySet());
+    put(connector, earlier(partition, head), offset);
+    Map<Map<String, ?>, Map<String, ?>> stored = connectors.get(connector);
+    kept.removeIf(sequence -> !stored.containsKey(earlier(partition, sequence)));
+    long above = head;
+    for (int i = kept.size() - 1; i > 0; i--) {
+      if (above - kept.get(i - 1) <= Math.max(MIN_SPACING, head - above)) {
+        stored.remove(earlier(partition, kept.get(i)));
+      } else {
+        above = kept.get(i);
+      }
+    }
+  }
+
+  private static Map<String, ?> earlier(Map<String, ?> partition, long sequence) {
+    Map<String, Object> key = new HashMap<>(partition);
+    key.put(EARLIER, sequence);
+    return key;
+  }
+
+  /**
+   * Returns the current and earlier offsets of a log by sequence number. It forgets those after the
+   * current one, which remain when a user has reset it.
+   */
+  synchronized NavigableMap<Long, Map<String, ?>> history(
+      String connector, Map<String, ?> partition) {
+    Map<Map<String, ?>, Map<String, ?>> stored = connectors.getOrDefault(connector, Map.of());
+    long head = LogOffsets.sequence(stored.get(partition));
+    NavigableMap<Long, Map<String, ?>> history = new TreeMap<>();
+    for (Map<String, ?> key : List.copyOf(stored.keySet())) {
+      long sequence = LogOffsets.sequence(stored.get(key));
+      if (key.equals(partition) || key.equals(earlier(partition, sequence))) {
+        if (sequence > head) {
+          stored.remove(key);
+        } else {
+          history.put(sequence, stored.get(key));
+        }
+      }
+    }
+    return history;
   }
 
   /** Writes the file if something has changed; returns once it would survive a power cut. */

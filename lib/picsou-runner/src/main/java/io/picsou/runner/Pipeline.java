@@ -1,10 +1,13 @@
 package io.picsou.runner;
 
+
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -67,8 +70,10 @@ public final class Pipeline implements AutoCloseable {
     List<PluginLoader.Checked> checked = PluginLoader.check(files);
     Pipeline pipeline = new Pipeline(options, OffsetsFile.open(options.offsets()), onFailure);
     try {
-      checked.forEach(pipeline::add);
-      pipeline.topics.values().forEach(pipeline::enableReplay);
+      // Sources come first, because a topic's offsets depend on its source.
+      checked.stream()
+          .sorted(Comparator.comparing(PluginLoader.Checked::isSink))
+          .forEach(pipeline::add);
     } catch (RuntimeException e) {
       pipeline.close();
       throw e;
@@ -85,7 +90,9 @@ public final class Pipeline implements AutoCloseable {
       Plugin<SinkTask> plugin = PluginLoader.start(checked, SinkTask.class, offsets);
       SinkWorker sink =
           new SinkWorker(plugin, options.commitInterval(), committer::wake, this::fail);
-      checked.topics().forEach(name -> sink.subscribe(topic(name)));
+      checked
+          .topics()
+          .forEach(name -> sink.subscribe(topics.computeIfAbsent(name, this::newTopic)));
       sinks.add(sink);
     } else {
       Plugin<SourceTask> plugin = PluginLoader.start(checked, SourceTask.class, offsets);
@@ -93,21 +100,26 @@ public final class Pipeline implements AutoCloseable {
     }
   }
 
-  /** Lets sinks replay a topic from its source, if exactly one source is configured to write it. */
-  private void enableReplay(Topic topic) {
-    List<SourceWorker> writers = new ArrayList<>();
-    for (SourceWorker source : sources) {
-      if (topic.name().equals(source.ownTopic())) {
-        writers.add(source);
-      }
+  /** Creates a topic. Sinks can replay it if exactly one source is configured to write it. */
+  private Topic newTopic(String name) {
+    List<SourceWorker> writers =
+        sources.stream().filter(each -> name.equals(each.ownTopic())).toList();
+    SourceWorker source = writers.size() == 1 ? writers.get(0) : null;
+    Map<String, String> partition = source == null ? null : source.logPartition();
+    Topic topic;
+    if (partition == null) {
+      topic = new Topic(name, offsets.next(name), null, options);
+    } else {
+      NavigableMap<Long, Map<String, ?>> known = offsets.history(source.name(), partition);
+      topic =
+          new Topic(
+              name, known.isEmpty() ? 0 : known.lastKey(), partition.get(LogOffsets.RSM), options);
+      known.forEach(
+          (next, offset) ->
+              topic.replayIndex().passed(new ReplayIndex.Position(next, partition, offset)));
     }
-    if (writers.size() == 1) {
-      topic.replayWith(offset -> writers.get(0).replay(topic, offset));
-    }
-  }
-
-  private Topic topic(String name) {
-    return topics.computeIfAbsent(name, n -> new Topic(n, offsets.next(n), options));
+    topic.replayFrom(source);
+    return topic;
   }
 
   private void fail(String connector, Throwable cause) {

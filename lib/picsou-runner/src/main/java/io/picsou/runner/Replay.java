@@ -1,119 +1,211 @@
 package io.picsou.runner;
 
-import java.util.Collection;
-import java.util.HashMap;
+
+import io.picsou.connect.config.SourceHealth;
+import io.picsou.runner.ReplayIndex.Position;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.connect.errors.ConnectException;
+import java.util.Objects;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
-import org.apache.kafka.connect.source.SourceTaskContext;
-import org.apache.kafka.connect.storage.OffsetStorageReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads records that a topic no longer holds. It starts a second task of the topic's source at the
- * closest earlier position in the {@link ReplayIndex}. That task yields the same records at the
- * same offsets, provided that the topic has only one source and its log was not truncated. Not
- * thread-safe.
+ * Reads records that a topic no longer holds, with a second task of the topic's source.
+ *
+ * <p>Records that the source fails to read count as deleted. As after retention in Kafka, the sink
+ * then gets the earliest record that is left, and decides what the gap means. A retriable failure
+ * proves nothing, and leaves the state unchanged. Not thread-safe.
  */
 final class Replay implements AutoCloseable {
+  /** The only source of a topic. */
+  interface Source {
+    /** Returns whether a second task can read the records again. */
+    boolean isRepeatable();
+
+    /** Starts such a task. */
+    SourceTask startAt(Position position);
+  }
+
+  private enum State {
+    /** Reads from a recorded position. If that is deleted, the wanted record may still exist. */
+    FROM_INDEX,
+
+    /** Reads from the wanted record. If that is deleted, {@link #SEARCHING} follows. */
+    FROM_RECORD,
+
+    /** Bisects the offsets to find the earliest record, and then reads {@link #FROM_RECORD}. */
+    SEARCHING
+  }
+
+  private static final Logger log = LoggerFactory.getLogger(Replay.class);
+
   private final Topic topic;
-  private final SourceTask task;
+  private final ReplayIndex index;
+  private final Source source;
+  private State state;
 
-  /** The position at which the last batch began. The next batch begins at {@link #next}. */
-  private ReplayIndex.Position last;
+  /** The sink's position, and the next offset that it can get. They differ across a gap. */
+  private long requested;
 
-  private ReplayIndex.Position next;
+  private long wanted;
 
-  private Replay(Topic topic, SourceTask task, ReplayIndex.Position from) {
-    this.topic = topic;
-    this.task = task;
-    this.last = from;
-    this.next = from;
-  }
+  /** While searching: the lowest offset that is known to exist, and the one that is being tried. */
+  private long existing;
 
-  /** Starts another task of the given class, positioned at or before a topic offset. */
-  static Replay start(
-      Topic topic,
-      long offset,
-      Class<? extends SourceTask> type,
-      Map<String, String> taskSettings) {
-    ReplayIndex.Position from = topic.replayIndex().before(offset);
-    try {
-      SourceTask task = type.getDeclaredConstructor().newInstance();
-      task.initialize(new ReplayContext(from, taskSettings));
-      task.start(taskSettings);
-      return new Replay(topic, task, from);
-    } catch (ReflectiveOperationException e) {
-      throw new ConnectException("topic " + topic.name() + " cannot be read again", e);
-    }
-  }
-
-  /** Returns whether this replay has not passed an offset yet. */
-  boolean reaches(long offset) {
-    return offset >= next.next();
-  }
+  private long tried;
 
   /**
-   * Returns the next records from {@code offset} up to but excluding {@code end}, or none if the
-   * source has none at the moment.
-   *
-   * @param offset an offset that this replay {@link #reaches}
-   * @param end an offset above {@code offset}
+   * Whether the source is known to read the log that it has read before. Another log may begin
+   * alike, so a task at the newest position checks that first, unless this replay continues an
+   * earlier one.
    */
-  List<SinkRecord> read(long offset, long end) throws InterruptedException {
-    List<SourceRecord> polled = poll();
-    while (polled != null && !polled.isEmpty()) {
-      Batch batch = Batch.of(topic, next.next(), polled, 0);
-      last = next;
-      next = batch.endPosition();
-      topic.replayIndex().passed(next);
-      if (next.next() > offset) {
-        int to = (int) (Math.min(batch.end(), end) - batch.first());
-        return batch.records().subList((int) (offset - batch.first()), to);
+  private boolean verified;
+
+  private boolean verifying;
+  private boolean warned;
+
+  /** The running task or null, and the position at which its next batch begins. */
+  private SourceTask task;
+
+  private Position next;
+
+  /** The position after the first record of the last returned batch, or null. */
+  private Position lastBatch;
+
+  Replay(Topic topic, Source source, long offset) {
+    this.topic = topic;
+    this.index = topic.replayIndex();
+    this.source = source;
+    this.requested = offset;
+    this.wanted = Math.max(offset, index.earliest());
+    Map<String, ?> newest = topic.isLog() ? index.newest().offset() : null;
+    this.verified = newest == null || !LogOffsets.identifiesLog(newest);
+    // Starting too early may cost a snapshot, so it must at least save a scan or a verification.
+    Position known = index.before(wanted);
+    boolean helps =
+        newest == null || LogOffsets.hasHints(newest) || (!verified && index.isEnd(known));
+    this.state = helps && known.next() >= index.earliest() ? State.FROM_INDEX : State.FROM_RECORD;
+  }
+
+  /** Returns whether the next {@link #read} is for a sink at this position. */
+  boolean isAt(long offset) {
+    return offset == requested;
+  }
+
+  /** Returns the next records, or none if the source has none at the moment. */
+  List<SinkRecord> read() throws InterruptedException {
+    while (wanted < topic.firstHeld()) {
+      List<SourceRecord> polled;
+      try {
+        polled = poll();
+      } catch (RetriableException e) {
+        warnOnce("cannot be read again yet", e);
+        return List.of();
+      } catch (RuntimeException e) {
+        onDeleted(e);
+        continue;
       }
-      polled = poll();
+      if (verifying && (!polled.isEmpty() || ((SourceHealth) task).outage() == null)) {
+        verified = true;
+        stopTask();
+      } else if (polled.isEmpty()) {
+        return List.of();
+      } else if (state == State.SEARCHING) {
+        existing = tried;
+        continueSearch();
+      } else {
+        List<SinkRecord> records = select(Batch.of(topic, next.next(), polled, 0));
+        if (!records.isEmpty()) {
+          return records;
+        }
+      }
     }
-    return List.of();
+    stopTask();
+    return topic.read(wanted);
   }
 
   private List<SourceRecord> poll() throws InterruptedException {
-    try {
-      return task.poll();
-    } catch (RetriableException e) {
-      return null; // the sink will read again
+    if (task == null) {
+      tried = state == State.SEARCHING ? wanted + (existing - wanted) / 2 : wanted;
+      Position known = index.before(tried);
+      next =
+          state == State.FROM_INDEX || !topic.isLog()
+              ? known
+              : LogOffsets.between(known, tried, index.after(tried));
+      verifying = !verified && !index.isEnd(next);
+      task = source.startAt(verifying ? index.newest() : next);
+    }
+    return Objects.requireNonNullElse(task.poll(), List.of());
+  }
+
+  /** Returns the wanted records of a batch, up to those that the topic holds. */
+  private List<SinkRecord> select(Batch batch) {
+    long held = topic.firstHeld();
+    List<SinkRecord> records =
+        batch.records().subList(batch.countBefore(wanted), batch.countBefore(held));
+    if (!records.isEmpty()) {
+      requested = records.get(records.size() - 1).kafkaOffset() + 1;
+      lastBatch = Position.after(batch.sent().get(0), batch.offsetAfter(1));
+    }
+    wanted = Math.max(wanted, Math.min(batch.end(), held));
+    next = batch.endPosition();
+    if (batch.end() > held) {
+      stopTask();
+    } else {
+      index.passed(next);
+    }
+    return records;
+  }
+
+  private void onDeleted(RuntimeException failure) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    if (state == State.FROM_INDEX && !verifying) {
+      stopTask();
+      state = State.FROM_RECORD;
+      return;
+    }
+    if (state != State.SEARCHING) {
+      warned = false;
+      warnOnce("is gone, so the sink gets the earliest record that is left", failure);
+      existing = topic.firstHeld();
+    }
+    wanted = verifying ? existing : Math.max(wanted, tried) + 1;
+    index.deletedBefore(wanted);
+    continueSearch();
+  }
+
+  private void continueSearch() {
+    stopTask();
+    state = wanted < existing ? State.SEARCHING : State.FROM_RECORD;
+  }
+
+  private void warnOnce(String what, RuntimeException failure) {
+    if (!warned) {
+      warned = true;
+      log.warn(
+          "topic {}: offset {} {}: {}", topic.name(), wanted, what, RetryBackoff.describe(failure));
+    }
+  }
+
+  private void stopTask() {
+    SourceTask running = task;
+    task = null;
+    if (running != null) {
+      running.stop();
     }
   }
 
   @Override
   public void close() {
-    topic.replayIndex().ended(last); // the next replay may need part of that batch
-    task.stop();
-  }
-
-  private record ReplayContext(ReplayIndex.Position position, Map<String, String> configs)
-      implements SourceTaskContext, OffsetStorageReader {
-    @Override
-    public OffsetStorageReader offsetStorageReader() {
-      return this;
+    if (lastBatch != null) {
+      index.ended(lastBatch); // The next replay may need part of that batch.
     }
-
-    @Override
-    @SuppressWarnings("unchecked") // the source task itself created this offset
-    public <T> Map<String, Object> offset(Map<String, T> partition) {
-      return partition.equals(position.partition())
-          ? (Map<String, Object>) position.offset()
-          : null;
-    }
-
-    @Override
-    public <T> Map<Map<String, T>, Map<String, Object>> offsets(
-        Collection<Map<String, T>> partitions) {
-      Map<Map<String, T>, Map<String, Object>> offsets = new HashMap<>();
-      partitions.forEach(each -> offsets.put(each, offset(each)));
-      return offsets;
-    }
+    stopTask();
   }
 }

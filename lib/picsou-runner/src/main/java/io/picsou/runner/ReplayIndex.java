@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -15,7 +16,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  */
 final class ReplayIndex {
   /** The beginning of every topic. */
-  private static final Position BEGINNING = new Position(0, null, null);
+  static final Position BEGINNING = new Position(0, null, null);
 
   private static final int MAX_SPREAD = 4096;
   private static final int MAX_ENDS = 64;
@@ -23,6 +24,8 @@ final class ReplayIndex {
   private final TreeMap<Long, Position> spread = new TreeMap<>();
   private final Deque<Position> ends = new ArrayDeque<>();
   private long stride = 256;
+  private Position newest = BEGINNING;
+  private long earliest;
 
   /**
    * A position in both the topic and the source.
@@ -43,6 +46,9 @@ final class ReplayIndex {
    * is already known.
    */
   synchronized void passed(Position position) {
+    if (position.next() > newest.next()) {
+      newest = position;
+    }
     Long below = spread.floorKey(position.next());
     if (below != null && position.next() - below < stride) {
       return;
@@ -85,6 +91,31 @@ final class ReplayIndex {
       }
     }
     return best;
+  }
+
+  /** Returns a known position after a topic offset, or the newest one if there is none. */
+  synchronized Position after(long next) {
+    Map.Entry<Long, Position> above = spread.higherEntry(next);
+    return above == null ? newest : above.getValue();
+  }
+
+  synchronized Position newest() {
+    return newest;
+  }
+
+  /** Returns whether a recent replay has stopped at a position. */
+  synchronized boolean isEnd(Position position) {
+    return ends.contains(position);
+  }
+
+  /** Records that the source no longer has the records before a topic offset. */
+  synchronized void deletedBefore(long offset) {
+    earliest = Math.max(earliest, offset);
+  }
+
+  /** Returns the lowest offset that is not known to be deleted. */
+  synchronized long earliest() {
+    return earliest;
   }
 
   /** Returns the number of known positions. */

@@ -1,6 +1,9 @@
 package io.picsou.runner;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.slf4j.Logger;
@@ -47,10 +50,25 @@ final class RetryBackoff {
     if (nowNanos - failingSince > LIMIT.toNanos()) {
       throw new ConnectException("no success for " + LIMIT.toSeconds() + " s", failure);
     }
-    log.warn("{}: {}; trying again in {} ms", connector, failure, pause.toMillis());
+    log.warn("{}: {}; trying again in {} ms", connector, describe(failure), pause.toMillis());
     Duration next = pause;
     Duration doubled = pause.multipliedBy(2);
     pause = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
     return next;
+  }
+
+  /** Returns the message of a failure, followed by the causes that it does not mention. */
+  static String describe(Throwable failure) {
+    StringBuilder text =
+        new StringBuilder(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+    Set<Throwable> seen = new HashSet<>();
+    for (Throwable cause = failure.getCause();
+        cause != null && seen.add(cause);
+        cause = cause.getCause()) {
+      if (cause.getMessage() == null || text.indexOf(cause.getMessage()) < 0) {
+        text.append(": ").append(cause);
+      }
+    }
+    return text.toString();
   }
 }

@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -167,7 +168,7 @@ final class SinkWorker extends Worker {
 
   private void commit() {
     Map<TopicPartition, OffsetAndMetadata> current = new HashMap<>();
-    subscriptions.forEach((tp, s) -> current.put(tp, new OffsetAndMetadata(s.position())));
+    subscriptions.forEach((tp, s) -> current.put(tp, s.topic().position(s.position())));
     lastCommit = System.nanoTime();
     Map<TopicPartition, OffsetAndMetadata> safe;
     try {
@@ -182,7 +183,7 @@ final class SinkWorker extends Worker {
       Subscription subscription = subscriptions.get(entry.getKey());
       if (subscription != null) {
         long offset = Math.min(entry.getValue().offset(), subscription.position());
-        confirmed.addAndGet(Math.max(0, offset - subscription.confirmed()));
+        confirmed.addAndGet(subscription.topic().count(subscription.confirmed(), offset));
         advanced |= subscription.confirm(offset);
       }
     }
@@ -193,7 +194,7 @@ final class SinkWorker extends Worker {
 
   /** Whether the task has confirmed everything that is in its topics. */
   boolean drained() {
-    return subscriptions.values().stream().allMatch(s -> s.confirmed() >= s.topic().end());
+    return subscriptions.values().stream().allMatch(Subscription::drained);
   }
 
   /** How many records the task has taken. */

@@ -1,9 +1,11 @@
 package io.picsou.runner;
 
+
+import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.SourceHealth;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Polls one source task into its topics. As in a Connect worker, {@code commitRecord} and {@code
  * commit} come from another thread than {@code poll}.
  */
-final class SourceWorker extends Worker {
+final class SourceWorker extends Worker implements Replay.Source {
   private static final String TOPIC = "topic";
 
   /**
@@ -98,7 +100,7 @@ final class SourceWorker extends Worker {
       }
       return records;
     } catch (RetriableException e) {
-      outage = Objects.requireNonNullElse(e.getMessage(), e.toString());
+      outage = RetryBackoff.describe(e);
       pause(retries.failed(e, System.nanoTime()));
       return null;
     }
@@ -146,13 +148,29 @@ final class SourceWorker extends Worker {
     return taskSettings.get(TOPIC);
   }
 
-  /**
-   * Starts a replay of a topic beside the running task, or returns null if the source cannot repeat
-   * its records.
-   */
-  Replay replay(Topic topic, long offset) {
-    boolean repeatable = !(task instanceof SourceHealth health) || health.isRepeatable();
-    return !repeatable ? null : Replay.start(topic, offset, task.getClass(), taskSettings);
+  /** Returns the source partition of the task's log, or null if it does not read a log. */
+  Map<String, String> logPartition() {
+    return LogOffsets.partition(task, taskSettings);
+  }
+
+  @Override
+  public boolean isRepeatable() {
+    return !(task instanceof SourceHealth health) || health.isRepeatable();
+  }
+
+  @Override
+  public SourceTask startAt(ReplayIndex.Position position) {
+    // A packed record could reach into those that the topic still holds.
+    Map<String, String> settings = new HashMap<>(taskSettings);
+    settings.replace(RecordSettings.PACKED, "false");
+    try {
+      SourceTask second = task.getClass().getDeclaredConstructor().newInstance();
+      second.initialize(new ReplayContext(position, settings));
+      second.start(settings);
+      return second;
+    } catch (ReflectiveOperationException e) {
+      throw new ConnectException("a second task of " + name() + " cannot be created", e);
+    }
   }
 
   /** Removes and returns the records that the sinks have confirmed since the last call. */
@@ -187,6 +205,7 @@ final class SourceWorker extends Worker {
     for (InFlightRecords.Released run : released) {
       long offset = run.first();
       for (SourceRecord record : run.records()) {
+        offset = run.topic().offsetOf(record, offset);
         task.commitRecord(
             record, new RecordMetadata(run.topic().partition(), offset++, 0, -1L, -1, -1));
       }

@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 
@@ -10,10 +11,13 @@ import org.apache.kafka.connect.sink.SinkRecord;
 final class Subscription {
   private final Topic topic;
   private final Runnable onRecords;
-  private long position;
+  private volatile long position;
   private Replay replay;
   private volatile long confirmed;
   private volatile boolean abandoned;
+
+  /** Whether the sink has asked for deleted records, and has not committed an offset since. */
+  private volatile boolean missesRecords;
 
   Subscription(Topic topic, long position, Runnable onRecords) {
     this.topic = topic;
@@ -48,17 +52,26 @@ final class Subscription {
    * {@link #seek} moves the position.
    */
   List<SinkRecord> read() throws InterruptedException {
-    if (topic.holds(position)) {
+    if (position >= topic.firstHeld()) {
       close();
       return topic.read(position);
     }
-    if (replay != null && !replay.reaches(position)) {
+    if (replay != null && !replay.isAt(position)) {
       close();
     }
     if (replay == null) {
       replay = topic.replay(position);
     }
-    return replay.read(position, topic.end());
+    List<SinkRecord> records = replay.read();
+    if (position < topic.replayIndex().earliest()) {
+      missesRecords = true;
+    }
+    return records;
+  }
+
+  /** Returns whether the sink has confirmed all records, and waits for none of them again. */
+  boolean drained() {
+    return Math.min(confirmed, position) >= topic.end() && !missesRecords;
   }
 
   /** Stops any replay. The next {@link #read} may start a new one. */
@@ -76,6 +89,7 @@ final class Subscription {
 
   /** Confirms all records before an offset. Returns whether the confirmed offset advanced. */
   boolean confirm(long offset) {
+    missesRecords = false;
     if (offset <= confirmed) {
       return false;
     }

@@ -1,12 +1,14 @@
 package io.picsou.runner;
 
+
+import io.picsou.core.entry.EntryHeaders;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongFunction;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -15,6 +17,10 @@ import org.apache.kafka.connect.source.SourceRecord;
 /**
  * An in-memory topic with one partition. It holds the records that its sinks have not confirmed
  * yet, up to a limit in bytes and records, and blocks sources while it is full.
+ *
+ * <p>If its only source reads a log, a record's offset is the sequence number of its last entry
+ * minus 1. Such offsets have gaps, as in a compacted topic, but they do not depend on how the
+ * entries were packed, or on which of them the source still has. Other topics count their records.
  *
  * <p>A failed sink does not block the other sinks, but its unconfirmed records stay uncommitted, so
  * that they are read again after a restart. If all sinks have failed, sources block. Thread-safe;
@@ -36,7 +42,9 @@ final class Topic {
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final TreeMap<Long, Batch> held = new TreeMap<>();
   private final ReplayIndex replayIndex = new ReplayIndex();
-  private LongFunction<Replay> replays = offset -> null;
+  private final String rsm;
+  private Replay.Source source;
+  private long heldRecords;
   private long heldBytes;
   private long end;
   private boolean closed;
@@ -45,8 +53,10 @@ final class Topic {
 
   /**
    * @param next the offset of the first record to come
+   * @param rsm the name of the log that its only source reads, or null
    */
-  Topic(String name, long next, PipelineOptions options) {
+  Topic(String name, long next, String rsm, PipelineOptions options) {
+    this.rsm = rsm;
     this.name = name;
     this.maxBytes = options.topicBytes();
     this.maxRecords = options.topicRecords();
@@ -56,6 +66,23 @@ final class Topic {
 
   String name() {
     return name;
+  }
+
+  boolean isLog() {
+    return rsm != null;
+  }
+
+  /**
+   * Returns a sink's position. For a log, the metadata names it, and so tells the sink that the
+   * offset is the sequence number of the previous entry.
+   */
+  OffsetAndMetadata position(long offset) {
+    return new OffsetAndMetadata(offset, isLog() ? EntryHeaders.RSM + "=" + rsm : "");
+  }
+
+  /** Returns the offset of a record, given the offset after the previous one. */
+  long offsetOf(SourceRecord record, long next) {
+    return isLog() ? Math.max(next, LogOffsets.sequence(record.sourceOffset()) - 1) : next;
   }
 
   TopicPartition partition() {
@@ -98,8 +125,10 @@ final class Topic {
       Batch batch = Batch.of(this, end, records, bytes);
       inFlight.add(batch);
       held.put(batch.first(), batch);
+      replayIndex.passed(ReplayIndex.Position.after(records.get(0), batch.offsetAfter(1)));
       replayIndex.passed(batch.endPosition());
       heldBytes += bytes;
+      heldRecords += records.size();
       end = batch.end();
       subscriptions.forEach(Subscription::signal);
       return true;
@@ -113,8 +142,7 @@ final class Topic {
   }
 
   private boolean hasRoom(int records, long bytes) {
-    return held.isEmpty()
-        || (heldBytes + bytes <= maxBytes && end - held.firstKey() + records <= maxRecords);
+    return held.isEmpty() || (heldBytes + bytes <= maxBytes && heldRecords + records <= maxRecords);
   }
 
   /** Returns the index of the positions from which the source can replay records. */
@@ -128,13 +156,13 @@ final class Topic {
   }
 
   /**
-   * The next records from an offset that it {@link #holds}; empty if there are none yet. Small
+   * The next records from an offset; empty if there are none yet, or if they were discarded. Small
    * batches are joined.
    */
   List<SinkRecord> read(long offset) {
     lock.lock();
     try {
-      if (offset >= end) {
+      if (offset >= end || offset < firstHeld()) {
         return List.of();
       }
       Long start = held.floorKey(offset);
@@ -144,11 +172,23 @@ final class Topic {
     }
   }
 
-  /** Returns whether an offset has not been discarded yet. This includes future offsets. */
-  boolean holds(long offset) {
+  /** Returns the number of held records from one offset up to but excluding another. */
+  long count(long from, long to) {
     lock.lock();
     try {
-      return offset >= (held.isEmpty() ? end : held.firstKey());
+      return held.headMap(to).values().stream()
+          .mapToLong(batch -> Math.max(0, batch.countBefore(to) - batch.countBefore(from)))
+          .sum();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the lowest offset that has not been discarded. */
+  long firstHeld() {
+    lock.lock();
+    try {
+      return held.isEmpty() ? end : held.firstKey();
     } finally {
       lock.unlock();
     }
@@ -164,13 +204,9 @@ final class Topic {
     }
   }
 
-  /**
-   * Enables replays of discarded records. Call this before the first record is appended.
-   *
-   * @param starter starts a replay at an offset, or returns null if that is impossible
-   */
-  void replayWith(LongFunction<Replay> starter) {
-    replays = starter;
+  /** Enables replays of discarded records. Call this before the first record is appended. */
+  void replayFrom(Replay.Source onlySource) {
+    source = onlySource;
   }
 
   /**
@@ -179,15 +215,14 @@ final class Topic {
    * @throws ConnectException if that is impossible
    */
   Replay replay(long offset) {
-    Replay replay = replays.apply(offset);
-    if (replay == null) {
+    if (source == null || !source.isRepeatable()) {
       throw new ConnectException(
           ("topic %s: a sink needs offset %d again, which is confirmed and gone. Its source cannot"
                   + " read it again either. If the sink's target was emptied, remove the offsets"
                   + " file and start again: the sources then begin at their first entry")
               .formatted(name, offset));
     }
-    return replay;
+    return new Replay(this, source, offset);
   }
 
   private static List<SinkRecord> join(Collection<Batch> batches, long offset) {
@@ -196,7 +231,7 @@ final class Topic {
     for (Batch batch : batches) {
       bytes += batch.bytes();
       if (records.isEmpty()) {
-        int from = (int) (offset - batch.first());
+        int from = batch.countBefore(offset);
         records = batch.records().subList(from, batch.records().size());
       } else if (records.size() + batch.records().size() <= READ_RECORDS && bytes <= READ_BYTES) {
         records = records instanceof ArrayList ? records : new ArrayList<>(records);
@@ -217,7 +252,9 @@ final class Topic {
       confirmed = minConfirmed(subscriptions);
       long unread = minConfirmed(subscriptions.stream().filter(s -> !s.abandoned()).toList());
       while (!held.isEmpty() && held.firstEntry().getValue().end() <= unread) {
-        heldBytes -= held.pollFirstEntry().getValue().bytes();
+        Batch discarded = held.pollFirstEntry().getValue();
+        heldBytes -= discarded.bytes();
+        heldRecords -= discarded.records().size();
       }
       room.signalAll();
     } finally {

@@ -8,6 +8,7 @@
  * InFlightRecords}, saves its offset in the {@code OffsetsFile}, and commits it to the source task.
  *
  * <p>A topic discards confirmed records. If a sink seeks back to them, a {@code Replay} reads them
- * from the source again, starting at a position from the {@code ReplayIndex}.
+ * from the source again, starting at a position from the {@code ReplayIndex}. What the source has
+ * dropped is skipped, as after retention in Kafka.
  */
 package io.picsou.runner;

@@ -10,6 +10,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class OffsetsFileTest {
   private static InFlightRecords.Released released(long first, SourceRecord... records) {
     PipelineOptions options =
         new PipelineOptions(Path.of("unused"), Duration.ZERO, 1, 1, Duration.ZERO);
-    return new InFlightRecords.Released(new Topic("t", 0, options), first, List.of(records));
+    return new InFlightRecords.Released(new Topic("t", 0, null, options), first, List.of(records));
   }
 
   private static SourceRecord record(Map<String, String> partition, long sequence) {
@@ -129,6 +130,29 @@ class OffsetsFileTest {
     }
     try (OffsetsFile again = OffsetsFile.open(file)) {
       assertThat(again.next("t")).isZero();
+    }
+  }
+
+  @Test
+  void aFewEarlierOffsetsCoverALongLogAfterARestart(@TempDir Path folder) throws IOException {
+    Path path = folder.resolve("offsets");
+    Topic topic = new Topic("t", 0, "a", PipelineOptions.of(path));
+    long head = 5_000_000;
+    try (OffsetsFile offsets = OffsetsFile.open(path)) {
+      for (long last = 1000; last <= head; last += 1000) {
+        SourceRecord record =
+            new SourceRecord(RSM, Map.of("seq", last, "position", last), "t", null, "");
+        offsets.confirmed("source", new InFlightRecords.Released(topic, last - 1, List.of(record)));
+      }
+      offsets.save();
+    }
+    try (OffsetsFile offsets = OffsetsFile.open(path)) {
+      NavigableMap<Long, Map<String, ?>> history = offsets.history("source", RSM);
+
+      assertThat(history).hasSizeLessThan(30);
+      for (long lag = 5000; lag < head; lag *= 3) {
+        assertThat(history.floorKey(head - lag)).isGreaterThanOrEqualTo(head - 2 * lag);
+      }
     }
   }
 }

@@ -1,10 +1,12 @@
 package io.picsou.connect.sink;
 
+
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
 import io.picsou.connect.sink.internal.apply.ResumeOffsetSearch;
+import io.picsou.connect.sink.internal.topic.KnownPosition;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
@@ -307,6 +309,10 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     dropped.onPreCommit(currentOffsets);
     if (state == State.AWAITING_RECORD) {
       currentOffsets.values().forEach(each -> idlePosition = each.offset());
+      if (decoder.rsm().isEmpty()) {
+        KnownPosition.of(currentOffsets)
+            .ifPresent(known -> decoder = new RecordDecoder(known.rsm()));
+      }
     }
     return opened
         .filter(target -> state == State.APPLYING)

@@ -1,5 +1,6 @@
 package io.picsou.connect.sink;
 
+
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
 import io.picsou.connect.sink.internal.link.IdlePartitionRewinder;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * of the batch and pauses the partition.
  *
  * <p>The sender is opened when the first record arrives, because it needs that record's sequence
- * number.
+ * number, unless the position already tells it.
  */
 public final class PicsouSinkTask extends ReplicaSinkTask {
   /** How long one {@link #put} waits for space in the send window. */
@@ -102,6 +103,8 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
       if (current != null) {
         drain(current);
         supervise(current);
+      } else if (rewinder.knownSequence() > 0) {
+        connectWithoutRecord(rewinder.knownSequence());
       } else {
         taskMetrics.idle();
         rewinder.rewind(context);
@@ -124,6 +127,12 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
     }
     log.endFrame();
     taskMetrics.recordsRead(records, log.next() - 1, log.last());
+  }
+
+  private void connectWithoutRecord(long after) {
+    log.startAfter(after, after - 1);
+    connect(after);
+    replay.observe(after, after - 1);
   }
 
   private void connect(long after) {

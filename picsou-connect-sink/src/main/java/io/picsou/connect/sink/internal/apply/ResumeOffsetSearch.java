@@ -1,5 +1,6 @@
 package io.picsou.connect.sink.internal.apply;
 
+
 import io.picsou.connect.sink.internal.topic.OffsetIndex;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.TopicLog;
@@ -48,7 +49,7 @@ public final class ResumeOffsetSearch {
 
   /** Adds the record to the offset index, and remembers it if it is the first after a seek. */
   public void observe(Frame entries, SinkRecord record) {
-    index.add(entries.first(), record.kafkaOffset());
+    index.add(entries.last(), record.kafkaOffset());
     if (firstRecord == null) {
       firstRecord = RecordDecoder.describe(record);
       firstSequence = entries.first();

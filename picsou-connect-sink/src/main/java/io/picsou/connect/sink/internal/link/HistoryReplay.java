@@ -1,5 +1,6 @@
 package io.picsou.connect.sink.internal.link;
 
+
 import io.picsou.connect.sink.internal.topic.OffsetIndex;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
@@ -116,7 +117,12 @@ public final class HistoryReplay {
 
   /** Adds the record to the offset index. */
   public void observe(Frame entries, SinkRecord record) {
-    index.add(entries.first(), record.kafkaOffset());
+    observe(entries.last(), record.kafkaOffset());
+  }
+
+  /** Adds the offset of the record that ends with an entry to the index. */
+  public void observe(long last, long offset) {
+    index.add(last, offset);
   }
 
   /**

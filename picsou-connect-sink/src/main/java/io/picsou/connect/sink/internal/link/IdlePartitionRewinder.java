@@ -1,5 +1,6 @@
 package io.picsou.connect.sink.internal.link;
 
+import io.picsou.connect.sink.internal.topic.KnownPosition;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -28,6 +29,11 @@ public final class IdlePartitionRewinder {
    */
   public void setPositions(Map<TopicPartition, OffsetAndMetadata> current) {
     positions = current;
+  }
+
+  /** Returns the last entry before the position, or 0 if only a record can tell. */
+  public long knownSequence() {
+    return KnownPosition.of(positions).map(KnownPosition::sequence).orElse(0L);
   }
 
   /** Seeks backwards from the stored positions, four times as far as the previous time. */

@@ -1,5 +1,6 @@
 package io.picsou.connect.sink.internal.topic;
 
+
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Frames;
@@ -75,6 +76,13 @@ public final class TopicLog {
   /** Returns true until the first record arrives. */
   public boolean isUninitialized() {
     return last < 0;
+  }
+
+  /** Initializes the log as if the record at an offset had been read, which ends with an entry. */
+  public void startAfter(long sequence, long offset) {
+    last = sequence;
+    nextOffset = offset + 1;
+    offsets.add(sequence, offset);
   }
 
   /** Returns the sequence number of the last entry read, or -1. */
