@@ -1,5 +1,6 @@
 package io.picsou.connect.source;
 
+
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.source.internal.records.OffsetFormat;
@@ -21,7 +22,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  */
 abstract class FactorySourceTask extends LogSourceTask {
   private final Function<AbstractConfig, LogReaderFactory> factories;
-  private CommittedLogReader reader;
+  private RetryingReader reader;
   private long next;
 
   FactorySourceTask(
@@ -41,13 +42,18 @@ abstract class FactorySourceTask extends LogSourceTask {
   final CommittedLogReader open(AbstractConfig config, Map<String, Object> offset) {
     LogPosition after = position(offset);
     next = after.sequence() + 1;
+    reader = new RetryingReader(() -> openReader(config, after));
+    return reader;
+  }
+
+  private CommittedLogReader openReader(AbstractConfig config, LogPosition after) {
     try {
       LogReaderFactory factory = factories.apply(config);
-      reader = factory.open(settings(config), after);
-      if (reader == null) {
+      CommittedLogReader opened = factory.open(settings(config), after);
+      if (opened == null) {
         throw new ConnectException(factory.getClass().getName() + " opened no log");
       }
-      return reader;
+      return opened;
     } catch (IOException e) {
       throw new ConnectException("The log cannot be opened: " + e, e);
     } catch (InterruptedException e) {
@@ -74,8 +80,9 @@ abstract class FactorySourceTask extends LogSourceTask {
   final void onRead(Frame frame) {
     if (frame.first() != next && (frame.first() < next || !frame.isStart())) {
       throw RsmException.fatal(
-          "%s gave entry %d where entry %d belongs"
-              .formatted(reader.getClass().getName(), frame.first(), next));
+          ("%s gave entry %d where entry %d belongs. Return an empty entry for each index that has no"
+                  + " command, and start a snapshot after a purge")
+              .formatted(reader.name(), frame.first(), next));
     }
     next = frame.last() + 1;
   }

@@ -8,13 +8,16 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.LogPosition;
 import io.picsou.rsm.LogReaderFactory;
+import io.picsou.rsm.RsmException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
@@ -117,5 +120,27 @@ class RsmSourceTaskTest {
             .map(ConfigValue::errorMessages)
             .flatMap(List::stream)
             .toList();
+  }
+
+  /** Cannot be opened the first two times. */
+  public static final class Starting implements LogReaderFactory {
+    private static final AtomicInteger attempts = new AtomicInteger();
+
+    @Override
+    public CommittedLogReader open(Map<String, String> settings, LogPosition after) {
+      if (attempts.incrementAndGet() <= 2) {
+        throw new RsmException("the member is starting", true, null);
+      }
+      return new Words().open(settings, after);
+    }
+  }
+
+  @Test
+  void retriesOpeningTheReader() throws Exception {
+    task.initialize(new StoredOffsets());
+    task.start(settings("reader.class", Starting.class.getName()));
+
+    assertThatThrownBy(task::poll).isInstanceOf(RetriableException.class);
+    assertThat(task.poll()).hasSize(1);
   }
 }

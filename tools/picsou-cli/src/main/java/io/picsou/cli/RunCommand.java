@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -94,6 +95,11 @@ final class RunCommand implements Callable<Integer> {
 
   private void report(Pipeline.Failure failure) {
     say(failure.connector() + " failed: " + ErrorReport.describe(failure.cause()));
+    // Any other exception is a bug or a clash of libraries, which its message does not explain.
+    if (!(failure.cause() instanceof KafkaException)) {
+      failure.cause().printStackTrace(spec.commandLine().getErr());
+      spec.commandLine().getErr().flush();
+    }
   }
 
   private void say(String line) {
