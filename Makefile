@@ -33,8 +33,8 @@ build:                   ## jars and plugin archives, unpacked in build/plugins,
 	scripts/unpack-plugins.sh
 
 # It starts from scratch, so that no file of an earlier build gets into the release.
-dist:                    ## build/dist: the picsou command for any machine with Java 17, the plugin archives, picsou-testcontainers, SBOMs and checksums
-	$(MVN) -T2 -Psbom -DskipTests clean package
+dist:                    ## build/dist: the picsou command for any machine with Java 17, the plugin archives, a Maven repository, SBOMs and checksums
+	$(MVN) -T2 -Psbom,release -DskipTests clean package
 	scripts/unpack-plugins.sh
 	scripts/dist.sh
 

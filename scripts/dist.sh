@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # dist.sh [DIRECTORY] collects the files of a release from a finished build, by default in build/dist:
 # picsou-VERSION.tar.gz, which runs the picsou command with Java alone and includes the plugins; the two plugin archives; an
-# SBOM for each archive; the jar and the POM of picsou-testcontainers; and SHA256SUMS. A DIRECTORY that is given must not exist yet.
+# SBOM for each archive; the jar and the POM of picsou-testcontainers; a Maven repository, as a directory and as an archive;
+# and SHA256SUMS. A DIRECTORY that is given must not exist yet.
 set -euo pipefail
 unset CDPATH
 dist="${1:+$(realpath -m "$1")}"
@@ -22,10 +23,10 @@ collect_sbom() {
   fi
 }
 
-# Packs the same files into the same bytes, whatever the order, times, owners and umask on this machine.
+# pack DIRECTORY ARCHIVE packs the same files into the same bytes, whatever the order, times, owners and umask on this machine.
 pack() {
   "$tar" -C "$dist" -c --format=gnu --sort=name --mtime="$(property project.build.outputTimestamp)" \
-    --owner=0 --group=0 --numeric-owner --mode='a=rX,u+w,a-s' "$name" | gzip -n >"$dist/$name.tar.gz"
+    --owner=0 --group=0 --numeric-owner --mode='a=rX,u+w,a-s' "$1" | gzip -n >"$dist/$2.tar.gz"
 }
 
 tar=$(command -v gtar || echo tar)
@@ -44,6 +45,7 @@ mkdir -p "$dist/$name/lib" "$dist/$name/plugins"
 IFS=: read -ra jars <<<"$(<"$class_path")"
 cp "tools/picsou-cli/target/picsou-cli-$version.jar" "${jars[@]}" "$dist/$name/lib/"
 cp -r picsou LICENSE NOTICE README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs examples "$dist/$name/"
+rm -rf "$dist/$name/examples/ratis/target"
 collect_sbom tools/picsou-cli "$name"
 [ ! -f "$dist/$name.cdx.json" ] || cp "$dist/$name.cdx.json" "$dist/$name/sbom.cdx.json"
 for module in picsou-connect-source picsou-connect-sink; do
@@ -52,7 +54,9 @@ for module in picsou-connect-source picsou-connect-sink; do
   collect_sbom "$module" "$module-$version"
 done
 cp "tools/picsou-testcontainers/target/picsou-testcontainers-$version".{jar,pom} "$dist/"
-pack
+scripts/maven-repository.sh "$dist/maven-repository"
+pack maven-repository "maven-repository-$version"
+pack "$name" "$name"
 rm -r "${dist:?}/$name"
-(cd "$dist" && export LC_ALL=C && sha256sum -- * >SHA256SUMS)
+(cd "$dist" && export LC_ALL=C && sha256sum -- *.* >SHA256SUMS)
 ls -lh "$dist"

@@ -12,6 +12,10 @@
   <artifactId>picsou-core</artifactId>
   <description>The protocol: entries, clusters, Picsou sender and receiver as pure state machines. JDK only.</description>
 
+  <properties>
+    <undocumented>false</undocumented>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>net.jqwik</groupId>

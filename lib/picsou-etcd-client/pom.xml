@@ -12,6 +12,10 @@
   <artifactId>picsou-etcd-client</artifactId>
   <description>A client for etcd: settings, requests, watches and key ranges.</description>
 
+  <properties>
+    <undocumented>false</undocumented>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>

@@ -12,6 +12,10 @@
   <artifactId>picsou-testcontainers</artifactId>
   <description>Testcontainers for two replicated etcd clusters, with fault injection and failover.</description>
 
+  <properties>
+    <undocumented>false</undocumented>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.testcontainers</groupId>

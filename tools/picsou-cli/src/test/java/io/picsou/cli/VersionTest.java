@@ -18,7 +18,9 @@ class VersionTest {
   private static final String RELEASE = PluginVersion.current().replaceFirst("\\+.*", "");
 
   /** The name of a release's file or image, such as picsou-connect:1.2.0. */
-  private static final Pattern ARTIFACT = Pattern.compile("picsou[a-z-]*[-:](\\d+\\.\\d+\\.\\d+)");
+  private static final Pattern ARTIFACT =
+      Pattern.compile(
+          "picsou[a-z-]*(?:[-:]|\\.version>|</artifactId><version>)(\\d+\\.\\d+\\.\\d+)");
 
   @Test
   void theCommandReportsTheVersionOfTheBuild() throws IOException {
@@ -52,7 +54,7 @@ class VersionTest {
     try (Stream<Path> docs = Files.list(ROOT.resolve("docs"));
         Stream<Path> examples = Files.walk(ROOT.resolve("examples"))) {
       return Stream.concat(Stream.of(ROOT.resolve("README.md")), Stream.concat(docs, examples))
-          .filter(file -> file.toString().matches(".*\\.(md|yaml)"))
+          .filter(file -> file.toString().matches(".*\\.(md|yaml|xml)"))
           .filter(file -> !file.endsWith("upgrading.md"))
           .toList();
     }
