@@ -8,7 +8,12 @@ repository="$(realpath -m "${1:?usage: maven-repository.sh DIRECTORY}")"
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
-version=$(sed -n 's|^ *<revision>\(.*\)</revision>$|\1|p' pom.xml)
+# property NAME prints a property of the root POM.
+property() {
+  sed -n "s|^ *<$1>\(.*\)</$1>\$|\1|p" pom.xml
+}
+
+version=$(property revision)
 modules=()
 for pom in {lib/*,picsou-connect-*,tools/picsou-testcontainers}/pom.xml; do
   modules+=("${pom%/pom.xml}")
@@ -36,12 +41,17 @@ bom() {
   <artifactId>picsou-bom</artifactId>
   <version>$version</version>
   <packaging>pom</packaging>
-  <description>The versions of Picsou's artifacts.</description>
+  <description>The versions of Picsou's artifacts, and of the libraries that its links need.</description>
   <dependencyManagement>
     <dependencies>
 END
   printf "      <dependency><groupId>io.picsou</groupId><artifactId>%s</artifactId><version>$version</version></dependency>\n" "${modules[@]##*/}" |
     LC_ALL=C sort
+  # Without these, Maven mixes versions of Netty's modules, and links fail at run time.
+  printf '      <dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version><type>pom</type><scope>import</scope></dependency>\n' \
+    io.netty netty-bom "$(property netty.version)" \
+    io.grpc grpc-bom "$(property grpc.version)" \
+    com.google.protobuf protobuf-bom "$(property protobuf.version)"
   printf '    </dependencies>\n  </dependencyManagement>\n</project>\n'
 }
 
