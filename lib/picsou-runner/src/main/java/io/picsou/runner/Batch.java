@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.record.TimestampType;

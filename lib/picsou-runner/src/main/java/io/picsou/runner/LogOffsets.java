@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SourceHealth;
 import java.util.Map;

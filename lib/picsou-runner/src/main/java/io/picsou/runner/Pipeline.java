@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

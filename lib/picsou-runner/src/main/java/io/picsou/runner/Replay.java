@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import io.picsou.connect.config.SourceHealth;
 import io.picsou.runner.ReplayIndex.Position;
 import java.util.List;

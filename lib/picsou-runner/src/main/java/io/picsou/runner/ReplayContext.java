@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;

@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

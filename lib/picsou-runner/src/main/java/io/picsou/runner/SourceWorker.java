@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.SourceHealth;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 

@@ -1,6 +1,5 @@
 package io.picsou.runner;
 
-
 import io.picsou.core.entry.EntryHeaders;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,5 @@
 package io.picsou.connect.sink;
 
-
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.TaskErrors;

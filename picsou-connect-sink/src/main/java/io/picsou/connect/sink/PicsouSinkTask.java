@@ -1,6 +1,5 @@
 package io.picsou.connect.sink;
 
-
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
 import io.picsou.connect.sink.internal.link.IdlePartitionRewinder;

@@ -1,6 +1,5 @@
 package io.picsou.connect.source;
 
-
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.source.internal.records.OffsetFormat;

@@ -1,6 +1,5 @@
 package io.picsou.connect.source;
 
-
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.file.FileConfig;

@@ -1,6 +1,5 @@
 package io.picsou.rsm.file;
 
-
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;

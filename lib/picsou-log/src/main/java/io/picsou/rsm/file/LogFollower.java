@@ -1,6 +1,5 @@
 package io.picsou.rsm.file;
 
-
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;

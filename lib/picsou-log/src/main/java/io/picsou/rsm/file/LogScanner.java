@@ -1,6 +1,5 @@
 package io.picsou.rsm.file;
 
-
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;

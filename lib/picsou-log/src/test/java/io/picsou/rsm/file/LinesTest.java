@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ class LinesTest {
     return IntStream.range(0, 20);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("seeds")
   void theCopyIsIdenticalAcrossCrashes(int seed) throws Exception {

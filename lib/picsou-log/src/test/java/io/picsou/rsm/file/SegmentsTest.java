@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class SegmentsTest {
     return IntStream.range(0, 40);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("seeds")
   void crashesDuringRollsAndTrimsLoseNoDurableEntry(int seed) throws Exception {

@@ -1,6 +1,5 @@
 package io.picsou.connect.sink.internal.apply;
 
-
 import io.picsou.connect.sink.internal.topic.OffsetIndex;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.TopicLog;

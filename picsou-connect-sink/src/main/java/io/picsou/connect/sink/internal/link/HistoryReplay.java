@@ -1,6 +1,5 @@
 package io.picsou.connect.sink.internal.link;
 
-
 import io.picsou.connect.sink.internal.topic.OffsetIndex;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;

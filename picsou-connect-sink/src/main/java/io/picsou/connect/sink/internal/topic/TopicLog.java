@@ -1,6 +1,5 @@
 package io.picsou.connect.sink.internal.topic;
 
-
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Frames;
