@@ -233,7 +233,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   private void rewindIdle(long applied) {
     long now = nanoTime.getAsLong();
     if (idlePosition > (dropped.isActive() ? 0 : applied)) {
-      search.rewindIdle(idlePosition, now).ifPresent(this::seek);
+      search.rewindIdle(idlePosition, applied, now).ifPresent(this::seek);
     }
     idlePosition = 0;
     if (search.hasTimedOut(applied, now)) {
@@ -308,15 +308,19 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     dropped.onPreCommit(currentOffsets);
     if (state == State.AWAITING_RECORD) {
       currentOffsets.values().forEach(each -> idlePosition = each.offset());
-      if (decoder.rsm().isEmpty()) {
-        KnownPosition.of(currentOffsets)
-            .ifPresent(known -> decoder = new RecordDecoder(known.rsm()));
-      }
+      KnownPosition.of(currentOffsets).ifPresent(this::adopt);
     }
     return opened
         .filter(target -> state == State.APPLYING)
         .map(target -> log.offsetsToCommit(target.applier().applied()))
         .orElse(Map.of());
+  }
+
+  private void adopt(KnownPosition known) {
+    search.useSequenceOffsets();
+    if (decoder.rsm().isEmpty()) {
+      decoder = new RecordDecoder(known.rsm());
+    }
   }
 
   @Override

@@ -26,6 +26,7 @@ public final class ResumeOffsetSearch {
   private long offsetsPerEntry = 1;
   private long step = FIRST_STEP;
   private boolean searchedFarEnough;
+  private boolean sequenceOffsets;
 
   /** True once a record has proved that the target lacks earlier entries. */
   private boolean targetIsBehind;
@@ -70,6 +71,11 @@ public final class ResumeOffsetSearch {
     return nowNanos - lastRecordNanos >= TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
   }
 
+  /** Records that offsets follow sequence numbers, so that one seek finds any entry. */
+  public void useSequenceOffsets() {
+    sequenceOffsets = true;
+  }
+
   /** Ends the search, because the log now continues where the target stopped. */
   public void reset() {
     offsetsPerEntry = 1;
@@ -112,13 +118,13 @@ public final class ResumeOffsetSearch {
    *
    * @return the offset, or nothing if there is no reason to seek further back
    */
-  public OptionalLong rewindIdle(long position, long nowNanos) {
+  public OptionalLong rewindIdle(long position, long applied, long nowNanos) {
     if (searchedFarEnough || targetIsBehind) {
       return OptionalLong.empty();
     }
-    long offset = Math.max(0, position - step);
+    long offset = sequenceOffsets ? Math.min(applied, position) : Math.max(0, position - step);
     step *= 4;
-    searchedFarEnough = offset == 0;
+    searchedFarEnough = sequenceOffsets || offset == 0;
     return seek(offset, nowNanos);
   }
 
