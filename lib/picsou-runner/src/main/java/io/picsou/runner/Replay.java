@@ -2,9 +2,13 @@ package io.picsou.runner;
 
 import io.picsou.connect.config.SourceHealth;
 import io.picsou.runner.ReplayIndex.Position;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -60,7 +64,7 @@ final class Replay implements AutoCloseable {
   /**
    * Whether the source is known to read the log that it has read before. Another log may begin
    * alike, so a task at the newest position checks that first, unless this replay continues an
-   * earlier one.
+   * earlier one. It checks again after a failure, which may mean that the log was replaced.
    */
   private boolean verified;
 
@@ -82,12 +86,25 @@ final class Replay implements AutoCloseable {
     this.requested = offset;
     this.wanted = Math.max(offset, index.earliest());
     Map<String, ?> newest = topic.isLog() ? index.newest().offset() : null;
-    this.verified = newest == null || !LogOffsets.identifiesLog(newest);
+    this.verified = !isVerifiable(topic);
     // Starting too early may cost a snapshot, so it must at least save a scan or a verification.
     Position known = index.before(wanted);
     boolean helps =
         newest == null || LogOffsets.hasHints(newest) || (!verified && index.isEnd(known));
     this.state = helps && known.next() >= index.earliest() ? State.FROM_INDEX : State.FROM_RECORD;
+  }
+
+  private static boolean isVerifiable(Topic topic) {
+    Map<String, ?> newest = topic.replayIndex().newest().offset();
+    return topic.isLog() && newest != null && LogOffsets.identifiesLog(newest);
+  }
+
+  /** Returns whether a failure is an I/O error that does not show that anything was deleted. */
+  private static boolean isOutage(RuntimeException failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof ConnectException
+        && cause instanceof IOException
+        && !(cause instanceof NoSuchFileException || cause instanceof FileNotFoundException);
   }
 
   /** Returns whether the next {@link #read} is for a sink at this position. */
@@ -105,6 +122,10 @@ final class Replay implements AutoCloseable {
         warnOnce("cannot be read again yet", e);
         return List.of();
       } catch (RuntimeException e) {
+        if (isOutage(e)) {
+          warnOnce("cannot be read again yet", e);
+          return List.of();
+        }
         onDeleted(e);
         continue;
       }
@@ -164,6 +185,7 @@ final class Replay implements AutoCloseable {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
+    verified = !isVerifiable(topic);
     if (state == State.FROM_INDEX && !verifying) {
       stopTask();
       state = State.FROM_RECORD;
