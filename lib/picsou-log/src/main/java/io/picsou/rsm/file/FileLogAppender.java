@@ -195,7 +195,7 @@ public final class FileLogAppender implements AutoCloseable {
   }
 
   /** Fails if another program has deleted, truncated or replaced the file. */
-  void requireUntouched() {
+  public void requireUntouched() {
     written.require(size - buffer.position(), durable.sequence());
   }
 

@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
           + " stays in the entry unless --crlf is given. An entry can have up to 64 MiB,"
           + " including its key.",
       "Lines are written as they arrive, and are durable whenever the input pauses or ends."
+          + " With --sign, they wait until their block is full or the input ends."
     })
 final class AppendCommand implements Callable<Integer> {
   /** An upper bound for the size of a commit proof. */

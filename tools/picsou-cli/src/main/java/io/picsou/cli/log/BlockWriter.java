@@ -6,28 +6,20 @@ import io.picsou.core.proof.CommitProver;
 import io.picsou.rsm.file.FileLogAppender;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /** Numbers payloads, and appends them to a log in blocks, which it may sign. Not thread-safe. */
 final class BlockWriter {
   private static final int BLOCK_BYTES = 256 << 10;
   private static final int MAX_BLOCK_ENTRIES = 1 << 12;
 
-  /**
-   * How long a signed block waits for more input. Proofs depend on where blocks end, so short
-   * pauses must not make the logs of two replicas differ.
-   */
-  private static final Duration SIGNED_LINGER = Duration.ofSeconds(1);
-
   private final FileLogAppender log;
   private final byte[] key;
   private final CommitProver prover;
   private final List<Entry> block = new ArrayList<>();
   private long blockBytes;
-  private long lingerMillisLeft;
+  private long durable;
 
   /** Creates a writer. The key and the prover may be null. */
   BlockWriter(FileLogAppender log, byte[] key, CommitProver prover) {
@@ -37,9 +29,6 @@ final class BlockWriter {
   }
 
   void add(byte[] payload) {
-    if (block.isEmpty() && prover != null) {
-      lingerMillisLeft = SIGNED_LINGER.toMillis();
-    }
     block.add(new Entry(log.last() + block.size() + 1, key, payload, List.of()));
     blockBytes += payload.length + 1;
     if (blockBytes >= BLOCK_BYTES || block.size() == MAX_BLOCK_ENTRIES) {
@@ -47,15 +36,18 @@ final class BlockWriter {
     }
   }
 
-  /** Writes what has arrived, and makes it durable if the next read of the input may block. */
+  /**
+   * Writes what has arrived, and makes it durable if the next read of the input may block. An
+   * incomplete signed block is held back, because proofs depend on where blocks end, and timing
+   * must not make the logs of two replicas differ.
+   */
   void beforeRead(InputStream input) {
-    for (; lingerMillisLeft > 0 && isPaused(input); lingerMillisLeft--) {
-      LockSupport.parkNanos(1_000_000);
-    }
-    if (isPaused(input)) {
-      force();
-    } else if (prover == null) {
+    if (prover == null) {
       endBlock();
+    }
+    if (isPaused(input) && log.last() > durable) {
+      sync();
+    } else {
       log.flush();
     }
   }
@@ -71,7 +63,13 @@ final class BlockWriter {
   /** Makes all payloads durable. */
   void force() {
     endBlock();
+    sync();
+  }
+
+  private void sync() {
     log.force();
+    log.requireUntouched();
+    durable = log.last();
   }
 
   private void endBlock() {

@@ -292,6 +292,26 @@ class LogCommandTest {
   }
 
   @Test
+  void appendFailsIfItsLogIsDeleted() {
+    InputStream original = System.in;
+    System.setIn(
+        new ByteArrayInputStream("one\n".getBytes(ISO_8859_1)) {
+          @Override
+          public synchronized int read(byte[] into, int from, int length) {
+            assertThat(log.toFile().delete()).isTrue();
+            return super.read(into, from, length);
+          }
+        });
+    try {
+      assertThat(picsou("append")).isOne();
+    } finally {
+      System.setIn(original);
+    }
+
+    assertThat(err.toString()).contains("was deleted");
+  }
+
+  @Test
   void appendWritesCompleteLinesBeforeItWaitsForMore() {
     List<Long> entriesAtRead = new ArrayList<>();
     InputStream original = System.in;
