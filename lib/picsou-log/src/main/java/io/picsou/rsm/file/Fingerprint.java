@@ -75,6 +75,11 @@ final class Fingerprint {
     return headerBytes + length;
   }
 
+  /** Returns the sequence number with which these bytes give the checksum of an offset. */
+  long sequenceOf(FileOffset stored) {
+    return stored.checksum() ^ offset(0).checksum();
+  }
+
   /** Returns the offset here. Its checksum has 52 bits, so that JSON tools do not round it. */
   FileOffset offset(long sequence) {
     long checksum = (firstWindow.getValue() << 20) ^ lastTwoWindows.getValue() ^ sequence;

@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 final class FollowedFile implements AutoCloseable {
   private static final String REMEDY =
-      "Put the original back and restart the task. To replicate the new content, give it another rsm.id, topic and target";
+      "Put the original back and restart the task. Do not reset the offsets. To replicate the new content, give it another rsm.id, topic and target";
 
   private final Path path;
   private final FileFormat format;
@@ -116,13 +116,29 @@ final class FollowedFile implements AutoCloseable {
       }
       return false;
     }
-    long position = last < base ? format.headerBytes() : startPosition();
+    boolean altered = last >= base && hasAlteredSequence();
+    long position = format.headerBytes();
+    if (last >= base) {
+      position = altered ? scanToStart() : startPosition();
+    }
     fingerprint = Fingerprint.read(channel, format, position);
-    if (last >= base && start.hasChecksum()) {
+    if (last >= base && start.hasChecksum() && !altered) {
       verify(start);
     }
     scanner = format.scanner(path, channel, position, last + 1);
     return true;
+  }
+
+  /**
+   * Returns whether the position and checksum belong to another entry of this file, as they do
+   * after a user has changed only the sequence number of an offset.
+   */
+  private boolean hasAlteredSequence() throws IOException {
+    if (format != FileFormat.RECORDS || !start.hasChecksum()) {
+      return false;
+    }
+    long original = Fingerprint.read(channel, format, start.position()).sequenceOf(start);
+    return original != start.sequence() && LogSearch.endsAt(channel, start.position(), original);
   }
 
   private long startPosition() throws IOException {

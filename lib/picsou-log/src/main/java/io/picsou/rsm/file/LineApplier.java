@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes each payload as a line. Lines have no checksums or sequence numbers, so every flush
@@ -24,6 +26,8 @@ import java.nio.file.Path;
  * if they are equal. Without a valid checkpoint, that applies to the whole file.
  */
 final class LineApplier implements EntryApplier {
+  private static final Logger LOG = LoggerFactory.getLogger(LineApplier.class);
+
   private final Path path;
   private final Disk disk;
   private final LogLock lock;
@@ -188,6 +192,13 @@ final class LineApplier implements EntryApplier {
 
   @Override
   public void close() {
+    if (size > fingerprint.position()) {
+      LOG.warn(
+          "{} has {} bytes after line {} that match no entry so far, so it may differ from its source",
+          path,
+          size - fingerprint.position(),
+          last);
+    }
     try (lock) {
       channel.close();
     } catch (IOException e) {

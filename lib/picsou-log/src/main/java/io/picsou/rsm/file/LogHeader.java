@@ -43,13 +43,14 @@ final class LogHeader {
    * @throws RsmException if it is not a log file of this version
    */
   static boolean isComplete(FileChannel channel, Path path) throws IOException {
+    long size = channel.size(); // Taken first, because a writer may fill the file after the read.
     ByteBuffer found = ByteBuffer.allocate(BYTES);
     FileBytes.read(channel, found, 0);
     found.flip();
     if (found.equals(encode()) || found.equals(encode(VERSION_WITH_GAPS))) {
       return true;
     }
-    if (isUnfinished(found, channel.size())) {
+    if (isUnfinished(found, size)) {
       return false;
     }
     if (found.limit() == BYTES && found.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {

@@ -100,6 +100,20 @@ class ReplacedLogTest {
         .hasMessageContaining("rotated");
   }
 
+  @Test
+  void anOffsetWithAnAlteredSequenceResumesOnlyInTheSameLog() throws Exception {
+    FileFormat format = FileFormat.RECORDS;
+    Path log = write("log", format, 0, "old", "same", "more");
+    Path other = write("other", format, 0, "new", "same", "more");
+    FileOffset end = next(log, format, FileOffset.after(0));
+    FileOffset altered = new FileOffset(1, end.position(), end.checksum());
+
+    try (LogFollower rewound = reader(log, format, altered)) {
+      assertThat(rewound.read(1000, Logs.NOW).first()).isEqualTo(2);
+    }
+    assertThatThrownBy(() -> next(other, format, altered)).hasMessageContaining("rotated");
+  }
+
   /** The expected value was computed with zlib's CRC-32. */
   @Test
   void storedChecksumsKeepTheirMeaning() throws Exception {
