@@ -48,6 +48,9 @@
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/examples</directory>
       <outputDirectory>doc/examples</outputDirectory>
+      <excludes>
+        <exclude>**/target/**</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.runtime.FakeWorkerContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +66,28 @@ class FileSourceTaskTest {
     start(new StoredOffsets().with("a", offset), 100);
 
     assertThat(task.poll()).extracting(FileSourceTaskTest::sequence).containsExactly(range(4, 10));
+  }
+
+  @Test
+  void anExistingConnectorKeepsTheOffsetsOfOlderWorkersUntilItSetsTheFormat() throws Exception {
+    Map<String, String> settings =
+        new HashMap<>(
+            Map.of("name", "n", "topic", "log", "rsm.id", "a", "file.path", path.toString()));
+    StoredOffsets old = new StoredOffsets().with("a", Map.of("seq", 3L));
+
+    assertThat(firstOffsetInWorker(old, settings)).containsOnlyKeys("seq", "position");
+    assertThat(firstOffsetInWorker(new StoredOffsets(), settings)).containsKey("checksum");
+    settings.put("file.format", "records");
+    assertThat(firstOffsetInWorker(old, settings)).containsKey("checksum");
+  }
+
+  private Map<String, Object> firstOffsetInWorker(
+      StoredOffsets stored, Map<String, String> settings) throws InterruptedException {
+    task.stop();
+    task = new FileSourceTask();
+    task.initialize(new FakeWorkerContext(settings, stored.offsetStorageReader()));
+    task.start(settings);
+    return Map.copyOf(task.poll().get(0).sourceOffset());
   }
 
   @Test

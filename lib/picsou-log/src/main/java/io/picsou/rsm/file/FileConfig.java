@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigException;
 public final class FileConfig {
   public static final String PATH = "file.path";
 
-  private static final String FORMAT = "file.format";
+  public static final String FORMAT = "file.format";
   private static final String SEGMENT_BYTES = "file.segment.bytes";
 
   private final AbstractConfig config;
