@@ -26,6 +26,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * tests run concurrently, because they mostly wait.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
+@Tag("ci")
 class BadInputIT {
   private static final Path DOCUMENT = Path.of("..", "..", "docs", "troubleshooting.md");
 
@@ -103,7 +105,6 @@ class BadInputIT {
   }
 
   @Test
-  @Tag("slow")
   void aTornTailIsWaitedForAtTheSource() throws Exception {
     torn.awaitDelivered(all, ENTRIES, ENTRIES);
     awaitOutput("torn tail");
@@ -111,7 +112,6 @@ class BadInputIT {
   }
 
   @Test
-  @Tag("slow")
   void aPeerOfAnotherLinkIsRefusedAndDoesNotBlockOthers() throws Exception {
     assertRefusedAndAllDelivered(otherLink, "picsou.link.id differs");
   }
@@ -134,7 +134,6 @@ class BadInputIT {
   }
 
   @Test
-  @Tag("slow")
   void aTargetThatLostAcknowledgedEntriesIsReportedAndDoesNotBlockOthers() throws Exception {
     FileLink link = new FileLink(directory, "link");
     try (PicsouProcess run = run(directory, List.of(link), "--until-idle=2")) {
@@ -160,7 +159,6 @@ class BadInputIT {
 
   /** Senders without receivers, receivers without senders, and a source without its log. */
   @Test
-  @Tag("slow")
   void unreachablePeersAndLogsAreReportedAfterTheTimeout() throws Exception {
     FileLink senders = new FileLink(directory, "senders").without("b");
     FileLink receivers = new FileLink(directory, "receivers").without("a");
