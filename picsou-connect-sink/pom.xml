@@ -44,13 +44,6 @@
       <groupId>io.picsou</groupId>
       <artifactId>picsou-etcd</artifactId>
       <scope>runtime</scope>
-      <exclusions>
-        <!-- The worker provides it. -->
-        <exclusion>
-          <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-api</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
