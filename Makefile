@@ -11,7 +11,7 @@ test: install            ## unit tests, and the main paths with real etcd, Kafka
 check:                   ## formatting, static analysis and ShellCheck, without tests
 	scripts/check-shell.sh
 	$(MVN) -q clean
-	$(MVN) -q -T2 -Pchecks,sbom -DskipTests verify
+	$(MVN) -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -T2 -Pchecks,sbom -DskipTests verify
 
 test-ci:                 ## the slow tests that CI runs: Testcontainers, the upgrade and Compose; needs root
 	scripts/install-engine.sh

@@ -35,8 +35,8 @@ final class PairFixture implements AutoCloseable {
   private final Path directory;
   private final Closer servers = Closer.create();
 
-  /** Starts the servers, and writes a pair file with additional lines. It starts no connector. */
-  PairFixture(Path directory, String... settings) throws IOException {
+  /** Starts the servers, and writes the pair file. It starts no connector. */
+  PairFixture(Path directory) throws IOException {
     this.directory = directory;
     Path plugins = directory.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
@@ -61,7 +61,7 @@ final class PairFixture implements AutoCloseable {
       servers.close();
       throw e;
     }
-    List<String> lines = new ArrayList<>(List.of(settings));
+    List<String> lines = new ArrayList<>();
     addSide("a", a, lines);
     addSide("b", b, lines);
     Files.write(pairFile(), lines);
