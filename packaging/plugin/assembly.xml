@@ -70,10 +70,6 @@
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <useProjectArtifact>true</useProjectArtifact>
-      <!-- The worker provides it. The plugin would include it despite its scope, as a dependency of picsou-log. -->
-      <excludes>
-        <exclude>org.slf4j:slf4j-api</exclude>
-      </excludes>
     </dependencySet>
   </dependencySets>
 </assembly>
