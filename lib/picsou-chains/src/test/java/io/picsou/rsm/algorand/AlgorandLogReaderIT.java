@@ -89,9 +89,10 @@ class AlgorandLogReaderIT {
   @Test
   void readsEveryBlockWithSeveralRequestsAtOnceAndThenFollows() {
     node.moveTo(LAST - 10);
+    node.holdBlocks(5, 4);
     open("algorand.catchup.requests", "4");
     readTo(LAST - 10);
-    assertThat(node.busiest()).isBetween(2, 4);
+    assertThat(node.busiest()).isEqualTo(4);
 
     for (int round = LAST - 9; round <= LAST; round++) {
       node.moveTo(round);

@@ -38,6 +38,8 @@ public final class FakeAlgod implements AutoCloseable {
   private List<byte[]> answers;
   private int last;
   private int oldest;
+  private int firstHeldRound;
+  private int heldRequests;
   private String catchpoint = "";
   private String genesis = GENESIS;
   private boolean follower;
@@ -124,6 +126,20 @@ public final class FakeAlgod implements AutoCloseable {
     return busiest.get();
   }
 
+  /** Answers no request from a round on until that many are waiting, whatever the timing. */
+  synchronized void holdBlocks(int firstRound, int requests) {
+    firstHeldRound = firstRound;
+    heldRequests = requests;
+  }
+
+  private synchronized void hold(int round) throws InterruptedException {
+    busiest.accumulateAndGet(busy.incrementAndGet(), Math::max);
+    while (round >= firstHeldRound && busiest.get() < heldRequests) {
+      wait(PART);
+    }
+    busy.decrementAndGet();
+  }
+
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String path = exchange.getRequestURI().getPath();
@@ -132,12 +148,9 @@ public final class FakeAlgod implements AutoCloseable {
       } else if (!TOKEN.equals(exchange.getRequestHeaders().getFirst("X-Algo-API-Token"))) {
         send(exchange, 401, "{\"message\":\"Invalid API Token\"}\n");
       } else if (path.startsWith("/v2/blocks/")) {
-        busiest.accumulateAndGet(busy.incrementAndGet(), Math::max);
-        try {
-          sendBlock(exchange, Integer.parseInt(path.substring("/v2/blocks/".length())));
-        } finally {
-          busy.decrementAndGet();
-        }
+        int round = Integer.parseInt(path.substring("/v2/blocks/".length()));
+        hold(round);
+        sendBlock(exchange, round);
       } else {
         sendStatus(exchange, path);
       }
