@@ -303,7 +303,6 @@ public final class PicsouSender extends AbstractSender {
     } else if (message instanceof Message.Acknowledge acknowledge) {
       onAck(peer, acknowledge);
     } else if (message instanceof Message.Doubt request) {
-      vouching.onRequest(nowNanos);
       backfill.onVouchRequest(
           receivers[peer.replica()], request.first(), request.last(), line, nowNanos);
     } else {

@@ -204,7 +204,7 @@ final class ReceiverVouching {
             request.first(),
             Math.min(request.last(), store.delivered()),
             PicsouReceiver.FETCH_BYTES)
-        .forEach(part -> answer.add(part, 0));
+        .forEach(answer::add);
     answer.flush();
   }
 

@@ -55,7 +55,7 @@ final class SenderVouching {
       if (!builder.hasPending()) {
         flushAtNanos = nowNanos + lingerNanos;
       }
-      builder.add(run, nowNanos);
+      builder.add(run);
     }
   }
 
@@ -71,18 +71,13 @@ final class SenderVouching {
     return builder.hasPending() ? flushAtNanos : Long.MAX_VALUE;
   }
 
-  /** Counts a request for digests. Frequent requests make this sender vouch for every run. */
-  void onRequest(long nowNanos) {
-    builder.onRequest(nowNanos);
-  }
-
   /** Sends one receiver the digests of consecutive entries that it has asked about. */
   void answer(int receiver, List<Frame> entries) {
     long last = entries.get(entries.size() - 1).last();
     Message.Doubt request = new Message.Doubt(entries.get(0).first(), last);
     Peer peer = Peer.receiver(receiver);
     VouchBuilder answer = VouchBuilder.answering(request, vouch -> output.accept(peer, vouch));
-    entries.forEach(part -> answer.add(part, 0));
+    entries.forEach(answer::add);
     answer.flush();
   }
 

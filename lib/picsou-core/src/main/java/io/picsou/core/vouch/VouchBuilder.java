@@ -1,5 +1,6 @@
 package io.picsou.core.vouch;
 
+import java.util.function.LongPredicate;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Message;
@@ -25,8 +26,8 @@ public final class VouchBuilder {
 
   private final Stripes runs;
 
-  /** Null if this builder vouches for every run. */
-  private final VouchingSchedule schedule;
+  /** Selects the runs for which this builder vouches, by their number. */
+  private final LongPredicate schedule;
 
   private final Consumer<Message.Vouch> out;
   private List<Message.Run> pending = new ArrayList<>();
@@ -41,7 +42,7 @@ public final class VouchBuilder {
   private long next;
   private boolean digestChanged;
 
-  private VouchBuilder(Stripes runs, VouchingSchedule schedule, Consumer<Message.Vouch> out) {
+  private VouchBuilder(Stripes runs, LongPredicate schedule, Consumer<Message.Vouch> out) {
     this.runs = runs;
     this.schedule = schedule;
     this.out = out;
@@ -53,7 +54,19 @@ public final class VouchBuilder {
    * @param out receives the messages for all receivers
    */
   public static VouchBuilder of(Cluster senders, int self, Consumer<Message.Vouch> out) {
-    return new VouchBuilder(RUNS, new VouchingSchedule(senders, self), out);
+    return new VouchBuilder(RUNS, run -> vouchesFor(senders, self, run), out);
+  }
+
+  /**
+   * Senders with a stake of u + r + 1 vouch for each run, in rotation. The r + 1 that a receiver
+   * needs then arrive without a request, whichever senders fail.
+   */
+  private static boolean vouchesFor(Cluster senders, int self, long run) {
+    long stakeBefore = 0;
+    for (int id = (int) (run % senders.size()); id != self; id = (id + 1) % senders.size()) {
+      stakeBefore += senders.stake(id);
+    }
+    return stakeBefore < senders.thresholds().u() + senders.honestStake();
   }
 
   /**
@@ -62,23 +75,18 @@ public final class VouchBuilder {
    */
   public static VouchBuilder answering(Message.Doubt request, Consumer<Message.Vouch> out) {
     return new VouchBuilder(
-        request.last() - request.first() < MAX_RUN_ENTRIES ? ENTRIES : RUNS, null, out);
-  }
-
-  /** Counts a request for digests. Frequent requests make this sender vouch for all later runs. */
-  public void onRequest(long nowNanos) {
-    schedule.onRequest(nowNanos);
+        request.last() - request.first() < MAX_RUN_ENTRIES ? ENTRIES : RUNS, run -> true, out);
   }
 
   /** Adds the next entries of the log. */
-  public void add(Frame entries, long nowNanos) {
+  public void add(Frame entries) {
     if (next != entries.first()) {
       flush();
       start = 0;
     }
     next = entries.last() + 1;
     entries.cut(
-        this::runStart, runs::remainingInStripe, (piece, begin) -> add(piece, begin, nowNanos));
+        this::runStart, runs::remainingInStripe, (piece, begin) -> add(piece, begin));
   }
 
   /** Returns the start of an entry's run. It must be called in the order of the entries. */
@@ -89,12 +97,12 @@ public final class VouchBuilder {
     return start;
   }
 
-  private void add(Frame piece, long begin, long nowNanos) {
+  private void add(Frame piece, long begin) {
     if (begin != first) {
       queueDigest();
       first = begin;
       long number = runs.stripe(begin, piece.sizeAt(0));
-      run = schedule == null || schedule.vouchesFor(number, nowNanos) ? new RunDigest(begin) : null;
+      run = schedule.test(number) ? new RunDigest(begin) : null;
     }
     if (run != null) {
       run.add(piece);

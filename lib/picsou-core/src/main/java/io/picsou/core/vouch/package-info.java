@@ -3,8 +3,7 @@
  * have no commit proofs (docs/protocol.md, section 4).
  *
  * <p>On a vouching replica, {@code VouchBuilder} cuts the log into runs and computes a {@code
- * RunDigest} of each. {@code VouchingSchedule} selects the runs for which a sender does that
- * without a request. On a receiver, {@code VouchTally} counts the digests, and verifies the stored
+ * RunDigest} of each. On a receiver, {@code VouchTally} counts the digests, and verifies the stored
  * entries against those on which enough replicas agree.
  */
 package io.picsou.core.vouch;

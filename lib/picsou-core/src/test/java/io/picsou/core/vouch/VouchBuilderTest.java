@@ -33,8 +33,8 @@ class VouchBuilderTest {
 
   @Test
   void vouchesForAllThatItWasGivenAtOnce() {
-    builder.add(run(1, 300), 0);
-    builder.add(run(301, 520), 0);
+    builder.add(run(1, 300));
+    builder.add(run(301, 520));
     assertThat(builder.hasPending()).isTrue();
     builder.flush();
     builder.flush();
@@ -48,13 +48,13 @@ class VouchBuilderTest {
   /** A replica that restarts in the middle of a run agrees with the others from the next one on. */
   @Test
   void allAgreeHoweverTheyReadTheirLogs() {
-    builder.add(run(1, 600), 0);
+    builder.add(run(1, 600));
     builder.flush();
     List<Message.Run> others = runs();
     sent.clear();
     VouchBuilder restarted = builder();
     for (long next = 100; next < 600; next += 100) {
-      restarted.add(run(next + 1, Math.min(600, next + 100)), 0);
+      restarted.add(run(next + 1, Math.min(600, next + 100)));
       restarted.flush();
     }
 
@@ -65,38 +65,22 @@ class VouchBuilderTest {
   }
 
   @Test
-  void onlyEnoughSendersVouchUntilReceiversAsk() {
+  void enoughSendersVouchThatAnyOneMayFail() {
     Cluster senders = Fixtures.cluster("A", 4, Thresholds.byzantine(4));
     for (int self = 0; self < 4; self++) {
       VouchBuilder one = VouchBuilder.of(senders, self, sent::add);
-      one.add(run(1, 1024), 0);
+      one.add(run(1, 1024));
       one.flush();
     }
     assertThat(runs())
         .extracting(Message.Run::first)
-        .containsExactlyInAnyOrder(1L, 1L, 257L, 257L, 513L, 513L, 769L, 769L);
-
-    sent.clear();
-    VouchBuilder asked = VouchBuilder.of(senders, 0, sent::add);
-    long now = 7;
-    for (int question = 1; question < VouchingSchedule.REQUEST_THRESHOLD; question++) {
-      now += VouchingSchedule.COALESCE_NANOS;
-      asked.onRequest(now);
-      asked.onRequest(now + 1);
-    }
-    asked.add(run(1, 1024), now);
-    now += VouchingSchedule.COALESCE_NANOS;
-    asked.onRequest(now);
-    asked.add(run(1025, 2048), now);
-    asked.add(run(2049, 3072), now + VouchingSchedule.VOUCH_ALL_NANOS);
-    asked.flush();
-    assertThat(runs()).hasSize(2 + 4 + 2);
+        .containsExactlyInAnyOrder(1L, 1L, 1L, 257L, 257L, 257L, 513L, 513L, 513L, 769L, 769L, 769L);
   }
 
   @Test
   void startsANewRunAfterAGap() {
-    builder.add(run(1, 10), 0);
-    builder.add(run(21, 30), 0);
+    builder.add(run(1, 10));
+    builder.add(run(21, 30));
     builder.flush();
 
     assertThat(sent).extracting(Message.Vouch::first).containsExactly(1L, 21L);
@@ -106,7 +90,7 @@ class VouchBuilderTest {
   @Test
   void answersAShortRequestEntryByEntry() {
     VouchBuilder answer = VouchBuilder.answering(new Message.Doubt(5, 7), sent::add);
-    answer.add(run(5, 7), 0);
+    answer.add(run(5, 7));
     answer.flush();
 
     assertThat(runs()).extracting(Message.Run::first).containsExactly(5L, 6L, 7L);
