@@ -1,30 +1,26 @@
 package io.picsou.core.gc;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.core.pace.CongestionWindow;
 import io.picsou.core.protocol.LinkOptions;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The part of the log that a sender holds in memory. Entries that are not QUACKed yet are bounded
- * by the congestion window. QUACKed entries that slow receivers may need are bounded by the
- * retention buffer. It includes the entries that other senders send, because any sender may have to
- * resend them. Not thread-safe.
+ * by the send window. QUACKed entries that slow receivers may need are bounded by the retention
+ * buffer. It includes the entries that other senders send, because any sender may have to resend
+ * them. Not thread-safe.
  */
 public final class SentLog {
   /**
    * Entries that were offered together and belong to one stripe.
    *
-   * @param stripe the stripe number, which this class only stores
    * @param bytesBefore how many bytes were offered before this run
    */
-  public record Run(Frame frame, long stripe, long offeredAtNanos, long bytesBefore) {}
+  public record Run(Frame frame, long offeredAtNanos, long bytesBefore) {}
 
-  private final CongestionWindow window;
-  private final long maxBytes;
   private final long retentionBytes;
   private final TreeMap<Long, Run> runs = new TreeMap<>();
   private final long beganAfter;
@@ -34,24 +30,13 @@ public final class SentLog {
   /** The end of the last run that is fully QUACKed. */
   private long released;
 
-  /** The end of the latest lost run, as a sequence number and as a byte position. */
-  private long lostUpTo;
-
-  private long lostEndBytes;
-
-  /** Other senders are known to have sent entries up to this one. */
-  private long othersSentUpTo;
-
   private long unquackedBytes;
   private long retainedBytes;
 
   /**
-   * @param senders how many senders share the stream
    * @param after the sequence number after which this log starts
    */
-  public SentLog(int senders, LinkOptions options, long after) {
-    this.window = new CongestionWindow(senders, options);
-    this.maxBytes = options.sendWindowBytes();
+  public SentLog(LinkOptions options, long after) {
     this.retentionBytes = options.retentionBytes();
     this.beganAfter = after;
     this.offered = after;
@@ -59,39 +44,26 @@ public final class SentLog {
   }
 
   /**
-   * Returns whether the window has room for the next frame. After a loss, only the bytes after the
-   * lost entry count against the congestion window. Otherwise no newer entries would arrive to
-   * reveal the next loss.
+   * Returns whether the next frame fits into a window for the bytes that are not QUACKed. One frame
+   * always fits.
    *
    * @throws IllegalArgumentException if the frame does not directly follow the last one
    */
-  public boolean fits(Frame next) {
+  public boolean fits(Frame next, long windowBytes) {
     if (next.first() != offered + 1) {
       throw new IllegalArgumentException(
           next + " offered where entry " + (offered + 1) + " belongs");
     }
-    int bytes = next.sizeBytes();
-    if (unquackedBytes == 0) {
-      return true;
-    }
-    if (unquackedBytes + bytes > maxBytes) {
-      return false;
-    }
-    if (lostUpTo <= released) {
-      return unquackedBytes + bytes <= window.bytes();
-    }
-    return next.first() <= othersSentUpTo || offeredBytes - lostEndBytes + bytes <= window.bytes();
+    return unquackedBytes == 0 || unquackedBytes + next.sizeBytes() <= windowBytes;
   }
 
   /** Appends the next frame without checking the window. */
-  public Run append(Frame frame, long stripe, long nowNanos) {
-    Run run = new Run(frame, stripe, nowNanos, offeredBytes);
+  public void append(Frame frame, long nowNanos) {
+    Run run = new Run(frame, nowNanos, offeredBytes);
     runs.put(frame.first(), run);
     offered = frame.last();
     offeredBytes += frame.sizeBytes();
     unquackedBytes += frame.sizeBytes();
-    window.onOffered(frame.sizeBytes());
-    return run;
   }
 
   public long offered() {
@@ -107,13 +79,6 @@ public final class SentLog {
   public Run run(long sequence) {
     Map.Entry<Long, Run> run = runs.floorEntry(sequence);
     return run == null || run.getValue().frame().last() < sequence ? null : run.getValue();
-  }
-
-  /** Returns the runs that overlap a range, in order. */
-  public Collection<Run> runs(long first, long last) {
-    Run start = run(first);
-    long from = start == null ? first : start.frame().first();
-    return from > last ? List.of() : runs.subMap(from, true, last, true).values();
   }
 
   /**
@@ -143,27 +108,6 @@ public final class SentLog {
   }
 
   /**
-   * Records how far other senders have advanced, as an honest receiver's acknowledgment proves.
-   * After a loss this sender may advance equally far, because it would otherwise look dead.
-   */
-  public void setOthersSentUpTo(long upTo) {
-    othersSentUpTo = upTo;
-  }
-
-  /** Keeps room in the window for runs of this size from every sender. */
-  public void setMinRunBytes(int bytes) {
-    window.setMinRunBytes(bytes);
-  }
-
-  /** Records that all or part of a run was lost. */
-  public void onLost(Run run) {
-    if (run.frame().last() > lostUpTo) {
-      lostUpTo = run.frame().last();
-      lostEndBytes = run.bytesBefore() + run.frame().sizeBytes();
-    }
-  }
-
-  /**
    * Returns whether a receiver at this position needs entries that this log has discarded. Entries
    * from before the start of this log do not count.
    */
@@ -172,20 +116,20 @@ public final class SentLog {
   }
 
   /**
-   * Updates the congestion window with newly QUACKed runs, and discards runs that are no longer
-   * needed or exceed the retention buffer.
+   * Discards runs that are no longer needed or exceed the retention buffer.
    *
    * @param quacked the QUACK, at most {@link #offered}
    * @param neededAfter QUACKed entries after this one are retained if there is room
+   * @param onQuacked receives each newly QUACKed run
    */
-  public void release(long quacked, long neededAfter, long nowNanos) {
+  public void release(long quacked, long neededAfter, Consumer<Run> onQuacked) {
     for (Run run = runs.get(released + 1);
         run != null && run.frame().last() <= quacked;
         run = runs.get(released + 1)) {
       released = run.frame().last();
       unquackedBytes -= run.frame().sizeBytes();
       retainedBytes += run.frame().sizeBytes();
-      window.onQuacked(run.frame().sizeBytes(), run.offeredAtNanos(), nowNanos);
+      onQuacked.accept(run);
     }
     while (retainedBytes > 0) {
       Frame oldest = runs.firstEntry().getValue().frame();

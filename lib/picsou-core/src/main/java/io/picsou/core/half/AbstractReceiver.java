@@ -48,12 +48,7 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
 
   /** Creates a pacer for acknowledgments to the given number of replicas. */
   protected static AckPacer pacer(int targets, long intervalNanos, LinkOptions options) {
-    return new AckPacer(targets, intervalNanos, refreshNanos(options));
-  }
-
-  /** Returns the pause between two rounds of acknowledgments while an entry is missing. */
-  protected static long refreshNanos(LinkOptions options) {
-    return Math.max(options.ackInterval().toNanos(), options.minReorderWindow().toNanos() / 2);
+    return new AckPacer(targets, intervalNanos, AckPacer.refreshNanos(options));
   }
 
   /**
@@ -151,7 +146,12 @@ public abstract class AbstractReceiver extends AbstractProtocol implements Recei
 
   /** Returns an acknowledgment of the current state. */
   protected final Ack ack() {
-    return new Ack(fromMemory ? store.held() : durable, store.held(), store.phiList(phi));
+    return ack(phi);
+  }
+
+  /** Returns an acknowledgment whose φ-list covers at most the given number of entries. */
+  protected final Ack ack(int listed) {
+    return new Ack(fromMemory ? store.held() : durable, store.held(), store.phiList(listed));
   }
 
   protected final void acknowledge(Peer peer, Message.Acknowledge message) {

@@ -6,9 +6,9 @@ import java.util.Map;
 
 /**
  * Tracks which senders have recently sent entries to this receiver, including duplicates.
- * Acknowledgments report them, so that senders can detect dead paths (docs/protocol.md, section 6).
- * A sender whose first attempts arrive long after other senders' copies is stale, and does not
- * count as active until it is on time again. Not thread-safe.
+ * Acknowledgments report them, so that senders can distinguish late entries from lost ones
+ * (docs/protocol.md, section 6). A sender whose first attempts arrive long after other senders'
+ * copies is stale, and does not count as active until it is on time again. Not thread-safe.
  */
 public final class SenderActivityTracker {
   /**
@@ -23,6 +23,15 @@ public final class SenderActivityTracker {
   private final Map<Integer, Long> lastNanos = new HashMap<>();
   private final ProgressTimeline held = new ProgressTimeline(STALE_NANOS / 4);
   private final BitSet stale = new BitSet();
+
+  private final long expiryNanos;
+
+  /**
+   * @param ackRoundNanos how long the receiver takes to acknowledge to every sender
+   */
+  public SenderActivityTracker(long ackRoundNanos) {
+    this.expiryNanos = Math.max(EXPIRY_NANOS, 2 * ackRoundNanos);
+  }
 
   /** Records that all entries up to this one have arrived. */
   public void onHeld(long sequence, long nowNanos) {
@@ -47,7 +56,7 @@ public final class SenderActivityTracker {
 
   /** Returns one bit per sender, in the format of {@link BitSet#toLongArray}. */
   public long[] activeSenders(long nowNanos) {
-    lastNanos.values().removeIf(last -> nowNanos - last >= EXPIRY_NANOS);
+    lastNanos.values().removeIf(last -> nowNanos - last >= expiryNanos);
     BitSet active = new BitSet();
     lastNanos.keySet().forEach(active::set);
     return active.toLongArray();

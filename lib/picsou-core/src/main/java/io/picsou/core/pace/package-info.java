@@ -2,13 +2,10 @@
  * Timers, estimators and flow control. Each class is independent of the others, takes the time as
  * an argument, and knows nothing about quorums.
  *
- * <p>{@code RetransmissionTimeout} estimates a timeout from measured delays, and {@code
- * AdaptiveTimeout} grows after false alarms. {@code UnconfirmedClaimTimer} distinguishes a false
- * claim from a reordered message. {@code ProgressTimeline} records since when an entry has been
- * known, and {@code SenderActivityTracker} which senders are active.
+ * <p>{@code AdaptiveTimeout} grows after false alarms. {@code UnconfirmedClaimTimer} distinguishes
+ * a false claim from a reordered message. {@code ProgressTimeline} records since when an entry has
+ * been known, and {@code SenderActivityTracker} which senders are active.
  *
- * <p>{@code CongestionWindow} limits the bytes that are not QUACKed, and {@code InFlightLimit}
- * those that are queued on a slow line. {@code CongestionTimer} limits how long a full outgoing
- * queue may pause the link.
+ * <p>{@code CongestionTimer} limits how long a full outgoing queue may pause the link.
  */
 package io.picsou.core.pace;

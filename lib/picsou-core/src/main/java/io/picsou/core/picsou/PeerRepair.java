@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
  *
  * <p>An entry is fetched once it has been known to exist for a while. It is known to exist if a
  * later entry has arrived, or if peers or senders with a stake of r + 1 report it. The next request
- * follows immediately after a response, so that a lagging receiver catches up. An unanswered
- * request is retried with the next peer.
+ * follows immediately after a response, so that a lagging receiver catches up. The same peer is
+ * asked until a request stays unanswered.
  */
 final class PeerRepair {
   /** The initial delay before a missing entry is fetched, because it may still be in flight. */
@@ -193,7 +193,9 @@ final class PeerRepair {
     long overdue = highestTimeline.valueAt(fetchDelay.nanos(), nowNanos);
     if (arrived < overdue && (arrived >= requestedUpTo || nowNanos - retryAtNanos >= 0)) {
       retryAtNanos = nowNanos + TIMEOUT_NANOS;
-      rotation++;
+      if (arrived < requestedUpTo) {
+        rotation++;
+      }
       requestedFrom = arrived + 1;
       requestedUpTo = fetchGaps(requestedFrom, overdue, output);
     }

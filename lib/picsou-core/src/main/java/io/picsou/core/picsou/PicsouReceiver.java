@@ -32,11 +32,11 @@ public final class PicsouReceiver extends AbstractReceiver {
    */
   static final int PEER_INTERVALS = 5;
 
-  /** Senders get acknowledgments at the full rate while each one covers this much new data. */
-  static final int BYTES_PER_ACK = 32 << 10;
-
   /** With a small send window, every sender gets at least this many acknowledgments per window. */
   static final int ACKS_PER_WINDOW = 8;
+
+  /** The length of the φ-list on forwarded entries. A full one can outweigh them. */
+  static final int FORWARDED_PHI = 1 << 12;
 
   private final LinkOptions options;
   private final ReceiverVouching vouching;
@@ -58,7 +58,7 @@ public final class PicsouReceiver extends AbstractReceiver {
   /** For each sender, the highest sequence number that it has sent here as a first attempt. */
   private long[] lastFirstSent;
 
-  /** The last acknowledgment that was sent to any replica, and its time. */
+  /** The acknowledgment that forwarded entries carry, and its time. */
   private Ack lastAck;
 
   private long lastAckAtNanos;
@@ -81,10 +81,12 @@ public final class PicsouReceiver extends AbstractReceiver {
     repair = new PeerRepair(link, self, options, store);
     long interval = options.ackInterval().toNanos();
     long bytesPerAck =
-        Math.min(BYTES_PER_ACK, options.sendWindowBytes() / ACKS_PER_WINDOW / senders);
-    senderAcks = new AckPacer(senders, interval, refreshNanos(options), bytesPerAck);
-    peerAcks = pacer(link.receiving().size() - 1, PEER_INTERVALS * interval, options);
-    senderActivity = new SenderActivityTracker();
+        Math.min(AckPacer.BYTES_PER_ACK, options.sendWindowBytes() / ACKS_PER_WINDOW / senders);
+    long refresh = AckPacer.refreshNanos(options);
+    senderAcks = new AckPacer(senders, interval, refresh, bytesPerAck);
+    peerAcks =
+        new AckPacer(link.receiving().size() - 1, PEER_INTERVALS * interval, refresh, bytesPerAck);
+    senderActivity = new SenderActivityTracker(senders * interval);
     lastFirstSent = new long[senders];
     starts = new long[senders][0];
     lastAck = null;
@@ -208,6 +210,7 @@ public final class PicsouReceiver extends AbstractReceiver {
     boolean stored = store(part, from);
     if (stored) {
       senderAcks.onData(part.sizeBytes());
+      peerAcks.onData(part.sizeBytes());
       vouching.onStored(part);
     }
   }
@@ -215,7 +218,7 @@ public final class PicsouReceiver extends AbstractReceiver {
   /**
    * Counts entries that arrived twice because a late sender was considered dead. These are resends
    * of known entries, and first attempts that arrive after their resend. Duplicates made by the
-   * network and backfills of QUACKed entries do not count.
+   * network and backfills of QUACKed entries do not count. Senders up to 1.1.0 need this count.
    */
   private void countSpuriousResends(int sender, Message.Data data, boolean known) {
     Frame frame = data.frame();
@@ -251,6 +254,10 @@ public final class PicsouReceiver extends AbstractReceiver {
     int id = peer.replica();
     if (message instanceof Message.Forward forward) {
       repair.onPeerAck(id, forward.ack(), nowNanos);
+      if (vouching.isSuspect(id) && !repair.lacksUnavailableEntry()) {
+        dropped += forward.frame().count();
+        return true;
+      }
       List<Frame> missing = partsToStore(forward.frame(), peer);
       if (missing.isEmpty()) {
         repair.onDuplicate(forward.frame().first(), forward.frame().last(), nowNanos);
@@ -293,17 +300,16 @@ public final class PicsouReceiver extends AbstractReceiver {
         .forEach(part -> forward(peer, part, mine));
   }
 
+  /** Later forwards must not carry an older acknowledgment than this one. */
+  private Ack newAck() {
+    lastAck = null;
+    return ack();
+  }
+
   private void acknowledge(Peer peer, long nowNanos) {
     acknowledge(
         peer,
-        new Message.Acknowledge(
-            newAck(nowNanos), spuriousResends, senderActivity.activeSenders(nowNanos)));
-  }
-
-  private Ack newAck(long nowNanos) {
-    lastAck = ack();
-    lastAckAtNanos = nowNanos;
-    return lastAck;
+        new Message.Acknowledge(newAck(), spuriousResends, senderActivity.activeSenders(nowNanos)));
   }
 
   /**
@@ -311,8 +317,11 @@ public final class PicsouReceiver extends AbstractReceiver {
    * frame would be too expensive.
    */
   private Ack recentAck(long nowNanos) {
-    boolean recent = lastAck != null && nowNanos - lastAckAtNanos < options.ackInterval().toNanos();
-    return recent ? lastAck : newAck(nowNanos);
+    if (lastAck == null || nowNanos - lastAckAtNanos >= options.ackInterval().toNanos()) {
+      lastAck = ack(Math.min(options.phi(), FORWARDED_PHI));
+      lastAckAtNanos = nowNanos;
+    }
+    return lastAck;
   }
 
   @Override
@@ -347,8 +356,7 @@ public final class PicsouReceiver extends AbstractReceiver {
     if (peer >= 0) {
       acknowledge(Peer.receiver(peer < self ? peer : peer + 1), nowNanos);
     }
-    repair.run(
-        nowNanos, (id, first, last) -> fetch(Peer.receiver(id), first, last, newAck(nowNanos)));
+    repair.run(nowNanos, (id, first, last) -> fetch(Peer.receiver(id), first, last, newAck()));
     long acks =
         Math.min(
             senderAcks.deadlineNanos(nowNanos, missing), peerAcks.deadlineNanos(nowNanos, missing));

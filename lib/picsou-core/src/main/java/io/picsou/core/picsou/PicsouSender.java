@@ -3,46 +3,38 @@ package io.picsou.core.picsou;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.entry.Frames;
 import io.picsou.core.gc.LogGaps;
 import io.picsou.core.gc.SentLog;
-import io.picsou.core.gc.SentLog.Run;
 import io.picsou.core.half.AbstractSender;
-import io.picsou.core.pace.InFlightLimit;
+import io.picsou.core.multipath.Dispatcher;
+import io.picsou.core.multipath.Feedback;
+import io.picsou.core.multipath.PathScheduler;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.MultipathSender;
+import io.picsou.core.protocol.internal.SenderStatus;
 import io.picsou.core.quack.Backfill;
-import io.picsou.core.quack.DeadPathDetector;
-import io.picsou.core.quack.LossDetector;
 import io.picsou.core.quack.ProbeTimer;
 import io.picsou.core.quack.QuackTracker;
 import io.picsou.core.quack.ReceiverProgress;
-import io.picsou.core.quack.ReorderWindows;
-import io.picsou.core.quack.SlowPathDetector;
 import io.picsou.core.quack.SlowReceiverThrottle;
-import io.picsou.core.quack.TransitMonitor;
-import io.picsou.core.schedule.Schedule;
 import io.picsou.core.schedule.Stripes;
-import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /**
  * The Picsou protocol at one sender (docs/protocol.md, sections 3, 5, 6 and 7). It is offered the
- * whole log, and sends its own stripes. It computes the QUACK from acknowledgments, resends lost
- * entries when the schedule selects it, backfills receivers that lack old entries, and discards
- * QUACKed entries.
+ * whole log, and the {@link Dispatcher} decides which parts it sends. It computes the QUACK from
+ * acknowledgments, backfills receivers that lack old entries, and discards QUACKed entries.
  *
- * <p>Attempt 0 of a stripe is its first transmission, and later attempts are resends.
- * <i>History</i> means old entries that are no longer in memory, and must be read again for a
+ * <p><i>History</i> means old entries that are no longer in memory, and must be read again for a
  * backfill. Not thread-safe.
  */
-public final class PicsouSender extends AbstractSender {
-  private static final int MIN_QUEUE_BYTES = 16 << 10;
-
+public final class PicsouSender extends AbstractSender implements MultipathSender {
   /**
    * The length of the φ-list: the bitmap in an acknowledgment of entries that arrived out of order.
    */
@@ -56,8 +48,15 @@ public final class PicsouSender extends AbstractSender {
   /** The gaps in this sender's log. They survive reconfigurations. */
   private final LogGaps gaps = new LogGaps();
 
-  /** The parts of the last accepted frame that are waiting for room under the in-flight limit. */
-  private final ArrayDeque<Frame> unsent = new ArrayDeque<>();
+  /** The receivers that report stripe version 1. */
+  private final BitSet reportingOldStripes = new BitSet();
+
+  private int stripeVersion = STRIPE_VERSION;
+
+  /** Doubles with each fallback, so that a Byzantine replica cannot keep changing the stripes. */
+  private long keepOldStripesNanos;
+
+  private long keepOldStripesUntilNanos = Long.MIN_VALUE;
 
   /** The current time, as passed in by the caller. The sender reads no clock. */
   private long nowNanos;
@@ -69,21 +68,15 @@ public final class PicsouSender extends AbstractSender {
   private long progressAtNanos;
 
   // The following fields are replaced when the link is reconfigured or the sender resumes after a
-  // gap. The first group implements the protocol of the paper.
+  // gap.
   private ReceiverProgress[] receivers;
   private Stripes stripes;
-  private Schedule schedule;
   private SentLog log;
   private QuackTracker quacks;
-  private LossDetector losses;
+  private Feedback feedback;
+  private PathScheduler paths;
+  private Dispatcher dispatcher;
   private Backfill backfill;
-
-  // The second group only improves throughput.
-  private ReorderWindows windows;
-  private InFlightLimit inFlightLimit;
-  private SlowPathDetector slowPaths;
-  private TransitMonitor transit;
-  private DeadPathDetector deadPaths;
   private SlowReceiverThrottle throttle;
 
   /**
@@ -107,9 +100,8 @@ public final class PicsouSender extends AbstractSender {
    */
   private void reset(long quacked, long after) {
     int senders = link.sending().size();
-    stripes = Stripes.of(senders, options.stripe(), options.stripeBytes(), phi);
-    schedule = new Schedule(link);
-    log = new SentLog(senders, options, after);
+    stripes = Stripes.of(stripeVersion, senders, options.stripe(), options.stripeBytes(), phi);
+    log = new SentLog(options, after);
     backfill = new Backfill(log, gaps, options);
     receivers = new ReceiverProgress[link.receiving().size()];
     Arrays.setAll(receivers, this::newProgress);
@@ -117,21 +109,16 @@ public final class PicsouSender extends AbstractSender {
     // With Byzantine replicas, entries in a φ-list may be forged and dropped again.
     boolean fromLists = !link.toleratesByzantine();
     quacks = new QuackTracker(link.receiving(), fromMemory, fromLists, quacked, receivers, log);
-    windows = new ReorderWindows(link, self, options, receivers);
-    inFlightLimit = new InFlightLimit(stripes.maxBytes());
-    slowPaths = new SlowPathDetector(self, quacks, this::resendTo);
-    deadPaths =
-        new DeadPathDetector(
-            schedule, quacks, slowPaths::isSlow, sequence -> losses.attempt(sequence) > 0);
-    transit = new TransitMonitor(quacks, schedule, slowPaths, deadPaths);
-    losses = new LossDetector(phi, quacks, windows, schedule, transit, this::onLost);
+    feedback = new Feedback(link.receiving(), phi, quacks, receivers);
+    paths = new PathScheduler(link, self, options, log, feedback, this::sendTo);
+    dispatcher =
+        new Dispatcher(link, self, stripeVersion, options.sendWindowBytes(), feedback, paths);
     throttle = new SlowReceiverThrottle(quacks, options.retentionBytes());
     vouching.reset(link);
   }
 
   private ReceiverProgress newProgress(int id) {
     return new ReceiverProgress(
-        link.sending().size(),
         options,
         backfill.new Stream(entries -> sendBackfill(id, entries)),
         backfill.new Stream(entries -> vouching.answer(id, entries)));
@@ -146,54 +133,61 @@ public final class PicsouSender extends AbstractSender {
   public void reconfigure(Link next, long nowNanos) {
     this.nowNanos = nowNanos;
     switchConfiguration(next);
+    restart();
+  }
+
+  @Override
+  public void onStripeVersion(int receiver, int version, long nowNanos) {
+    this.nowNanos = nowNanos;
+    reportingOldStripes.set(receiver, version < STRIPE_VERSION);
+    updateStripeVersion();
+  }
+
+  private void updateStripeVersion() {
+    boolean old =
+        link.receiving().stakeOf(reportingOldStripes::get) >= link.receiving().honestStake();
+    if (old && stripeVersion == STRIPE_VERSION) {
+      stripeVersion = 1;
+      keepOldStripesNanos = Math.max(options.maxReorderWindow().toNanos(), 2 * keepOldStripesNanos);
+      keepOldStripesUntilNanos = nowNanos + keepOldStripesNanos;
+      restart();
+    } else if (!old && stripeVersion == 1 && nowNanos >= keepOldStripesUntilNanos) {
+      stripeVersion = STRIPE_VERSION;
+      restart();
+    }
+  }
+
+  @Override
+  public SenderStatus status(long nowNanos) {
+    return new SenderStatus(stripeVersion, paths.status(nowNanos), dispatcher.avoidedSenders());
+  }
+
+  /** Keeps only the log and the QUACK, and assigns all entries after the QUACK again. */
+  private void restart() {
     List<Frame> retained = log.frames();
     reset(quacks.quacked(), log.first() - 1);
-    retained.forEach(run -> dispatch(run, /* resend= */ true));
+    retained.forEach(this::dispatch);
     discardQuacked();
-    sendUnsent();
     probeAll();
-    probes.onProgress(nowNanos, windows.timeoutNanos(), quacked() == log.offered());
+    probes.onProgress(nowNanos, paths.timeoutNanos(), quacked() == log.offered());
   }
 
   @Override
   public boolean offer(Frame run, long nowNanos) {
     this.nowNanos = nowNanos;
     boolean waitingAtGap = gaps.onOffered(run, offered()) && !resumeAfterGap(run.first());
-    int partBytes = inFlightLimit.partBytes();
     offerRefused =
         waitingAtGap
-            || !unsent.isEmpty()
-            || !log.fits(run)
+            || !log.fits(run, options.sendWindowBytes())
+            || paths.isFull()
             || throttle.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
     if (offerRefused) {
       return false;
     }
-    unsent.addAll(run.sizeBytes() > partBytes ? Frames.parts(run, partBytes) : List.of(run));
-    sendUnsent();
+    dispatch(run);
+    discardQuacked();
+    probes.onOffered(nowNanos, paths.timeoutNanos());
     return true;
-  }
-
-  /** Dispatches accepted entries while the limit on the bytes in flight has room for them. */
-  private void sendUnsent() {
-    while (!unsent.isEmpty() && hasRoomInFlight()) {
-      Frame part = unsent.poll();
-      dispatch(part, /* resend= */ false);
-      inFlightLimit.onSent(part.last(), part.sizeBytes(), quacks.inFlightBytes(), nowNanos);
-      discardQuacked();
-      probes.onOffered(nowNanos, windows.timeoutNanos());
-    }
-  }
-
-  /**
-   * Returns whether more may be sent. During a repair the limit may be exceeded, because newer
-   * entries reveal losses, unless the line is slow and busy.
-   */
-  private boolean hasRoomInFlight() {
-    if (quacks.inFlightBytes() < inFlightLimit.bytes()) {
-      return true;
-    }
-    return inFlightLimit.isRepairing()
-        && (!inFlightLimit.isLineSlow() || slowPaths.isLineFreeAfter(quacks.arrived()));
   }
 
   /**
@@ -203,12 +197,11 @@ public final class PicsouSender extends AbstractSender {
   private boolean resumeAfterGap(long start) {
     boolean gapQuacked = quacks.quacked() >= start - 1;
     if (gapQuacked) {
-      unsent.clear();
       reset(quacks.quacked(), start - 1);
       probeAll();
     }
     // While this sender waits, its probes report the snapshot start to the receivers.
-    probes.onOffered(nowNanos, windows.timeoutNanos());
+    probes.onOffered(nowNanos, paths.timeoutNanos());
     return gapQuacked;
   }
 
@@ -216,52 +209,15 @@ public final class PicsouSender extends AbstractSender {
    * Cuts a frame into stripes, appends them to the log, and sends those that are assigned to this
    * sender.
    */
-  private void dispatch(Frame run, boolean resend) {
+  private void dispatch(Frame run) {
     vouching.onOffered(run, nowNanos);
     run.cut(
         stripes::stripe,
         stripes::remainingInStripe,
-        (piece, stripe) -> sendIfAssigned(log.append(piece, stripe, nowNanos), resend));
-  }
-
-  /** Sends a run if its first live attempt is this sender's. A dead path gets at most a trial. */
-  private void sendIfAssigned(Run run, boolean resend) {
-    Frame frame = run.frame();
-    if (quacks.hasArrived(frame)) {
-      // A quorum already has these entries from faster senders.
-      return;
-    }
-    int sender = schedule.sender(run.stripe(), 0);
-    int receiver = schedule.receiver(run.stripe(), 0);
-    // The delay is measured only within the φ-list, where acknowledgments show the arrival.
-    if (frame.last() <= quacks.arrived() + phi) {
-      windows.onOffered(sender, receiver, frame.last(), run.offeredAtNanos());
-    }
-    // A silent receiver may be down, and needs a backfill first when it returns.
-    boolean skipReceiver =
-        receivers[receiver].isSilent(nowNanos)
-            && log.needsHistory(receivers[receiver].ack().durable());
-    int attempt = deadPaths.firstAlive(run.stripe(), 0, nowNanos);
-    if (attempt > 0 && sender == self && !skipReceiver) {
-      Frame trial = deadPaths.trial(receiver, frame, nowNanos);
-      if (trial != null) {
-        sendTo(trial, receiver, resend);
-      }
-    }
-    int liveSender = schedule.sender(run.stripe(), attempt);
-    int liveReceiver = schedule.receiver(run.stripe(), attempt);
-    if (liveSender == self && (attempt > 0 || !skipReceiver)) {
-      if (attempt > 0) {
-        losses.startAt(attempt, run, nowNanos);
-      }
-      liveReceiver = slowPaths.receiver(liveReceiver, run.stripe(), nowNanos);
-      sendTo(frame, liveReceiver, resend || attempt > 0);
-    }
-    slowPaths.onSent(liveSender, liveReceiver, frame, nowNanos);
-  }
-
-  private void resendTo(Frame part, int receiver) {
-    sendTo(part, receiver, /* resend= */ true);
+        (piece, stripe) -> {
+          log.append(piece, nowNanos);
+          dispatcher.onOffered(piece, stripe, nowNanos);
+        });
   }
 
   private void sendTo(Frame part, int receiver, boolean resend) {
@@ -269,23 +225,6 @@ public final class PicsouSender extends AbstractSender {
       entriesResent += part.count();
     }
     send(receiver, part, resend, quacked());
-  }
-
-  /** Schedules the next live attempt, resends if it is this sender's, and returns its number. */
-  private int onLost(Run run, Frame part, int attempt) {
-    windows.onLost(schedule.sender(run.stripe(), attempt), nowNanos);
-    log.onLost(run);
-    inFlightLimit.onLost();
-    // The new attempt gets a full timeout.
-    probes.onProgress(nowNanos, windows.timeoutNanos(), /* nowIdle= */ false);
-    int next = deadPaths.firstAlive(run.stripe(), attempt + 1, nowNanos);
-    int sender = schedule.sender(run.stripe(), next);
-    int receiver = schedule.receiver(run.stripe(), next);
-    if (sender == self) {
-      resendTo(part, receiver);
-    }
-    slowPaths.onSent(sender, receiver, run.frame(), nowNanos);
-    return next;
   }
 
   private void sendBackfill(int receiver, List<Frame> frames) {
@@ -326,18 +265,18 @@ public final class PicsouSender extends AbstractSender {
     long before = quacks.arrived() + quacks.quacked();
     if (!quacks.onAck(receiver, message.ack(), nowNanos)) {
       // An early probe reveals whether the receiver has rolled back.
-      probes.onOffered(nowNanos, windows.timeoutNanos());
+      probes.onOffered(nowNanos, paths.timeoutNanos());
       return;
     }
     if (quacks.arrived() + quacks.quacked() > before) {
       progressAtNanos = nowNanos;
-      probes.onProgress(nowNanos, windows.timeoutNanos(), quacked() == log.offered());
+      probes.onProgress(nowNanos, paths.timeoutNanos(), quacked() == log.offered());
     }
     if (receivers[receiver].checkForImpossibleAck(highestPossibleSequence(), nowNanos)) {
       recordEvidence(peer, Evidence.Rule.ACK_BEYOND_SENT, message.ack().highest());
     }
-    updateEstimates(receiver, message);
-    losses.onAck(receiver, nowNanos);
+    feedback.onActiveSenders(receiver, message.activeSenders());
+    dispatcher.onAck(receiver, offerRefused, nowNanos);
     int senders = link.sending().size();
     boolean reportGap =
         backfill.onAck(receivers[receiver], self, senders, quacks.arrived(), line, nowNanos);
@@ -350,9 +289,7 @@ public final class PicsouSender extends AbstractSender {
     }
     discardQuacked();
     throttle.onAck(receiver, nowNanos);
-    // A smaller window leaves more of the network to the repair of a receiver that lags.
-    log.setMinRunBytes(throttle.allKeepUp(nowNanos) ? stripes.maxBytes() : 0);
-    sendUnsent();
+    updateStripeVersion();
   }
 
   /**
@@ -375,17 +312,6 @@ public final class PicsouSender extends AbstractSender {
         .anyMatch(each -> each.isStalledAtOrBefore(quacks.quacked(), nowNanos));
   }
 
-  /** Updates the windows, and which paths are slow or dead. */
-  private void updateEstimates(int receiver, Message.Acknowledge message) {
-    windows.onSpuriousResends(receiver, message.spuriousResends(), nowNanos);
-    windows.onAck(receiver, losses, quacks.arrived(), nowNanos);
-    inFlightLimit.onArrived(quacks.arrived(), nowNanos);
-    transit.onAck(nowNanos);
-    slowPaths.onAck(nowNanos);
-    deadPaths.onActivityReport(receiver, message.activeSenders(), nowNanos);
-    log.setOthersSentUpTo(quacks.highestConfirmed());
-  }
-
   /** Discards QUACKed entries, but retains those that a receiver still needs if there is room. */
   private void discardQuacked() {
     long neededAfter = Long.MAX_VALUE;
@@ -396,7 +322,7 @@ public final class PicsouSender extends AbstractSender {
         neededAfter = Math.min(neededAfter, durable);
       }
     }
-    log.release(quacked(), neededAfter, nowNanos);
+    log.release(quacked(), neededAfter, run -> {});
   }
 
   @Override
@@ -431,6 +357,7 @@ public final class PicsouSender extends AbstractSender {
   public void tick(long nowNanos) {
     this.nowNanos = nowNanos;
     vouching.tick(nowNanos);
+    dispatcher.tick(offerRefused, nowNanos);
     if (probes.isDue(nowNanos)) {
       probeAll();
       probes.onSent(nowNanos);
@@ -440,12 +367,12 @@ public final class PicsouSender extends AbstractSender {
   @Override
   public long nextDeadlineNanos() {
     long otherDeadline = Math.min(throttle.pauseEndNanos(nowNanos), vouching.deadlineNanos());
-    return Math.min(probes.nextNanos(), otherDeadline);
+    return Math.min(Math.min(probes.nextNanos(), dispatcher.deadlineNanos()), otherDeadline);
   }
 
   @Override
   public long offered() {
-    return unsent.isEmpty() ? log.offered() : unsent.peekLast().last();
+    return log.offered();
   }
 
   @Override
@@ -457,26 +384,22 @@ public final class PicsouSender extends AbstractSender {
   private final class LineState implements Backfill.Line {
     @Override
     public long queueNanos() {
-      // So few bytes in flight cannot saturate the line, so their delay is not queueing.
-      boolean queued = quacks.inFlightBytes() > MIN_QUEUE_BYTES && transit.isDataReported(nowNanos);
-      return queued ? inFlightLimit.oldestNanos(nowNanos) : 0;
+      return isBusy() ? paths.oldestAgeNanos(nowNanos) : 0;
     }
 
     @Override
     public long limitBytes() {
-      return inFlightLimit.bytes();
+      return link.sending().size() * paths.windowBytes();
     }
 
     @Override
     public boolean carriesOldEntries() {
-      return quacks.inFlightBytes() == 0 && transit.isDataArriving(nowNanos);
+      return quacks.inFlightBytes() == 0 && isBusy();
     }
 
     @Override
-    public boolean isUnderWay(long sequence) {
-      Run run = log.run(sequence);
-      return run != null
-          && transit.isUnderWay(run, losses.attempt(sequence), run.offeredAtNanos(), nowNanos);
+    public boolean isBusy() {
+      return feedback.isBusy(nowNanos);
     }
   }
 }

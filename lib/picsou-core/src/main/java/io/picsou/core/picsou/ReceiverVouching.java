@@ -13,8 +13,10 @@ import io.picsou.core.protocol.Side;
 import io.picsou.core.vouch.VouchBuilder;
 import io.picsou.core.vouch.VouchTally;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -37,6 +39,7 @@ final class ReceiverVouching {
 
   private static final long NEVER = Long.MAX_VALUE;
   private static final long NONE = -1;
+  private static final long SUSPICION_NANOS = 60_000_000_000L;
   private static final int MAX_DOUBLINGS = 10;
   private static final long MAX_REQUEST_ENTRIES = 1 << 20;
 
@@ -60,6 +63,11 @@ final class ReceiverVouching {
 
   /** Senders that have sent forged entries since they last connected. */
   private BitSet forgers;
+
+  /** Peers that have forwarded forged entries, with the time until which they are ignored. */
+  private final Map<Integer, Long> suspects = new HashMap<>();
+
+  private long nowNanos;
 
   /** The last vouched entry while the next one is stored but lacks vouchers, or {@link #NONE}. */
   private long stalledAt;
@@ -106,6 +114,7 @@ final class ReceiverVouching {
     tally = needsVouching() ? new VouchTally(link, store, held, this::onForged) : null;
     store.setVouchedUpTo(tally == null ? Long.MAX_VALUE : held);
     forgers = new BitSet();
+    suspects.clear();
     stalledAt = NONE;
     answeredUpTo = NONE;
     requestDelay =
@@ -223,7 +232,21 @@ final class ReceiverVouching {
     if (from != null && from.side() == Side.SENDING) {
       forgers.set(from.replica());
       output.report(from, Evidence.Rule.FORGED_ENTRY, first);
+    } else if (from != null) {
+      suspects.put(from.replica(), nowNanos + SUSPICION_NANOS);
     }
+  }
+
+  /**
+   * Returns whether a peer's entries should be ignored, which makes senders avoid their paths to
+   * it. If a sender was caught, or the suspects must include a correct peer, a sender is the
+   * forger.
+   */
+  boolean isSuspect(int peer) {
+    Cluster peers = link.receiving();
+    return suspects.containsKey(peer)
+        && forgers.isEmpty()
+        && peers.stakeOf(suspects::containsKey) < peers.honestStake();
   }
 
   private void drop(long first, long last) {
@@ -246,6 +269,8 @@ final class ReceiverVouching {
     if (tally == null) {
       return NEVER;
     }
+    this.nowNanos = nowNanos;
+    suspects.values().removeIf(endNanos -> nowNanos - endNanos >= 0);
     // Entries that the receiver has skipped need no vouchers.
     tally.advanceTo(store.delivered());
     updateStore();

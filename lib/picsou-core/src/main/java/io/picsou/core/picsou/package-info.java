@@ -2,9 +2,9 @@
  * The Picsou protocol, which docs/protocol.md specifies. Start with {@code PicsouSender} and {@code
  * PicsouReceiver}. They handle the messages, and delegate each decision to a smaller class.
  *
- * <p>A sender appends the log to a {@code SentLog}, and sends the stripes that the package {@code
- * schedule} assigns to it. It passes acknowledgments to the package {@code quack}, which decides
- * what to discard, resend or backfill.
+ * <p>A sender appends the log to a {@code SentLog}, and the package {@code multipath} sends and
+ * resends its share. The package {@code quack} decides from acknowledgments what to discard or
+ * backfill.
  *
  * <p>A receiver puts entries into an {@code EntryStore}, forwards them to its peers, and
  * acknowledges them. {@code PeerRepair} fetches missing entries from peers, and {@code SkipRule}

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param stripe the maximum number of entries in a stripe; 1 gives the paper's k mod n. It is
  *     rounded down to a power of two, and limited so that one stripe of every sender fits into
  *     {@code phi} entries.
- * @param stripeBytes the maximum size of a stripe of several entries, rounded down to a power of
+ * @param stripeBytes the nominal size of a stripe of several entries, rounded down to a power of
  *     two
  * @param phi how many entries after the cumulative position an acknowledgment describes; at least 0
  * @param acks whether receivers acknowledge entries once they are durable, or once they are in

@@ -1,23 +1,30 @@
 package io.picsou.core.quack;
 
+import io.picsou.core.protocol.LinkOptions;
+
 /**
  * Decides when a receiver sends an acknowledgment, and to which replica (docs/protocol.md, section
  * 5). It sends one per interval, to the targets in rotation, until each knows the latest state. The
  * rate does not depend on the number of targets, and is zero while nothing changes and nothing is
  * missing.
  *
- * <p>While little data arrives, the interval is longer, because acknowledgments would otherwise
- * need more bandwidth than the entries. Pacing by bytes alone makes them so rare that send windows
- * collapse. A lower rate in larger clusters limits throughput if each replica has its own machine.
+ * <p>While little data arrives, acknowledgments are delayed, because they would otherwise need more
+ * bandwidth than the entries. The delay is shorter while an entry is missing (RFC 9000, section
+ * 13.2.1). Senders allow for it in their windows, and a probe is always answered at once.
  */
 public final class AckPacer {
+  /** Senders get acknowledgments at the full rate while each one covers this much new data. */
+  public static final int BYTES_PER_ACK = 256 << 10;
+
   /** A burst of data pays for at most this many rounds at the full rate. */
   static final int MAX_CREDIT_ROUNDS = 8;
+
+  /** The longest delay of an acknowledgment, as a multiple of the pause between two rounds. */
+  private static final int MAX_DELAY_FACTOR = 5;
 
   private final int targets;
   private final long refreshNanos;
   private final long intervalNanos;
-  private final long quietIntervalNanos;
   private final long bytesPerAck;
   private long creditBytes;
   private int next;
@@ -32,13 +39,11 @@ public final class AckPacer {
 
   /**
    * @param targets the number of replicas that get acknowledgments
-   * @param refreshNanos the pause between two rounds while an entry is missing, and the length of a
-   *     round while little data arrives
+   * @param refreshNanos the pause between two rounds while an entry is missing
    * @param bytesPerAck how much data pays for one acknowledgment after the shorter interval
    */
   public AckPacer(int targets, long intervalNanos, long refreshNanos, long bytesPerAck) {
     this.bytesPerAck = bytesPerAck;
-    this.quietIntervalNanos = Math.max(intervalNanos, refreshNanos / Math.max(1, targets));
     this.targets = targets;
     this.intervalNanos = intervalNanos;
     this.refreshNanos = refreshNanos;
@@ -59,9 +64,9 @@ public final class AckPacer {
   public int poll(long nowNanos, boolean missing) {
     if (!started) {
       started = true;
-      nextNanos = nowNanos - quietIntervalNanos;
+      nextNanos = nowNanos - maxDelayNanos(refreshNanos);
     }
-    if (targets == 0 || nowNanos - earliestNanos() < 0) {
+    if (targets == 0 || nowNanos - earliestNanos(missing) < 0) {
       return -1;
     }
     if (pending == 0) {
@@ -85,10 +90,29 @@ public final class AckPacer {
     if (!started) {
       return nowNanos;
     }
-    return pending > 0 ? earliestNanos() : nextNanos + refreshNanos;
+    return Math.max(earliestNanos(missing), pending > 0 ? nextNanos : nextNanos + refreshNanos);
   }
 
-  private long earliestNanos() {
-    return creditBytes >= bytesPerAck ? nextNanos : nextNanos - intervalNanos + quietIntervalNanos;
+  /** Returns the longest delay of a receiver's acknowledgments, like QUIC's max_ack_delay. */
+  public static long maxDelayNanos(LinkOptions options) {
+    return maxDelayNanos(refreshNanos(options));
+  }
+
+  /** The delay stays far below the time after which a receiver counts as silent. */
+  private static long maxDelayNanos(long refreshNanos) {
+    return Math.min(ReceiverProgress.SILENCE_NANOS / 4, MAX_DELAY_FACTOR * refreshNanos);
+  }
+
+  /** Returns the pause between two rounds of acknowledgments while an entry is missing. */
+  public static long refreshNanos(LinkOptions options) {
+    return Math.max(options.ackInterval().toNanos(), options.minReorderWindow().toNanos() / 2);
+  }
+
+  private long earliestNanos(boolean missing) {
+    if (creditBytes >= bytesPerAck) {
+      return nextNanos;
+    }
+    long roundNanos = maxDelayNanos(refreshNanos) / (missing ? 2 : 1);
+    return nextNanos + Math.max(0, roundNanos / targets - intervalNanos);
   }
 }

@@ -3,7 +3,6 @@ package io.picsou.core.quack;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.gc.LogGaps;
 import io.picsou.core.gc.SentLog;
-import io.picsou.core.pace.InFlightLimit;
 import io.picsou.core.pace.ProgressTimeline;
 import io.picsou.core.protocol.LinkOptions;
 import java.util.ArrayList;
@@ -30,8 +29,11 @@ public final class Backfill {
   /** The maximum size of a chunk. Chunks are smaller if the receive window requires it. */
   static final int MAX_CHUNK_BYTES = 4 << 20;
 
+  /** A chunk should take about this long to arrive. */
+  static final long CHUNK_NANOS = 1_000_000_000;
+
   /** The line counts as congested while entries have been in flight for longer than this. */
-  static final long CONGESTED_NANOS = InFlightLimit.TARGET_NANOS / 2;
+  static final long CONGESTED_NANOS = CHUNK_NANOS / 2;
 
   /** How long receivers get to forward an entry that has reached a quorum. */
   static final long FORWARD_NANOS = 500_000_000;
@@ -68,8 +70,8 @@ public final class Backfill {
     /** Returns whether data is arriving although no new entries are in flight. */
     boolean carriesOldEntries();
 
-    /** Returns whether an entry that has not arrived is probably only late. */
-    boolean isUnderWay(long sequence);
+    /** Returns whether data is arriving, so that missing entries may only be late. */
+    boolean isBusy();
   }
 
   private final SentLog log;
@@ -100,8 +102,7 @@ public final class Backfill {
    *
    * <p>Loss detection ignores entries that have reached a quorum, although members of that quorum
    * may have failed since. A backfill covers these entries. After a full round of senders it also
-   * covers later ones, because other senders may lack them, and the schedule may always pair this
-   * sender with a dead receiver.
+   * covers later ones, because other senders may lack them.
    *
    * @param arrived all entries up to this one have reached a quorum
    * @return whether to report to the receiver that its missing entry is unavailable
@@ -119,7 +120,7 @@ public final class Backfill {
     long round = receiver.stalledPeriods(START_DELAY_NANOS);
     boolean isResponsible =
         round > 0 && (held + round) % senders == self && !mustWait(receiver, round, line, nowNanos);
-    boolean coversAll = round > senders && !line.isUnderWay(arrived + 1);
+    boolean coversAll = round > senders && !line.isBusy();
     long end = coversAll ? log.offered() : Math.min(arrived, log.offered());
     if ((continues || isResponsible) && held < end) {
       receiver.entries.sizeNextChunk(delivered, line.limitBytes(), nowNanos);
@@ -263,7 +264,7 @@ public final class Backfill {
      * @param delivered whether the previous chunk has just been acknowledged
      */
     private void sizeNextChunk(boolean delivered, long minBytes, long nowNanos) {
-      double speedup = (double) InFlightLimit.TARGET_NANOS / Math.max(1, nowNanos - sentAtNanos);
+      double speedup = (double) CHUNK_NANOS / Math.max(1, nowNanos - sentAtNanos);
       long fitting = delivered ? (long) (limitBytes * Math.min(MAX_CHUNK_GROWTH, speedup)) : 0;
       limitBytes = Math.min(chunkBytes, Math.max(minBytes, fitting));
     }

@@ -11,6 +11,7 @@ public final class ProbeTimer {
   private long pauseNanos;
   private boolean idle = true;
   private boolean armed;
+  private boolean probed;
 
   public ProbeTimer(long maxPauseNanos) {
     this.maxPauseNanos = maxPauseNanos;
@@ -44,9 +45,10 @@ public final class ProbeTimer {
     return nowNanos - nextNanos >= 0;
   }
 
-  /** Doubles the interval after probes were sent. */
+  /** Probes follow after 1, 2, 4 and more timeouts, which is when losses can be declared. */
   public void onSent(long nowNanos) {
-    schedule(2 * pauseNanos, nowNanos);
+    schedule(probed ? 2 * pauseNanos : pauseNanos, nowNanos);
+    probed = true;
   }
 
   public long nextNanos() {
@@ -55,6 +57,7 @@ public final class ProbeTimer {
 
   private void schedule(long nanos, long nowNanos) {
     armed = true;
+    probed = false;
     pauseNanos = Math.min(maxPauseNanos, nanos);
     nextNanos = nowNanos + pauseNanos;
   }

@@ -1,7 +1,6 @@
 package io.picsou.core.quack;
 
 import io.picsou.core.cluster.Cluster;
-import io.picsou.core.entry.Frame;
 import io.picsou.core.gc.SentLog;
 import io.picsou.core.gc.SentLog.Run;
 import io.picsou.core.protocol.Ack;
@@ -117,13 +116,13 @@ public final class QuackTracker {
     return log.bytesBefore(log.offered() + 1) - log.bytesBefore(arrived + 1);
   }
 
-  /** Returns whether a frame has reached a quorum, even if earlier entries have not. */
-  public boolean hasArrived(Frame frame) {
-    return frame.last() <= arrived || showsAll(frame.first(), frame.last());
+  /** Returns whether a range has reached a quorum, even if earlier entries have not. */
+  public boolean hasArrived(long first, long last) {
+    return last <= arrived || showsAll(Math.max(first, arrived + 1), last);
   }
 
   /** Whether a quorum shows all entries of a range. */
-  public boolean showsAll(long first, long last) {
+  boolean showsAll(long first, long last) {
     return cluster.stakeOf(id -> receivers[id].ack().showsAll(first, last)) >= cluster.quackStake();
   }
 

@@ -1,12 +1,9 @@
 package io.picsou.core.quack;
 
 import io.picsou.core.pace.CongestionTimer;
-import io.picsou.core.pace.ProgressTimeline;
-import io.picsou.core.pace.RetransmissionTimeout;
 import io.picsou.core.pace.UnconfirmedClaimTimer;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.LinkOptions;
-import java.util.Arrays;
 
 /**
  * One receiver's progress, as a sender or a peer sees it. The other classes of this package read
@@ -35,31 +32,6 @@ public final class ReceiverProgress {
   /** How long a receiver must acknowledge less than before until that is accepted as a rollback. */
   public static final long ROLLBACK_NANOS = 1_000_000_000;
 
-  /** The state of the path from one sender to this receiver. */
-  static final class Path {
-    boolean active;
-
-    /** Whether the receiver has ever reported the sender, and when it last did. */
-    boolean everActive;
-
-    long activeAtNanos;
-
-    /** Entries up to this one were offered while the path was dead, so others have sent them. */
-    long deadUpTo;
-
-    /**
-     * How many stripes of this path have arrived while the receiver did not hear from the sender,
-     * and when the first one did.
-     */
-    int unheardStripes;
-
-    long sinceNanos;
-
-    /** Whether the receiver has not heard from the sender although it should have. */
-    boolean dead;
-  }
-
-  private final LinkOptions options;
   private Ack ack;
   private Ack lastReceived;
   private boolean reported;
@@ -95,37 +67,6 @@ public final class ReceiverProgress {
 
   final Backfill.Stream digests;
 
-  /**
-   * When it first showed each sequence number, and when it first showed a resend with each send
-   * time.
-   */
-  ProgressTimeline highest;
-
-  ProgressTimeline resent;
-  long scannedAtNanos;
-
-  /** The delay of this sender's own entries to the receiver, including queueing. */
-  final RetransmissionTimeout timeout;
-
-  /** Its total of spurious resends, and how many of them have not been acted on yet. */
-  long spuriousResends;
-
-  long newSpuriousResends;
-
-  /** Indexed by sender. */
-  final Path[] paths;
-
-  /** Whether it reports data from any sender now, whether it ever did, and when it last did. */
-  private boolean receiving;
-
-  private boolean hasReceived;
-  private long receivedAtNanos;
-
-  /** Whether this sender has tried its dead path to the receiver, and when it may do so again. */
-  boolean tried;
-
-  long nextTrialNanos;
-
   /** Whether it lacks too much of the retention buffer, for {@link SlowReceiverThrottle}. */
   boolean lags = true;
 
@@ -138,22 +79,17 @@ public final class ReceiverProgress {
    * @param durable the position that is assumed until its first acknowledgment
    */
   public ReceiverProgress(LinkOptions options, long durable) {
-    this(0, options, null, null);
+    this(options, null, null);
     this.ack = new Ack(durable, durable, ack.phi());
     this.lastReceived = ack;
   }
 
   /** Tracks a receiver on behalf of a sender. */
-  public ReceiverProgress(
-      int senders, LinkOptions options, Backfill.Stream entries, Backfill.Stream digests) {
-    this.options = options;
+  public ReceiverProgress(LinkOptions options, Backfill.Stream entries, Backfill.Stream digests) {
     this.ack = new Ack(0, 0, new long[0]);
     this.entries = entries;
     this.digests = digests;
     this.impossibleAckTimer = new UnconfirmedClaimTimer(2 * options.maxReorderWindow().toNanos());
-    this.timeout = new RetransmissionTimeout(ReorderWindows.initialNanos(options));
-    this.paths = new Path[senders];
-    Arrays.setAll(paths, sender -> new Path());
     this.lag = new CongestionTimer(options.retentionBytes());
   }
 
@@ -175,9 +111,6 @@ public final class ReceiverProgress {
     if (restarted) {
       reported = true;
       reportedAtNanos = nowNanos;
-      scannedAtNanos = nowNanos;
-      highest = new ProgressTimeline(options.minReorderWindow().toNanos() / 4);
-      resent = new ProgressTimeline(options.minReorderWindow().toNanos() / 4);
     }
     if (restarted || next.held() != ack.held()) {
       progressAtNanos = nowNanos;
@@ -257,26 +190,18 @@ public final class ReceiverProgress {
     return hasReportedRecently(nowNanos) && lastReceived.held() <= sequence;
   }
 
-  /** Records whether its last acknowledgment reports data from any sender. */
-  void setReceiving(boolean value, long nowNanos) {
-    receiving = value;
-    if (value) {
-      hasReceived = true;
-      receivedAtNanos = nowNanos;
-    }
+  /** Returns whether an acknowledgment has been accepted after the given time. */
+  public boolean hasReportedAfter(long nanos) {
+    return reported && reportedAtNanos - nanos > 0;
   }
 
-  /** Returns whether a recent acknowledgment shows that data from any sender is reaching it. */
-  boolean isReceiving(long nowNanos) {
-    return receiving && hasReportedRecently(nowNanos);
+  /** Returns the time between its last two acknowledgments. */
+  public long ackIntervalNanos() {
+    return reportedAtNanos - previousReportAtNanos;
   }
 
-  boolean hasReceivedWithin(long nanos, long nowNanos) {
-    return hasReceived && nowNanos - receivedAtNanos < nanos;
-  }
-
-  private boolean hasReportedRecently(long nowNanos) {
-    return reported && nowNanos - reportedAtNanos < SILENCE_NANOS;
+  public boolean hasReportedRecently(long nowNanos) {
+    return hasReportedAfter(nowNanos - SILENCE_NANOS);
   }
 
   /**

@@ -64,16 +64,6 @@ public final class SlowReceiverThrottle {
     return Math.max(retentionBytes / MIN_LAG_DIVISOR, max);
   }
 
-  /** Returns whether no receiver is lagging, silent or proven Byzantine. */
-  public boolean allKeepUp(long nowNanos) {
-    for (ReceiverProgress receiver : quacks.receivers) {
-      if (receiver.state(nowNanos) != ReceiverProgress.State.CURRENT) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /**
    * Returns when the pause ends unless another acknowledgment arrives, or {@link Long#MAX_VALUE} if
    * there is no pause.

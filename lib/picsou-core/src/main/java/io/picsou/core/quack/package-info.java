@@ -7,11 +7,7 @@
  *
  * <ol>
  *   <li>{@code QuackTracker} advances the QUACK, using {@code Quorum}.
- *   <li>{@code ReorderWindows} updates how long an entry may be late.
- *   <li>{@code SlowPathDetector} compares the speed of paths and senders, each a {@code Route}.
- *   <li>{@code DeadPathDetector} updates which attempts are not worth waiting for.
- *   <li>{@code LossDetector} finds lost entries, and triggers their next attempt. It asks {@code
- *       TransitMonitor} whether they are only late.
+ *   <li>The package {@code multipath} repairs losses, and sends what has room now.
  *   <li>{@code Backfill} sends old entries to a receiver that is stalled.
  *   <li>{@code SlowReceiverThrottle} decides whether to pause for lagging receivers.
  * </ol>

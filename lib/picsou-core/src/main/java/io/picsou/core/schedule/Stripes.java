@@ -13,6 +13,20 @@ public final class Stripes {
   /** The maximum total size of one stripe from every sender, unless single entries are larger. */
   private static final int MAX_ROUND_BYTES = 4 << 20;
 
+  /** From version 2 on, all small entries share stripes of at least this length. */
+  private static final int COMMON_LENGTH = 128;
+
+  /** The common length is sized for entries of this many bytes, if that makes it longer. */
+  private static final int TYPICAL_ENTRY_BYTES = 2 << 10;
+
+  /**
+   * Entries are small if a common stripe of them exceeds the limit in bytes by at most this factor.
+   */
+  private static final int MAX_OVERSIZE = 4;
+
+  /** Entries up to this size get stripes of the maximum length. */
+  private final long smallEntryBytes;
+
   private final int maxLengthLog;
   private final int bytesLog;
 
@@ -24,19 +38,31 @@ public final class Stripes {
    * @param stripeBytes the maximum size of a stripe of more than one entry
    */
   public Stripes(int maxEntries, int stripeBytes) {
+    this(maxEntries, stripeBytes, 0);
+  }
+
+  private Stripes(int maxEntries, int stripeBytes, int oversize) {
     this.maxLengthLog = floorLog(maxEntries);
     this.bytesLog = floorLog(stripeBytes);
+    this.smallEntryBytes = (long) oversize << bytesLog >> maxLengthLog;
   }
 
   /**
    * Applies the limits that depend on the number of senders. The φ-list must cover one stripe of
    * every sender, or the gaps of a dead sender would fill it. And a round of long stripes from many
    * senders would outlast the reordering window.
+   *
+   * @param version 1 gives each entry size its own stripe length, so that a log of mixed sizes
+   *     falls apart into very short runs; 2 gives all small entries the same length
    */
-  public static Stripes of(int senders, int maxEntries, int stripeBytes, int phi) {
-    return new Stripes(
-        Math.max(1, Math.min(maxEntries, phi / senders)),
-        Math.max(1, Math.min(stripeBytes, MAX_ROUND_BYTES / senders)));
+  public static Stripes of(int version, int senders, int maxEntries, int stripeBytes, int phi) {
+    int entries = Math.max(1, Math.min(maxEntries, phi / senders));
+    int bytes = Math.max(1, Math.min(stripeBytes, MAX_ROUND_BYTES / senders));
+    if (version == 1) {
+      return new Stripes(entries, bytes);
+    }
+    int common = Math.max(COMMON_LENGTH, bytes / TYPICAL_ENTRY_BYTES);
+    return new Stripes(Math.min(entries, common), bytes, MAX_OVERSIZE);
   }
 
   /**
@@ -47,11 +73,6 @@ public final class Stripes {
    */
   public long stripe(long sequence, int bytes) {
     return (sequence - 1) >>> lengthLog(bytes);
-  }
-
-  /** Returns the maximum size of a stripe of several entries. */
-  public int maxBytes() {
-    return 1 << bytesLog;
   }
 
   /** Returns whether an entry of the given size is the first of its stripe. */
@@ -66,6 +87,9 @@ public final class Stripes {
   }
 
   private int lengthLog(int bytes) {
+    if (bytes <= smallEntryBytes) {
+      return maxLengthLog;
+    }
     int sizeLog = Integer.SIZE - Integer.numberOfLeadingZeros(bytes - 1);
     return Math.max(0, Math.min(maxLengthLog, bytesLog - sizeLog));
   }

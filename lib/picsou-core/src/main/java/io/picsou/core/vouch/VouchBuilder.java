@@ -1,6 +1,5 @@
 package io.picsou.core.vouch;
 
-import java.util.function.LongPredicate;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Message;
@@ -8,6 +7,7 @@ import io.picsou.core.schedule.Stripes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Builds {@link Message.Vouch} messages from entries (docs/protocol.md, section 4). All replicas
@@ -85,8 +85,7 @@ public final class VouchBuilder {
       start = 0;
     }
     next = entries.last() + 1;
-    entries.cut(
-        this::runStart, runs::remainingInStripe, (piece, begin) -> add(piece, begin));
+    entries.cut(this::runStart, runs::remainingInStripe, (piece, begin) -> add(piece, begin));
   }
 
   /** Returns the start of an entry's run. It must be called in the order of the entries. */

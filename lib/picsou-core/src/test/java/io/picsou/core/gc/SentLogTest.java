@@ -11,9 +11,8 @@ import org.junit.jupiter.api.Test;
 class SentLogTest {
   private static final LinkOptions OPTIONS = LinkOptions.defaults();
   private static final int LARGE = 1 << 20;
-  private static final long SECOND = 1_000_000_000;
 
-  private final SentLog log = new SentLog(1, OPTIONS, 0);
+  private final SentLog log = new SentLog(OPTIONS, 0);
 
   private Frame next(int payloadBytes) {
     return Frame.of(List.of(Entry.of(log.offered() + 1, new byte[payloadBytes])));
@@ -21,9 +20,9 @@ class SentLogTest {
 
   private boolean offer(int payloadBytes) {
     Frame frame = next(payloadBytes);
-    boolean fits = log.fits(frame);
+    boolean fits = log.fits(frame, OPTIONS.sendWindowBytes());
     if (fits) {
-      log.append(frame, 0, 0);
+      log.append(frame, 0);
     }
     return fits;
   }
@@ -40,34 +39,13 @@ class SentLogTest {
   void takesAnythingWhenNothingIsUnquacked() {
     assertThat(offer((int) OPTIONS.sendWindowBytes())).isTrue();
     assertThat(offer(0)).isFalse();
-    log.release(1, 0, 1);
+    log.release(1, 0, run -> {});
     assertThat(offer((int) OPTIONS.sendWindowBytes())).isTrue();
   }
 
   @Test
-  void afterALossOnlyLaterBytesCount() {
-    int window = offerAll(LARGE / 64);
-    log.onLost(log.run(window / 2));
-    assertThat(offerAll(LARGE / 64)).isEqualTo(window / 2);
-    log.release(window / 2, 0, 1);
-    assertThat(offerAll(LARGE / 64)).as("after the repair").isLessThan(window / 4);
-  }
-
-  @Test
-  void afterALossItAdvancesAsFarAsOtherSenders() {
-    int window = offerAll(LARGE / 8);
-    log.setOthersSentUpTo(2L * window);
-    assertThat(offer(LARGE / 8)).as("without a loss").isFalse();
-    log.onLost(log.run(1));
-    assertThat(offerAll(LARGE / 8)).isEqualTo(window);
-  }
-
-  @Test
   void unquackedBytesAreBounded() {
-    offer(LARGE / 8);
-    do {
-      log.onLost(log.run(log.offered()));
-    } while (offer(LARGE / 8));
+    assertThat(offerAll(LARGE / 8)).isGreaterThan(1);
     assertThat(log.bytesBefore(log.offered() + 1))
         .isBetween(OPTIONS.sendWindowBytes() - LARGE, OPTIONS.sendWindowBytes());
   }
@@ -76,10 +54,10 @@ class SentLogTest {
   void aReceiverThatLacksDiscardedEntriesNeedsHistory() {
     offer(LARGE);
     assertThat(log.needsHistory(0)).isFalse();
-    log.release(1, 1, SECOND);
+    log.release(1, 1, run -> {});
     assertThat(log.needsHistory(0)).isTrue();
     assertThat(log.needsHistory(1)).isFalse();
     assertThat(log.needsHistory(Long.MAX_VALUE)).as("a claim to have everything").isFalse();
-    assertThat(new SentLog(1, OPTIONS, 100).needsHistory(0)).as("not heard of").isFalse();
+    assertThat(new SentLog(OPTIONS, 100).needsHistory(0)).as("not heard of").isFalse();
   }
 }

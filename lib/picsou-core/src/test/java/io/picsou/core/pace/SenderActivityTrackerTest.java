@@ -6,7 +6,7 @@ import java.util.BitSet;
 import org.junit.jupiter.api.Test;
 
 class SenderActivityTrackerTest {
-  private final SenderActivityTracker heard = new SenderActivityTracker();
+  private final SenderActivityTracker heard = new SenderActivityTracker(0);
 
   @Test
   void noSenderIsActiveAtTheStart() {

@@ -52,7 +52,10 @@ class AckPacerTest {
     assertThat(pacer.poll(START, false)).as("the first one is immediate").isNotEqualTo(NOBODY);
 
     pacer.onData(999);
-    assertThat(pacer.deadlineNanos(START, false)).isEqualTo(START + REFRESH / 2);
+    assertThat(pacer.deadlineNanos(START, false)).isEqualTo(START + 5 * REFRESH / 2);
+    assertThat(pacer.deadlineNanos(START, true))
+        .as("with a gap")
+        .isEqualTo(START + 5 * REFRESH / 4);
     assertThat(pacer.poll(START + INTERVAL, false)).isEqualTo(NOBODY);
 
     pacer.onData(1);

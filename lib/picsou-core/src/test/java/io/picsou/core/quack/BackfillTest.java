@@ -26,7 +26,7 @@ class BackfillTest {
   private static final int LIMIT_BYTES = 64 << 10;
 
   private final List<String> sent = new ArrayList<>();
-  private SentLog log = new SentLog(1, OPTIONS, 0);
+  private SentLog log = new SentLog(OPTIONS, 0);
   private Backfill backfill = new Backfill(log, new LogGaps(), OPTIONS);
   private ReceiverProgress receiver = receiver(0);
   private boolean congested;
@@ -61,7 +61,7 @@ class BackfillTest {
   void theTimeOfAnIdleLinkIsNoStall() {
     long later = 10 * Backfill.START_DELAY_NANOS;
     acknowledge(0, 0, 0);
-    log.append(Frame.of(List.of(Fixtures.entry(1))), 0, later);
+    log.append(Frame.of(List.of(Fixtures.entry(1))), later);
 
     acknowledge(0, 0, later + 1);
 
@@ -70,11 +70,11 @@ class BackfillTest {
 
   @Test
   void chunksGrowOnAFastLineAndShrinkOnASlowOne() {
-    log = new SentLog(1, LinkOptions.defaults(), 0);
+    log = new SentLog(LinkOptions.defaults(), 0);
     backfill = new Backfill(log, new LogGaps(), LinkOptions.defaults());
     receiver = receiver(0);
     for (long k = 1; k <= 100; k++) {
-      log.append(Frame.of(List.of(Entry.of(k, new byte[LIMIT_BYTES]))), 0, 0);
+      log.append(Frame.of(List.of(Entry.of(k, new byte[LIMIT_BYTES]))), 0);
     }
     acknowledge(0, 100, 0);
     List<Integer> chunks = new ArrayList<>();
@@ -218,7 +218,7 @@ class BackfillTest {
   }
 
   private void startBehind(long after) {
-    log = new SentLog(1, OPTIONS, after);
+    log = new SentLog(OPTIONS, after);
     backfill = new Backfill(log, new LogGaps(), OPTIONS);
     receiver = receiver(0);
   }
@@ -226,12 +226,12 @@ class BackfillTest {
   private ReceiverProgress receiver(int id) {
     Backfill.Stream entries =
         backfill.new Stream(frames -> frames.forEach(frame -> sent.add(id + ":" + frame.first())));
-    return new ReceiverProgress(1, OPTIONS, entries, backfill.new Stream(frames -> {}));
+    return new ReceiverProgress(OPTIONS, entries, backfill.new Stream(frames -> {}));
   }
 
   private void append(int entries) {
     for (long k = 1; k <= entries; k++) {
-      log.append(Frame.of(List.of(Fixtures.entry(k))), 0, 0);
+      log.append(Frame.of(List.of(Fixtures.entry(k))), 0);
     }
   }
 
@@ -279,7 +279,7 @@ class BackfillTest {
     }
 
     @Override
-    public boolean isUnderWay(long sequence) {
+    public boolean isBusy() {
       return congested;
     }
   }

@@ -25,11 +25,13 @@ class ProbeTimerTest {
     assertThat(timer.isDue(100 + TIMEOUT - 1)).isFalse();
     assertThat(timer.isDue(100 + TIMEOUT)).isTrue();
     timer.onSent(400);
-    assertThat(timer.nextNanos()).isEqualTo(400 + 2 * TIMEOUT);
-    timer.onSent(1_000);
-    assertThat(timer.nextNanos()).isEqualTo(1_000 + MAX);
-    timer.onProgress(1_200, TIMEOUT, false);
-    assertThat(timer.nextNanos()).isEqualTo(1_200 + TIMEOUT);
+    assertThat(timer.nextNanos()).isEqualTo(400 + TIMEOUT);
+    timer.onSent(700);
+    assertThat(timer.nextNanos()).isEqualTo(700 + 2 * TIMEOUT);
+    timer.onSent(1_300);
+    assertThat(timer.nextNanos()).isEqualTo(1_300 + MAX);
+    timer.onProgress(1_400, TIMEOUT, false);
+    assertThat(timer.nextNanos()).isEqualTo(1_400 + TIMEOUT);
   }
 
   @Test

@@ -69,9 +69,9 @@ public class QuackTrackerTest {
   }
 
   private static long quackedFromMemory(boolean fromLists) {
-    SentLog log = new SentLog(1, LinkOptions.defaults(), 0);
+    SentLog log = new SentLog(LinkOptions.defaults(), 0);
     for (long next = 1; next <= 6; next++) {
-      log.append(Frame.of(List.of(Fixtures.entry(next))), 0, 0);
+      log.append(Frame.of(List.of(Fixtures.entry(next))), 0);
     }
     Cluster cluster = cluster(1, 1, 1);
     ReceiverProgress[] receivers = new ReceiverProgress[cluster.size()];
@@ -111,12 +111,12 @@ public class QuackTrackerTest {
     Random random = new Random(seed);
     Cluster cluster = cluster(random.ints(1 + random.nextInt(7), 1, 5).toArray());
     boolean fromMemory = random.nextBoolean();
-    SentLog log = new SentLog(1, LinkOptions.defaults(), 0);
+    SentLog log = new SentLog(LinkOptions.defaults(), 0);
     while (log.offered() < 600) {
       long next = log.offered() + 1;
       long last = next + (random.nextBoolean() ? 0 : random.nextInt(5));
       log.append(
-          Frame.of(LongStream.rangeClosed(next, last).mapToObj(Fixtures::entry).toList()), 0, 0);
+          Frame.of(LongStream.rangeClosed(next, last).mapToObj(Fixtures::entry).toList()), 0);
     }
     ReceiverProgress[] receivers = new ReceiverProgress[cluster.size()];
     Arrays.setAll(receivers, id -> new ReceiverProgress(LinkOptions.defaults(), 0));

@@ -4,7 +4,6 @@ import static io.picsou.core.quack.ReceiverProgress.ROLLBACK_NANOS;
 import static io.picsou.core.quack.ReceiverProgress.SILENCE_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.core.pace.ProgressTimeline;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.LinkOptions;
 import org.junit.jupiter.api.Test;
@@ -30,15 +29,11 @@ class ReceiverProgressTest {
   @Test
   void aReceiverThatKeepsReportingLessHasRolledBack() {
     accepts(9, START);
-    receiver.highest.record(9, START);
     accepts(4, START + 1);
     accepts(5, START + 2);
     assertThat(accepts(6, START + ROLLBACK_NANOS)).isFalse();
     assertThat(accepts(7, START + ROLLBACK_NANOS + 1)).isTrue();
     assertThat(receiver.ack().durable()).isEqualTo(7);
-    assertThat(receiver.highest.sinceNanos(9))
-        .as("starts from scratch")
-        .isEqualTo(ProgressTimeline.NEVER);
     assertThat(accepts(8, START + ROLLBACK_NANOS + 2)).isTrue();
   }
 

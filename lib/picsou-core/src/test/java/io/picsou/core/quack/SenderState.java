@@ -21,10 +21,9 @@ final class SenderState {
   final QuackTracker quacks;
 
   SenderState(Link link, LinkOptions options) {
-    log = new SentLog(link.sending().size(), options, 0);
+    log = new SentLog(options, 0);
     receivers = new ReceiverProgress[link.receiving().size()];
-    Arrays.setAll(
-        receivers, id -> new ReceiverProgress(link.sending().size(), options, null, null));
+    Arrays.setAll(receivers, id -> new ReceiverProgress(options, null, null));
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
     quacks = new QuackTracker(link.receiving(), fromMemory, true, 0, receivers, log);
   }
@@ -33,7 +32,7 @@ final class SenderState {
   SenderState offer(int entries, long nowNanos) {
     for (int i = 0; i < entries; i++) {
       long next = log.offered() + 1;
-      log.append(Frame.of(List.of(Fixtures.entry(next))), next - 1, nowNanos);
+      log.append(Frame.of(List.of(Fixtures.entry(next))), nowNanos);
     }
     return this;
   }

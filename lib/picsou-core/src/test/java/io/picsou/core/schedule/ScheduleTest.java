@@ -18,9 +18,9 @@ class ScheduleTest {
   void isThePapersRotation() {
     Schedule schedule = new Schedule(Links.equal(4, 4));
 
-    assertThat(IntStream.range(0, 8).map(stripe -> schedule.sender(stripe, 0)))
+    assertThat(IntStream.range(0, 8).map(stripe -> schedule.sender(stripe)))
         .containsExactly(0, 1, 2, 3, 0, 1, 2, 3);
-    assertThat(IntStream.range(0, 8).map(stripe -> schedule.receiver(stripe, 0)))
+    assertThat(IntStream.range(0, 8).map(stripe -> schedule.receiver(stripe)))
         .containsExactly(0, 1, 2, 3, 1, 2, 3, 0);
   }
 
@@ -34,8 +34,8 @@ class ScheduleTest {
     Set<Integer> pairs = new HashSet<>();
 
     for (long stripe = 0; stripe < (long) senders * receivers; stripe++) {
-      int sender = schedule.sender(stripe, 0);
-      int receiver = schedule.receiver(stripe, 0);
+      int sender = schedule.sender(stripe);
+      int receiver = schedule.receiver(stripe);
       sent[sender]++;
       received[receiver]++;
       pairs.add(sender * receivers + receiver);
@@ -46,115 +46,57 @@ class ScheduleTest {
     assertThat(pairs).hasSize(senders * receivers);
   }
 
-  @Property(seed = "1")
-  void rotatesResendsWhereEveryoneIsEqual(
-      @ForAll @IntRange(min = 1, max = 19) int size,
-      @ForAll @IntRange(max = 9_999) int stripe,
-      @ForAll @IntRange(max = 500) int attempt) {
-    Schedule schedule = new Schedule(Links.equal(size, size));
-
-    assertThat(schedule.sender(stripe, attempt))
-        .isEqualTo((schedule.sender(stripe, 0) + attempt) % size);
-    assertThat(schedule.receiver(stripe, attempt))
-        .isEqualTo((schedule.receiver(stripe, 0) + attempt) % size);
-  }
-
   @Test
-  void coversTheSmallerPartWithEachResend() {
-    Schedule schedule = new Schedule(Links.of(new long[] {3, 1}, new long[] {1, 1}));
-
-    assertThat(IntStream.range(0, 7).mapToObj(attempt -> meeting(schedule, 0, attempt)))
-        .containsExactly("0-0", "0-1", "1-1", "0-0", "0-1", "1-1", "0-0");
+  void theNextSenderTakesOverInVersionOne() {
+    assertThat(new Schedule(Links.equal(4, 4)).rotation(6)).containsExactly(2, 3, 0, 1);
   }
 
-  /**
-   * With any faults within the thresholds, a correct sender is paired with a correct receiver
-   * within the bound.
-   */
+  /** Senders of all releases must compute the same succession. */
+  @Test
+  void theSuccessionIsFixed() {
+    Schedule schedule = new Schedule(Links.equal(4, 4));
+    assertThat(IntStream.range(0, 6).map(round -> schedule.succession(4L * round)[1]))
+        .containsExactly(1, 2, 1, 3, 2, 1);
+  }
+
   @Property(tries = 300, seed = "1")
-  void meetsACorrectPairWithinTheBound(@ForAll long seed) {
+  void aSuccessionHasEverySenderOnce(@ForAll long seed) {
     Random random = new Random(seed);
     Link link = Links.random(random, 9);
     Schedule schedule = new Schedule(link);
-    int bound = bound(link);
-
-    for (int i = 0; i < 50; i++) {
-      long stripe = random.nextLong(1L << 40);
-      Set<Integer> badSenders = faulty(link.sending(), random);
-      Set<Integer> badReceivers = faulty(link.receiving(), random);
-      assertThat(IntStream.range(0, bound))
-          .as("stripe %s of %s without %s and %s", stripe, link, badSenders, badReceivers)
-          .anyMatch(
-              attempt ->
-                  !badSenders.contains(schedule.sender(stripe, attempt))
-                      && !badReceivers.contains(schedule.receiver(stripe, attempt)));
-    }
+    long stripe = random.nextLong(1L << 60);
+    assertThat(schedule.succession(stripe))
+        .startsWith(schedule.sender(stripe))
+        .containsExactlyInAnyOrder(IntStream.range(0, link.sending().size()).toArray());
   }
 
-  /** The adversary knows the schedule, and corrupts the replicas of the earliest attempts. */
-  @Property(tries = 300, seed = "1")
-  void meetsACorrectPairWithinTheBoundThoughTheFirstAreFaulty(@ForAll long seed) {
+  @Property(tries = 50, seed = "1")
+  void survivorsShareAllStripesByStake(@ForAll long seed) {
     Random random = new Random(seed);
     Link link = Links.random(random, 9);
-    Schedule schedule = new Schedule(link);
-    long stripe = random.nextLong(1L << 40);
-    Set<Integer> badSenders = new HashSet<>();
-    Set<Integer> badReceivers = new HashSet<>();
-    int attempt = 0;
-    while (true) {
-      int sender = schedule.sender(stripe, attempt);
-      int receiver = schedule.receiver(stripe, attempt);
-      boolean correct = !badSenders.contains(sender) && !badReceivers.contains(receiver);
-      boolean sendersFirst = random.nextBoolean();
-      if (correct
-          && !(sendersFirst && corrupt(link.sending(), badSenders, sender))
-          && !corrupt(link.receiving(), badReceivers, receiver)
-          && !corrupt(link.sending(), badSenders, sender)) {
-        break;
+    Cluster senders = link.sending();
+    Set<Integer> dead = new HashSet<>();
+    for (int i = 0; i < senders.size(); i++) {
+      int id = random.nextInt(senders.size());
+      if (senders.stakeOf(dead::contains) + senders.stake(id) <= senders.thresholds().u()) {
+        dead.add(id);
       }
-      attempt++;
     }
-
-    assertThat(attempt).isLessThan(bound(link));
-  }
-
-  @Property(tries = 200, seed = "1")
-  void repeatsAfterOneRound(@ForAll long seed) {
-    Random random = new Random(seed);
-    Link link = Links.random(random, 9);
     Schedule schedule = new Schedule(link);
-    long stripe = random.nextLong(1L << 40);
-    int round = 1;
-    while (!meeting(schedule, stripe, round).equals(meeting(schedule, stripe, 0))) {
-      round++;
+    int stripes = 5_000;
+    double[] shares = new double[senders.size()];
+    for (int stripe = 0; stripe < stripes; stripe++) {
+      shares[
+              IntStream.of(schedule.succession(stripe))
+                  .filter(id -> !dead.contains(id))
+                  .findFirst()
+                  .orElseThrow()] +=
+          1.0 / stripes;
     }
-
-    assertThat(round).isLessThan(link.sending().size() + link.receiving().size());
-    for (int attempt = 0; attempt < 3 * round; attempt++) {
-      assertThat(meeting(schedule, stripe, attempt))
-          .isEqualTo(meeting(schedule, stripe, attempt % round));
+    double liveStake = (double) senders.stakeOf(id -> !dead.contains(id));
+    for (int id = 0; id < shares.length; id++) {
+      double expected = dead.contains(id) ? 0 : senders.stake(id) / liveStake;
+      assertThat(shares[id]).isBetween(expected - 0.02, expected + 0.02);
     }
-  }
-
-  private static int bound(Link link) {
-    return link.sending().size() + link.receiving().size() - 1;
-  }
-
-  private static String meeting(Schedule schedule, long stripe, int attempt) {
-    return schedule.sender(stripe, attempt) + "-" + schedule.receiver(stripe, attempt);
-  }
-
-  private static Set<Integer> faulty(Cluster cluster, Random random) {
-    Set<Integer> bad = new HashSet<>();
-    for (int i = 0; i < 3 * cluster.size(); i++) {
-      corrupt(cluster, bad, random.nextInt(cluster.size()));
-    }
-    return bad;
-  }
-
-  /** Adds a replica unless that is more than may fail. */
-  private static boolean corrupt(Cluster cluster, Set<Integer> bad, int replica) {
-    long stake = bad.stream().mapToLong(cluster::stake).sum() + cluster.stake(replica);
-    return stake <= cluster.thresholds().u() && bad.add(replica);
   }
 }

@@ -21,8 +21,8 @@ class SharewiseDispatchTest {
     SharewiseDispatch shares = new SharewiseDispatch(link);
     Schedule rotation = new Schedule(link);
 
-    assertThat(shares.sender(stripe)).isEqualTo(rotation.sender(stripe, 0));
-    assertThat(shares.receiver(stripe)).isEqualTo(rotation.receiver(stripe, 0));
+    assertThat(shares.sender(stripe)).isEqualTo(rotation.sender(stripe));
+    assertThat(shares.receiver(stripe)).isEqualTo(rotation.receiver(stripe));
   }
 
   @Test

@@ -74,7 +74,8 @@ class VouchBuilderTest {
     }
     assertThat(runs())
         .extracting(Message.Run::first)
-        .containsExactlyInAnyOrder(1L, 1L, 1L, 257L, 257L, 257L, 513L, 513L, 513L, 769L, 769L, 769L);
+        .containsExactlyInAnyOrder(
+            1L, 1L, 1L, 257L, 257L, 257L, 513L, 513L, 513L, 769L, 769L, 769L);
   }
 
   @Test

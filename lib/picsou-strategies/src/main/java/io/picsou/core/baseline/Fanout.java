@@ -42,9 +42,6 @@ final class Fanout {
     long bytes;
   }
 
-  /** These strategies do not divide the log into stripes. */
-  private static final long NO_STRIPE = 0;
-
   private final Output output;
 
   /**
@@ -53,6 +50,7 @@ final class Fanout {
    */
   private final SentLog log;
 
+  private final CongestionWindow window;
   private final ReceiverProgress[] members;
   private final QuackTracker quacks;
   private final Backfill backfill;
@@ -84,7 +82,8 @@ final class Fanout {
       IntPredicate streamed,
       Output output) {
     this.output = output;
-    this.log = new SentLog(peers, options, after);
+    this.log = new SentLog(options, after);
+    this.window = new CongestionWindow(peers, options);
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
     this.members = new ReceiverProgress[cluster.size()];
     Arrays.setAll(members, id -> new ReceiverProgress(options, 0));
@@ -102,8 +101,8 @@ final class Fanout {
           backfill.new Stream(frames -> frames.forEach(frame -> output.send(member, frame, true)));
       quotas[id] = new FetchQuota();
       if (streamed.test(id)) {
-        long window = options.sendWindowBytes();
-        streams[id] = new PeerStream(id, window, log, backfills[id], timeouts, output);
+        streams[id] =
+            new PeerStream(id, options.sendWindowBytes(), log, backfills[id], timeouts, output);
       }
     }
   }
@@ -116,17 +115,18 @@ final class Fanout {
 
   /** Appends a run; false if the window is full. */
   boolean append(Frame run, long nowNanos) {
-    if (!log.fits(run)) {
+    if (!log.fits(run, window.bytes())) {
       return false;
     }
-    log.append(run, NO_STRIPE, nowNanos);
+    log.append(run, nowNanos);
+    window.onOffered(run.sizeBytes());
     timeouts.onOffered(run.last(), nowNanos);
     for (PeerStream stream : streams) {
       if (stream != null) {
         stream.pump(nowNanos);
       }
     }
-    log.release(quacked(), durableAtAll(), nowNanos);
+    release(durableAtAll(), nowNanos);
     probes.onOffered(nowNanos, timeouts.timeoutNanos());
     return true;
   }
@@ -144,7 +144,7 @@ final class Fanout {
     if (quacks.quacked() + quacks.arrived() + durableAtAll > before) {
       probes.onProgress(nowNanos, timeouts.timeoutNanos(), durableAtAll >= log.offered());
     }
-    log.release(quacked(), durableAtAll, nowNanos);
+    release(durableAtAll, nowNanos);
     laggards.onAck(member, nowNanos);
     if (streams[member] == null) {
       backfills[member].onAcknowledged(ack.held());
@@ -229,5 +229,12 @@ final class Fanout {
       min = Math.min(min, members[member].ack().durable());
     }
     return min;
+  }
+
+  private void release(long neededAfter, long nowNanos) {
+    log.release(
+        quacked(),
+        neededAfter,
+        run -> window.onQuacked(run.frame().sizeBytes(), run.offeredAtNanos(), nowNanos));
   }
 }

@@ -50,7 +50,7 @@ public final class OneShotSender extends AbstractSender {
         stripes::stripe,
         stripes::remainingInStripe,
         (piece, stripe) -> {
-          if (schedule.sender(stripe, 0) == self) {
+          if (schedule.sender(stripe) == self) {
             send(partner, piece, false, sent);
             sent = piece.last();
           }

@@ -4,7 +4,6 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.gc.EntryStore;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.quack.Quorum;
-import io.picsou.core.quack.ReorderWindows;
 
 /**
  * Decides which entries an OTU receiver requests from which sender (docs/protocol.md, section 11).
@@ -52,7 +51,7 @@ final class ResendRequests {
     this.link = link;
     this.store = store;
     this.requestDelayNanos = options.minReorderWindow().toNanos();
-    this.timeoutNanos = ReorderWindows.TIMEOUT_FACTOR * requestDelayNanos;
+    this.timeoutNanos = StreamTimeouts.TIMEOUT_FACTOR * requestDelayNanos;
     this.offered = new long[link.sending().size()];
     this.held = new long[link.receiving().size()];
     this.senders = new Quorum(link.sending());

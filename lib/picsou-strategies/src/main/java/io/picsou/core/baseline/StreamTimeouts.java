@@ -1,8 +1,6 @@
 package io.picsou.core.baseline;
 
-import io.picsou.core.pace.RetransmissionTimeout;
 import io.picsou.core.protocol.LinkOptions;
-import io.picsou.core.quack.ReorderWindows;
 
 /**
  * The resend timeouts of the baseline strategies. If later entries have arrived, the minimum
@@ -10,6 +8,12 @@ import io.picsou.core.quack.ReorderWindows;
  * from measured delays, within the same bounds as Picsou's.
  */
 final class StreamTimeouts {
+  /** The minimum timeout, as a multiple of the minimum reordering window. */
+  static final int TIMEOUT_FACTOR = 4;
+
+  /** The timeout before the first measurement, as a multiple of the same window. */
+  private static final int INITIAL_FACTOR = 20;
+
   private final long minNanos;
   private final long maxNanos;
   private final RetransmissionTimeout delay;
@@ -22,7 +26,7 @@ final class StreamTimeouts {
   StreamTimeouts(LinkOptions options) {
     this.minNanos = options.minReorderWindow().toNanos();
     this.maxNanos = options.maxReorderWindow().toNanos();
-    this.delay = new RetransmissionTimeout(ReorderWindows.initialNanos(options));
+    this.delay = new RetransmissionTimeout(INITIAL_FACTOR * minNanos);
   }
 
   void onOffered(long sequence, long nowNanos) {
@@ -49,6 +53,6 @@ final class StreamTimeouts {
   }
 
   long timeoutNanos() {
-    return Math.min(maxNanos, Math.max(ReorderWindows.TIMEOUT_FACTOR * minNanos, delay.nanos()));
+    return Math.min(maxNanos, Math.max(TIMEOUT_FACTOR * minNanos, delay.nanos()));
   }
 }

@@ -17,7 +17,7 @@ import net.bytebuddy.asm.Advice;
 final class Mutants {
   private static final String CORE = "io.picsou.core.";
   private static final String PICSOU = CORE + "picsou.";
-  private static final String WINDOWS = "quack.ReorderWindows";
+  private static final String PATHS = "multipath.PathScheduler";
   private static final String GC = "gc.";
   private static final String TALLY = "vouch.VouchTally";
   private static final String HALF = "half.";
@@ -29,14 +29,9 @@ final class Mutants {
           core("complaints of r suffice", "cluster.Cluster", "honestStake", OneLess.class, 200),
           core("QUACK of what is not durable", "quack.QuackTracker", "<init>", Memory.class, 100),
           core("schedule skips replica 0", SCHEDULE + "Schedule", "sender", SkipFirst.class, 100),
-          core(
-              "resends do not rotate",
-              SCHEDULE + "Schedule",
-              "sender|receiver",
-              NoRotation.class,
-              100),
-          core("no loss is noticed", "quack.LossDetector", "onAck", Nothing.class, 100),
-          core("no reordering window", WINDOWS, "nanos|shortestNanos", Zero.class, 100),
+          core("no path fails", PATHS, "hasLostPiece", False.class, 100),
+core("nobody takes over", "multipath.Dispatcher", "reassignOverdueRuns", Nothing.class, 100),
+core("no timeout", PATHS, "timeoutNanos|transferNanos", Zero.class, 100),
           core("no epoch check", "protocol.Epochs", "equals", True.class, 100),
           core("restart one too early", "strategy.Strategy", "receiver", OneEarlier.class, 100),
           core("GC before the QUACK", GC + "SentLog", "release", DropAll.class, 100),
@@ -44,12 +39,6 @@ final class Mutants {
           core("skipped proof check", "proof.ProofVerifier", "verifySignatures", True.class, 200),
           picsou("believes one sender's watermark", "PeerRepair", "watermark", Any.class, 200),
           picsou("no peer fetch", "PeerRepair", "run", Nothing.class, 200),
-          core(
-              "takes over from live senders",
-              "quack.DeadPathDetector",
-              "firstAlive",
-              One.class,
-              100),
           core("no backfill", "quack.Backfill", "onAck", Nothing.class, 200),
           core("ignores rollbacks", "pace.UnconfirmedClaimTimer", "check", False.class, 200),
           core("believes r vouching senders", TALLY, "requiredSenderStake", OneLess.class, 200),
@@ -132,13 +121,6 @@ final class Mutants {
     }
   }
 
-  static final class NoRotation {
-    @Advice.OnMethodEnter
-    static void enter(@Advice.Argument(value = 1, readOnly = false) int attempt) {
-      attempt = 0;
-    }
-  }
-
   static final class Any {
     @Advice.OnMethodExit
     static void exit(
@@ -161,13 +143,6 @@ final class Mutants {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) long nanos) {
       nanos = 0;
-    }
-  }
-
-  static final class One {
-    @Advice.OnMethodExit
-    static void exit(@Advice.Return(readOnly = false) int attempt) {
-      attempt = Math.max(1, attempt);
     }
   }
 

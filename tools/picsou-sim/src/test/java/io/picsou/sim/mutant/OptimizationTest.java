@@ -13,9 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * slower. Delete an optimization that no scenario needs.
  *
  * <p>Some mechanisms have no row. Those that speed up repairs in large clusters are covered by the
- * benchmarks' SimulatedClaimsTest. The congestion window keeps queues short, which is not measured
- * here. Windows that widen after spurious resends matter with receivers of older releases, which do
- * not report partial messages.
+ * benchmarks' SimulatedClaimsTest, and the rules of the sender by FaultCostTest.
  */
 @Tag("slow")
 class OptimizationTest {
@@ -27,8 +25,7 @@ class OptimizationTest {
       delimiter = '|',
       textBlock =
           """
-          room for runs of every sender  | crashes                | pace.CongestionWindow      | onOffered             | Nothing
-          dead paths                     | crashes                | quack.DeadPathDetector     | firstAlive            | Next
+          backoff of failed paths        | crashes                | multipath.PathScheduler    | isAvoided             | False
           pauses for slow receivers      | false acks, a stall    | quack.SlowReceiverThrottle | pauseEndNanos         | Never
           false acks count as faults     | false acks, a stall    | quack.ReceiverProgress     | checkForImpossibleAck | Nothing
           """)
@@ -36,7 +33,7 @@ class OptimizationTest {
       String what, String scenario, String type, String method, String how) throws Exception {
     Class<?> advice =
         switch (how) {
-          case "Next" -> Next.class;
+          case "False" -> Mutants.False.class;
           case "Never" -> Never.class;
           default -> Mutants.Nothing.class;
         };
@@ -56,15 +53,6 @@ class OptimizationTest {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) long nanos) {
       nanos = Long.MAX_VALUE;
-    }
-  }
-
-  /** Returns the requested attempt, even if its path is dead. */
-  @SuppressWarnings("UnusedVariable") // Byte Buddy returns the value that the advice assigns.
-  static final class Next {
-    @Advice.OnMethodExit
-    static void exit(@Advice.Return(readOnly = false) int attempt, @Advice.Argument(1) int from) {
-      attempt = from;
     }
   }
 }

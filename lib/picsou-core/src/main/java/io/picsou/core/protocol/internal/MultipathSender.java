@@ -1,9 +1,12 @@
 package io.picsou.core.protocol.internal;
 
 import io.picsou.core.protocol.SenderProtocol;
+
 /** What the transport needs from a sender of the PICSOU strategy, beyond the public interface. */
 public interface MultipathSender extends SenderProtocol {
-  /** The newest version of the rule that assigns entries to senders. Releases up to 1.1.0 have 1. */
+  /**
+   * The newest version of the rule that assigns entries to senders. Releases up to 1.1.0 have 1.
+   */
   int STRIPE_VERSION = 2;
 
   /**

@@ -1,6 +1,7 @@
 package io.picsou.core.protocol.internal;
 
 import java.util.List;
+
 /**
  * The state of one sender's congestion control and loss recovery (docs/protocol.md, section 6).
  *

@@ -1,4 +1,4 @@
-package io.picsou.core.pace;
+package io.picsou.core.baseline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,14 +1,13 @@
-package io.picsou.core.pace;
+package io.picsou.core.baseline;
 
 import io.picsou.core.protocol.LinkOptions;
 
 /**
- * A delay-based limit on the bytes that any sender has sent and that are not QUACKed yet
- * (docs/protocol.md, section 6). It grows while entries are QUACKed in time, and shrinks while they
- * are late. Longer queues would add no throughput, and would make late entries look lost. Not
- * thread-safe.
+ * A delay-based limit on the bytes that a baseline strategy has sent and that are not QUACKed yet.
+ * It grows while entries are QUACKed in time, and shrinks while they are late. Longer queues would
+ * add no throughput, and would make late entries look lost. Not thread-safe.
  */
-public final class CongestionWindow {
+final class CongestionWindow {
   /** The minimum window, unless the configured send window is smaller. */
   static final long FLOOR_BYTES = 1 << 20;
 
@@ -52,7 +51,6 @@ public final class CongestionWindow {
   private long grownBytes;
 
   private double averageRunBytes;
-  private int minRunBytes;
   private long minDelayNanos = UNKNOWN;
   private long previousMinDelayNanos = UNKNOWN;
   private boolean started;
@@ -61,7 +59,7 @@ public final class CongestionWindow {
   /**
    * @param senders the number of senders, to which each receiver acknowledges in rotation
    */
-  public CongestionWindow(int senders, LinkOptions options) {
+  CongestionWindow(int senders, LinkOptions options) {
     this.senders = senders;
     this.maxBytes = options.sendWindowBytes();
     this.roundNanos = senders * options.ackInterval().toNanos();
@@ -71,25 +69,20 @@ public final class CongestionWindow {
   }
 
   /** Returns the current size of the window. */
-  public long bytes() {
-    double runBytes = Math.max(minRunBytes, averageRunBytes);
-    long runs = Math.min(maxBytes / RUNS_DIVISOR, (long) (runBytes * RUNS_PER_SENDER * senders));
+  long bytes() {
+    long runs =
+        Math.min(maxBytes / RUNS_DIVISOR, (long) (averageRunBytes * RUNS_PER_SENDER * senders));
     return Math.min(maxBytes, Math.max(runs, FLOOR_BYTES + grownBytes));
   }
 
-  /** Keeps room for runs of this size, even if they are offered in smaller parts. */
-  public void setMinRunBytes(int bytes) {
-    minRunBytes = bytes;
-  }
-
   /** Updates the average run size. */
-  public void onOffered(long bytes) {
+  void onOffered(long bytes) {
     averageRunBytes =
         averageRunBytes == 0 ? bytes : averageRunBytes + (bytes - averageRunBytes) / AVERAGED_RUNS;
   }
 
   /** Grows or shrinks the window, depending on how long a run took to be QUACKed. */
-  public void onQuacked(long bytes, long offeredAtNanos, long nowNanos) {
+  void onQuacked(long bytes, long offeredAtNanos, long nowNanos) {
     long delayNanos = nowNanos - offeredAtNanos;
     if (!started || nowNanos - periodEndNanos >= 0) {
       started = true;

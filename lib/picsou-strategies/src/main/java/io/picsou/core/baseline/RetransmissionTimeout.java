@@ -1,10 +1,10 @@
-package io.picsou.core.pace;
+package io.picsou.core.baseline;
 
 /**
  * Estimates a timeout from measured delays as TCP does: the smoothed delay plus four times its
  * variation. The caller must bound the result. Not thread-safe.
  */
-public final class RetransmissionTimeout {
+final class RetransmissionTimeout {
   private double smoothed;
   private double variation;
   private boolean measured;
@@ -12,13 +12,13 @@ public final class RetransmissionTimeout {
   /**
    * @param initialNanos the timeout before anything was measured
    */
-  public RetransmissionTimeout(long initialNanos) {
+  RetransmissionTimeout(long initialNanos) {
     smoothed = initialNanos / 3.0;
     variation = smoothed / 2;
   }
 
   /** Adds the delay of an entry that was sent only once. */
-  public void sample(long delayNanos) {
+  void sample(long delayNanos) {
     if (!measured) {
       measured = true;
       smoothed = delayNanos;
@@ -29,17 +29,7 @@ public final class RetransmissionTimeout {
     smoothed += (delayNanos - smoothed) / 8;
   }
 
-  public boolean isMeasured() {
-    return measured;
-  }
-
-  /** Halves the estimate. */
-  public void halve() {
-    smoothed /= 2;
-    variation /= 2;
-  }
-
-  public long nanos() {
+  long nanos() {
     return (long) (smoothed + 4 * variation);
   }
 }

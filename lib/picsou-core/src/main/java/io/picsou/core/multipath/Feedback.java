@@ -1,0 +1,88 @@
+package io.picsou.core.multipath;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.protocol.Ack;
+import io.picsou.core.quack.QuackTracker;
+import io.picsou.core.quack.ReceiverProgress;
+import java.util.Arrays;
+import java.util.BitSet;
+
+/** What the receivers' acknowledgments show about entries that are in flight. Not thread-safe. */
+public final class Feedback {
+  private final Cluster cluster;
+  private final int phi;
+  private final QuackTracker quacks;
+  private final ReceiverProgress[] receivers;
+
+  /** For each receiver, the senders from which it has recently received data. */
+  private final BitSet[] activeSenders;
+
+  public Feedback(Cluster cluster, int phi, QuackTracker quacks, ReceiverProgress[] receivers) {
+    this.cluster = cluster;
+    this.phi = phi;
+    this.quacks = quacks;
+    this.receivers = receivers;
+    this.activeSenders = new BitSet[receivers.length];
+    Arrays.setAll(activeSenders, id -> new BitSet());
+  }
+
+  /** Records the senders that a receiver lists in its acknowledgment. */
+  public void onActiveSenders(int receiver, long[] senders) {
+    activeSenders[receiver] = BitSet.valueOf(senders);
+  }
+
+  /** Returns whether any receiver reports data. A false report only extends bounded waits. */
+  public boolean isBusy(long nowNanos) {
+    return cluster.stakeOf(
+            id -> receivers[id].hasReportedRecently(nowNanos) && !activeSenders[id].isEmpty())
+        > 0;
+  }
+
+  /** Returns whether any receiver reports data from a sender. */
+  boolean isActive(int sender, long nowNanos) {
+    return cluster.stakeOf(id -> isActive(sender, id, nowNanos)) > 0;
+  }
+
+  boolean isActive(int sender, int receiver, long nowNanos) {
+    return receivers[receiver].hasReportedRecently(nowNanos) && activeSenders[receiver].get(sender);
+  }
+
+  ReceiverProgress receiver(int id) {
+    return receivers[id];
+  }
+
+  long quacked() {
+    return quacks.quacked();
+  }
+
+  /** Returns the first entry that has not reached a quorum. */
+  long firstMissing() {
+    return quacks.arrived() + 1;
+  }
+
+  boolean hasArrived(long first, long last) {
+    return quacks.hasArrived(first, last);
+  }
+
+  /** An entry beyond the φ-lists may have arrived long ago, so its age means nothing. */
+  boolean isVisible(long sequence) {
+    return sequence - quacks.arrived() <= phi;
+  }
+
+  /**
+   * Returns whether receivers with a stake of r + 1 have shown a gap in a range after its deadline.
+   * At least one of them is correct, so Byzantine receivers cannot cause a resend.
+   */
+  boolean isLost(long first, long last, long deadlineNanos) {
+    long from = Math.max(first, firstMissing());
+    return cluster.stakeOf(
+            id -> receivers[id].hasReportedAfter(deadlineNanos) && showsGap(id, from, last))
+        >= cluster.honestStake();
+  }
+
+  private boolean showsGap(int receiver, long first, long last) {
+    Ack ack = receivers[receiver].ack();
+    long visible = last - ack.held() <= phi ? last : ack.held() + phi;
+    return !ack.showsAll(first, visible) && !hasArrived(first, visible);
+  }
+}

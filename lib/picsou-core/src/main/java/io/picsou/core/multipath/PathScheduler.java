@@ -1,0 +1,412 @@
+package io.picsou.core.multipath;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Link;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.gc.SentLog;
+import io.picsou.core.protocol.LinkOptions;
+import io.picsou.core.protocol.internal.SenderStatus;
+import io.picsou.core.quack.AckPacer;
+import io.picsou.core.quack.ReceiverProgress;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Brings the entries that this sender owns to a quorum (docs/protocol.md, section 6, rules 1 and
+ * 2). It cuts them into pieces, and the oldest piece takes a path whose window has room. A path
+ * that loses a piece backs off, and its pieces take other paths, as in Multipath TCP (RFC 8684,
+ * section 3.3.6). Not thread-safe.
+ */
+public final class PathScheduler {
+  /** A path may be this many times slower than this sender's other paths. */
+  static final int TOLERANCE = 2;
+
+  /** The round-trip time that is assumed before the first sample, in reordering windows. */
+  static final int INITIAL_RTT_WINDOWS = 10;
+
+  /** The lowest rate that is worth waiting for, in bytes per nanosecond: 16 kB/s. */
+  static final double MIN_RATE = 16e-6;
+
+  /** The time constant with which a high round-trip time is forgotten. */
+  static final long PEAK_DECAY_NANOS = 10_000_000_000L;
+
+  /** Sends a piece to a receiver. */
+  public interface Output {
+    void send(Frame piece, int receiver, boolean resend);
+  }
+
+  private record Unsent(long last, int receiver, boolean resend) {}
+
+  /**
+   * Entries in flight.
+   *
+   * @param flightBytes the bytes in flight on its path after it was sent
+   * @param deliveredBytes the bytes that all paths had delivered when it was sent
+   */
+  private record Piece(
+      long first,
+      long last,
+      int bytes,
+      long sentAtNanos,
+      long flightBytes,
+      long deliveredBytes,
+      boolean resend) {}
+
+  private static final class Path {
+    final int receiver;
+    final PathWindow window;
+    final ArrayDeque<Piece> pieces = new ArrayDeque<>();
+    final Backoff backoff = new Backoff();
+
+    /** The number of its last loss among those of all paths, or 0 if it has delivered since. */
+    long lastLoss;
+
+    Path(int receiver, long initialRttNanos) {
+      this.receiver = receiver;
+      this.window = new PathWindow(initialRttNanos);
+    }
+  }
+
+  private final Cluster cluster;
+  private final int self;
+  private final long reorderNanos;
+  private final long maxTimeoutNanos;
+  private final long ackRoundNanos;
+  private final long maxAckDelayNanos;
+  private final SentLog log;
+  private final Feedback feedback;
+  private final Output output;
+  private final Path[] paths;
+  private final TreeMap<Long, Unsent> unsent = new TreeMap<>();
+
+  /** The round-trip time that all paths achieve, except for a stake of u. */
+  private long rttNanos;
+
+  /** Its decaying maximum, because pauses of overloaded machines recur. */
+  private long peakRttNanos;
+
+  private long checkedAtNanos;
+
+  /** The bytes per nanosecond that this sender has been able to bring to a quorum. */
+  private double rate = MIN_RATE;
+
+  private long rateAtNanos = Long.MIN_VALUE;
+  private long deliveredBytes;
+  private long losses;
+  private boolean busy;
+
+  /** When the newest piece that has arrived was sent (RFC 8985, section 6.2). */
+  private long newestArrivalNanos = Long.MIN_VALUE;
+
+  /** Entries up to this one were sent beyond the φ-lists, so their delay may include repairs. */
+  private long hiddenUpTo;
+
+  public PathScheduler(
+      Link link, int self, LinkOptions options, SentLog log, Feedback feedback, Output output) {
+    this.ackRoundNanos = link.sending().size() * options.ackInterval().toNanos();
+    this.cluster = link.receiving();
+    this.self = self;
+    this.reorderNanos = Math.max(options.minReorderWindow().toNanos(), TOLERANCE * ackRoundNanos);
+    this.maxTimeoutNanos = options.maxReorderWindow().toNanos();
+    this.maxAckDelayNanos = AckPacer.maxDelayNanos(options);
+    this.log = log;
+    this.feedback = feedback;
+    this.output = output;
+    this.rttNanos = INITIAL_RTT_WINDOWS * reorderNanos;
+    this.paths = new Path[cluster.size()];
+    Arrays.setAll(paths, id -> new Path(id, rttNanos));
+  }
+
+  /** Queues entries of one run of the log, with the receiver that they prefer. */
+  void add(long first, long last, int receiver, boolean resend) {
+    unsent.merge(first, new Unsent(last, receiver, resend), (a, b) -> a.last() > b.last() ? a : b);
+  }
+
+  /** Sends the oldest queued entries while any path has room. */
+  void send(long nowNanos) {
+    while (!unsent.isEmpty()) {
+      long first = Math.max(unsent.firstKey(), feedback.firstMissing());
+      Unsent next = unsent.firstEntry().getValue();
+      if (feedback.hasArrived(first, next.last())) {
+        unsent.pollFirstEntry();
+        continue;
+      }
+      // The first missing entry always has room, because the φ-lists may hide all later ones.
+      boolean urgent = next.resend() && first == feedback.firstMissing();
+      Path path = choose(next.receiver(), urgent, nowNanos);
+      if (path == null) {
+        return;
+      }
+      Frame all = log.piece(first, next.last());
+      long count = Math.max(1, path.window.pieceBytes() * all.count() / all.sizeBytes());
+      // A short remainder is not worth a message of its own.
+      long last = 2L * all.count() < 3 * count ? all.last() : first + count - 1;
+      unsent.pollFirstEntry();
+      if (last < next.last()) {
+        add(last + 1, next.last(), path.receiver, next.resend());
+      }
+      if (!feedback.hasArrived(first, last)) {
+        transmit(all.slice(first, last), path, next.resend(), nowNanos);
+      }
+    }
+  }
+
+  /** Returns a path with room, or null. If all back off, the one that failed first is used. */
+  private Path choose(int preferred, boolean urgent, long nowNanos) {
+    boolean allAvoided = true;
+    Path fallback = null;
+    for (int i = 0; i < paths.length; i++) {
+      Path path = paths[(preferred + i) % paths.length];
+      if (!isAvoided(path, nowNanos)) {
+        if (urgent || path.window.hasRoom()) {
+          return path;
+        }
+        allAvoided = false;
+      } else if (!isSilent(path, nowNanos)
+          && (fallback == null || path.lastLoss < fallback.lastLoss)) {
+        fallback = path;
+      }
+    }
+    return allAvoided && fallback != null && (urgent || fallback.window.hasRoom())
+        ? fallback
+        : null;
+  }
+
+  private boolean isAvoided(Path path, long nowNanos) {
+    return path.backoff.isRunning(nowNanos) || isSilent(path, nowNanos);
+  }
+
+  private boolean isSilent(Path path, long nowNanos) {
+    return feedback.receiver(path.receiver).isSilent(nowNanos);
+  }
+
+  private void transmit(Frame frame, Path path, boolean resend, long nowNanos) {
+    if (!feedback.isVisible(frame.last())) {
+      hiddenUpTo = Math.max(hiddenUpTo, frame.last());
+    }
+    path.window.onSent(frame.sizeBytes());
+    path.pieces.add(
+        new Piece(
+            frame.first(),
+            frame.last(),
+            frame.sizeBytes(),
+            nowNanos,
+            path.window.inFlightBytes(),
+            deliveredBytes,
+            resend));
+    output.send(frame, path.receiver, resend);
+  }
+
+  /** Takes the pieces that have arrived out of their windows, after a receiver's acknowledgment. */
+  void onAck(int receiver, long nowNanos) {
+    // Time for which the receiver may have delayed the acknowledgment is not queueing.
+    long expectedNanos = Math.min(maxAckDelayNanos, (long) (AckPacer.BYTES_PER_ACK / rate));
+    long ackDelayNanos =
+        Math.min(
+            Math.max(ackRoundNanos, expectedNanos), feedback.receiver(receiver).ackIntervalNanos());
+    boolean heard = feedback.isActive(self, nowNanos);
+    for (Path path : paths) {
+      while (!path.pieces.isEmpty() && hasArrived(path.pieces.peek())) {
+        Piece piece = path.pieces.peek();
+        long ageNanos = nowNanos - piece.sentAtNanos();
+        // The copy that has arrived may be another sender's, while this one is still queued
+        // (Karn's problem, RFC 6298, section 3). A sender that nobody hears sends only trials.
+        if (!heard && ageNanos < ReceiverProgress.SILENCE_NANOS) {
+          break;
+        }
+        path.window.onRemoved(piece.bytes());
+        if (!heard) {
+          path.window.collapse();
+        } else if (!piece.resend() || ageNanos >= path.window.minRttNanos()) {
+          onArrived(path, piece, reorderNanos / 4 + 2 * ackDelayNanos, nowNanos);
+        } else {
+          path.lastLoss = 0;
+        }
+        path.pieces.poll();
+      }
+    }
+  }
+
+  private boolean hasArrived(Piece piece) {
+    return feedback.hasArrived(piece.first(), piece.last());
+  }
+
+  private void onArrived(Path path, Piece piece, long marginNanos, long nowNanos) {
+    long sampleNanos = Math.max(1, nowNanos - piece.sentAtNanos());
+    long rttSample =
+        piece.last() <= hiddenUpTo ? Math.min(sampleNanos, path.window.rttNanos()) : sampleNanos;
+    for (Path each : paths) {
+      each.window.assumeRtt(rttSample);
+    }
+    path.window.onRttSample(rttSample, (double) piece.bytes() / piece.flightBytes());
+    path.lastLoss = 0;
+    newestArrivalNanos = Math.max(newestArrivalNanos, piece.sentAtNanos());
+    deliveredBytes += piece.bytes();
+    double lateness = path.window.resize(piece.flightBytes(), sampleNanos, marginNanos);
+    double achieved =
+        (double) (deliveredBytes - piece.deliveredBytes())
+            / Math.max(sampleNanos, rttNanos / TOLERANCE);
+    rateAtNanos = nowNanos;
+    // A sender that has little to send learns nothing from a low rate (RFC 9002, section 7.8).
+    if (lateness > TOLERANCE) {
+      rate = Math.max(MIN_RATE, achieved);
+    } else if (achieved > rate || (lateness > 1 && isFull())) {
+      rate = Math.max(MIN_RATE, rate + PathWindow.GAIN * (achieved - rate));
+    }
+  }
+
+  /** Updates the timeout, and moves the pieces of each path that has lost one back to the queue. */
+  void detectLosses(long nowNanos) {
+    busy = feedback.isBusy(nowNanos);
+    rttNanos = quorumRtt(nowNanos);
+    if (deliveredBytes > 0) {
+      double elapsed = Math.min(1, (double) (nowNanos - checkedAtNanos) / PEAK_DECAY_NANOS);
+      peakRttNanos = Math.max(rttNanos, (long) (peakRttNanos * (1 - elapsed)));
+    }
+    checkedAtNanos = nowNanos;
+    for (Path path : paths) {
+      path.window.endBurst();
+      if (hasLostPiece(path, nowNanos)) {
+        path.window.onLoss(Math.min(age(path, nowNanos), INITIAL_RTT_WINDOWS * reorderNanos));
+        path.pieces.forEach(
+            piece -> add(piece.first(), piece.last(), path.receiver, /* resend= */ true));
+        path.pieces.clear();
+        path.lastLoss = ++losses;
+        path.backoff.start(nowNanos);
+      }
+    }
+  }
+
+  /**
+   * Pieces in flight count with their age. If a shared line slows down, they all age together, the
+   * timeout grows with them, and none is lost.
+   */
+  private long quorumRtt(long nowNanos) {
+    long[] rtts = new long[paths.length];
+    for (Path path : paths) {
+      boolean queued =
+          !path.pieces.isEmpty()
+              && mayBeQueued(
+                  path,
+                  path.pieces.peek().sentAtNanos() + TOLERANCE * path.window.rttNanos(),
+                  nowNanos);
+      long plausibleNanos =
+          queued ? Math.min(Backoff.MAX_NANOS, (long) (path.window.inFlightBytes() / MIN_RATE)) : 0;
+      rtts[path.receiver] =
+          Math.max(path.window.rttNanos(), Math.min(age(path, nowNanos), plausibleNanos));
+    }
+    long lowest = Arrays.stream(rtts).max().orElseThrow();
+    for (long rtt : rtts) {
+      // A path that has failed is no reference until it delivers again.
+      if (rtt < lowest
+          && cluster.stakeOf(id -> rtts[id] <= rtt && paths[id].lastLoss == 0)
+              >= cluster.totalStake() - cluster.thresholds().u()) {
+        lowest = rtt;
+      }
+    }
+    return lowest;
+  }
+
+  private boolean hasLostPiece(Path path, long nowNanos) {
+    long queuedBytes = 0;
+    for (Piece piece : path.pieces) {
+      queuedBytes += piece.bytes();
+      long deadline = piece.sentAtNanos() + timeoutNanos();
+      if (mayBeQueued(path, deadline, nowNanos)) {
+        deadline += transferNanos(queuedBytes, TOLERANCE * paths.length, piece.sentAtNanos());
+      }
+      if (nowNanos - deadline > 0 && feedback.isLost(piece.first(), piece.last(), deadline)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** An overdue piece is not just queued if its path is quiet, and later pieces have arrived. */
+  private boolean mayBeQueued(Path path, long dueNanos, long nowNanos) {
+    return busy
+        && (newestArrivalNanos < dueNanos || feedback.isActive(self, path.receiver, nowNanos));
+  }
+
+  private long age(Path path, long nowNanos) {
+    Piece oldest = path.pieces.peek();
+    return oldest == null || !feedback.isVisible(oldest.last())
+        ? 0
+        : nowNanos - oldest.sentAtNanos();
+  }
+
+  /** Returns how long a small piece may take (RFC 9002, section 6.1.2). */
+  public long timeoutNanos() {
+    long nanos = reorderNanos + TOLERANCE * Math.max(rttNanos, peakRttNanos);
+    return busy ? nanos : Math.min(maxTimeoutNanos, nanos);
+  }
+
+  /**
+   * Returns the time that is allowed for some bytes, or 0 while no data is arriving. A rate from
+   * before the transfer says nothing, because the line may have slowed down (RFC 7661).
+   *
+   * @param factor how many times longer than on all of this sender's paths the transfer may take
+   */
+  long transferNanos(long bytes, double factor, long sinceNanos) {
+    boolean current = rateAtNanos > sinceNanos - rttNanos;
+    double limit = Math.max((double) Backoff.MAX_NANOS, TOLERANCE * bytes / MIN_RATE);
+    return busy ? (long) Math.min(limit, factor * bytes / (current ? rate : MIN_RATE)) : 0;
+  }
+
+  long reorderNanos() {
+    return reorderNanos;
+  }
+
+  long rttNanos() {
+    return rttNanos;
+  }
+
+  /** Returns whether entries are waiting for room in a window. */
+  public boolean isFull() {
+    return !unsent.isEmpty();
+  }
+
+  /** Returns whether entries are waiting for the end of a burst. */
+  boolean isPaced() {
+    return isFull() && Arrays.stream(paths).anyMatch(path -> path.window.isPaced());
+  }
+
+  /** Returns the lowest entry that this sender still has to bring to a quorum. */
+  long firstOutstanding() {
+    long lowest = unsent.isEmpty() ? Long.MAX_VALUE : unsent.firstKey();
+    for (Path path : paths) {
+      for (Piece piece : path.pieces) {
+        if (piece.first() < lowest && !hasArrived(piece)) {
+          lowest = piece.first();
+        }
+      }
+    }
+    return lowest;
+  }
+
+  /** Returns how long the oldest piece has been in flight. */
+  public long oldestAgeNanos(long nowNanos) {
+    return Arrays.stream(paths).mapToLong(path -> age(path, nowNanos)).max().orElseThrow();
+  }
+
+  /** Returns the sum of all windows. */
+  public long windowBytes() {
+    return Arrays.stream(paths).mapToLong(path -> path.window.bytes()).sum();
+  }
+
+  public List<SenderStatus.Path> status(long nowNanos) {
+    return Arrays.stream(paths)
+        .map(path -> status(path.window, isAvoided(path, nowNanos)))
+        .toList();
+  }
+
+  private static SenderStatus.Path status(PathWindow window, boolean avoided) {
+    return new SenderStatus.Path(
+        window.isMeasured() ? window.rttNanos() : 0,
+        window.bytes(),
+        window.inFlightBytes(),
+        avoided);
+  }
+}

@@ -1,0 +1,220 @@
+package io.picsou.core.picsou;
+
+import static io.picsou.core.protocol.internal.MultipathSender.STRIPE_VERSION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Replica;
+import io.picsou.core.cluster.Thresholds;
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.protocol.Ack;
+import io.picsou.core.protocol.Envelope;
+import io.picsou.core.protocol.Epochs;
+import io.picsou.core.protocol.LinkOptions;
+import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.internal.SenderStatus;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Drives sender 0 with acknowledgments and a simulated clock. */
+class SenderRecoveryTest {
+  private static final long STEP_NANOS = 50_000_000;
+
+  /** Two minutes, which is longer than any timeout or backoff. */
+  private static final int MAX_STEPS = 2_400;
+
+  private record Sent(int entry, int receiver, boolean resend) {}
+
+  private final List<Sent> sent = new ArrayList<>();
+
+  /** The entries that the receivers have, by sequence number. */
+  private final BitSet arrived = new BitSet();
+
+  /** The senders that the receivers report as active. */
+  private final BitSet active = new BitSet();
+
+  private Link link;
+  private PicsouSender sender;
+  private boolean delivering;
+  private long nowNanos = -1_000_000_000;
+
+  @Test
+  void windowsLimitTheFirstFlight() {
+    start(Fixtures.link(1, 3), LinkOptions.defaults());
+    assertThat(offer(2_000, 1_000)).isTrue();
+    waitLong();
+
+    assertThat(sent.size()).isBetween(1, 1_000);
+    for (SenderStatus.Path path : status().paths()) {
+      // The last piece may exceed the window.
+      assertThat(path.inFlightBytes()).isBetween(path.windowBytes() / 2, 2 * path.windowBytes());
+      assertThat(path.roundTripNanos()).isZero();
+    }
+    assertThat(offer(1, 1_000)).isFalse();
+
+    delivering = true;
+    waitUntil(() -> sender.quacked() == 2_000, 0, 1, 2);
+    assertThat(sent).hasSize(2_000).noneMatch(Sent::resend);
+    for (SenderStatus.Path path : status().paths()) {
+      assertThat(path.inFlightBytes()).isZero();
+      assertThat(path.roundTripNanos()).isPositive();
+    }
+    assertThat(offer(1, 1_000)).isTrue();
+  }
+
+  @Test
+  void aLostPieceTakesAnotherPathOnlyAfterEnoughComplaints() {
+    Cluster receiving = Fixtures.cluster("B", 4, new Thresholds(1, 1));
+    start(new Link("link", Fixtures.cluster("A", 1), receiving), LinkOptions.defaults());
+    assertThat(offer(1, 20)).isTrue();
+
+    waitLong(1);
+    assertThat(sent).containsExactly(new Sent(1, 0, false));
+    assertThat(status().paths()).noneMatch(SenderStatus.Path::avoided);
+
+    waitUntil(() -> sent.size() > 1, 1, 2);
+    assertThat(resent()).containsExactly(1);
+    assertThat(sent.get(1).receiver()).isNotZero();
+    assertThat(status().paths().stream().map(SenderStatus.Path::avoided).toList())
+        .containsExactly(true, false, false, false);
+
+    delivering = true;
+    waitLong(0, 1, 2, 3);
+    assertThat(sender.quacked()).isEqualTo(1);
+    assertThat(status().paths()).noneMatch(SenderStatus.Path::avoided);
+  }
+
+  @Test
+  void theStripesOfADeadSenderAreSharedUntilItIsHeardAgain() {
+    start(Fixtures.link(3, 3), Fixtures.options(1, 1_024));
+    delivering = true;
+    active.set(2);
+    assertThat(offer(60, 20)).isTrue();
+    IntStream.rangeClosed(1, 60).filter(entry -> owner(entry) == 2).forEach(arrived::set);
+    assertThat(resent()).isEmpty();
+
+    waitUntil(() -> !resent().isEmpty(), 0, 1, 2);
+    assertThat(status().avoidedSenders()).containsExactly(1);
+    assertThat(resent()).hasSizeBetween(5, 15).allMatch(entry -> owner(entry) == 1);
+
+    // Sender 2 delivers the rest. Later stripes are taken over without a timeout.
+    arrived.set(1, 61);
+    waitLong(0, 1, 2);
+    assertThat(status().avoidedSenders()).containsExactly(1);
+    sent.clear();
+    assertThat(offer(60, 20)).isTrue();
+    assertThat(sent).anyMatch(each -> owner(each.entry()) == 1);
+
+    arrived.set(1, 121);
+    active.set(1);
+    waitUntil(() -> status().avoidedSenders().isEmpty(), 0, 1, 2);
+    sent.clear();
+    assertThat(offer(60, 20)).isTrue();
+    assertThat(sent).hasSize(20).allMatch(each -> owner(each.entry()) == 0);
+  }
+
+  @Test
+  void oldStripesAreUsedOnlyWhileEnoughStakeReportsThem() {
+    List<Replica> replicas =
+        IntStream.range(0, 5).mapToObj(id -> new Replica(id, "", id < 2 ? 1 : 2)).toList();
+    Cluster receiving = new Cluster("B", 0, replicas, new Thresholds(2, 2));
+    start(new Link("link", Fixtures.cluster("A", 3), receiving), LinkOptions.defaults());
+
+    sender.onStripeVersion(2, 1, nowNanos);
+    sender.onStripeVersion(2, 1, nowNanos);
+    assertThat(status().stripeVersion()).isEqualTo(STRIPE_VERSION);
+    sender.onStripeVersion(0, 1, nowNanos);
+    assertThat(status().stripeVersion()).isEqualTo(1);
+    waitLong(0, 1, 2, 3, 4);
+    assertThat(status().stripeVersion()).isEqualTo(1);
+
+    sender.onStripeVersion(0, STRIPE_VERSION, nowNanos);
+    waitUntil(() -> status().stripeVersion() == STRIPE_VERSION, 0, 1, 2, 3, 4);
+  }
+
+  @Test
+  void oldStripesOutlastAReportThatIsWithdrawnAtOnce() {
+    start(Fixtures.link(3, 3), LinkOptions.defaults());
+    sender.onStripeVersion(0, 1, nowNanos);
+    sender.onStripeVersion(0, STRIPE_VERSION, nowNanos);
+    assertThat(status().stripeVersion()).isEqualTo(1);
+    waitUntil(() -> status().stripeVersion() == STRIPE_VERSION, 0, 1, 2);
+  }
+
+  /** Returns the scheduled sender among three, if every entry is a stripe. */
+  private static int owner(int entry) {
+    return (entry - 1) % 3;
+  }
+
+  private void start(Link link, LinkOptions options) {
+    this.link = link;
+    sender = new PicsouSender(link, 0, options, 0);
+  }
+
+  private SenderStatus status() {
+    return sender.status(nowNanos);
+  }
+
+  private List<Integer> resent() {
+    return sent.stream().filter(Sent::resend).map(Sent::entry).toList();
+  }
+
+  private boolean offer(int count, int payloadBytes) {
+    List<Entry> entries =
+        LongStream.rangeClosed(sender.offered() + 1, sender.offered() + count)
+            .mapToObj(sequence -> Entry.of(sequence, new byte[payloadBytes]))
+            .toList();
+    boolean accepted = sender.offer(Frame.of(entries), nowNanos);
+    drain();
+    return accepted;
+  }
+
+  private void waitLong(int... receivers) {
+    for (int i = 0; i < MAX_STEPS; i++) {
+      step(receivers);
+    }
+  }
+
+  private void waitUntil(BooleanSupplier condition, int... receivers) {
+    for (int i = 0; i < MAX_STEPS && !condition.getAsBoolean(); i++) {
+      step(receivers);
+    }
+    assertThat(condition.getAsBoolean()).as("the awaited condition, with %s", status()).isTrue();
+  }
+
+  /** Advances the clock, and lets the given receivers acknowledge. */
+  private void step(int... receivers) {
+    nowNanos += STEP_NANOS;
+    if (delivering) {
+      sent.forEach(each -> arrived.set(each.entry()));
+      active.set(0);
+    }
+    int missing = arrived.nextClearBit(1);
+    long[] phi = arrived.get(missing, Math.max(missing, arrived.length())).toLongArray();
+    Message message =
+        new Message.Acknowledge(new Ack(missing - 1L, missing - 1L, phi), 0, active.toLongArray());
+    for (int receiver : receivers) {
+      sender.handle(new Envelope(Peer.receiver(receiver), Epochs.of(link), message), nowNanos);
+    }
+    sender.tick(nowNanos);
+    drain();
+  }
+
+  private void drain() {
+    for (Envelope out = sender.poll(); out != null; out = sender.poll()) {
+      if (out.message() instanceof Message.Data data) {
+        for (long entry = data.frame().first(); entry <= data.frame().last(); entry++) {
+          sent.add(new Sent(Math.toIntExact(entry), out.peer().replica(), data.resend()));
+        }
+      }
+    }
+  }
+}
