@@ -9,6 +9,7 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Protocol;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.TlsFiles;
@@ -209,6 +210,14 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   @Override
   public void greeted(Peer peer, boolean vouches) {
     core.greeted(peer, vouches && this.vouches);
+  }
+
+  @Override
+  public void stripeVersion(int receiver, int version, long nowNanos) {
+    if (core instanceof MultipathSender sender) {
+      sender.onStripeVersion(receiver, version, nowNanos);
+      transmit();
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.codec.ZstdLibrary;
@@ -85,6 +86,7 @@ public record EndpointIdentity(Link link, Peer self, EndpointOptions options, lo
         .setStrategy(options.strategy().name())
         .setStripe(options.link().stripe())
         .setStripeBytes(options.link().stripeBytes())
+        .setStripeVersion(MultipathSender.STRIPE_VERSION)
         .setPhi(options.link().phi())
         .setAcks(options.link().acks().name())
         .setVouches(vouches())

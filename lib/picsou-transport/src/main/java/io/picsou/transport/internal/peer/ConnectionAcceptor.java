@@ -113,7 +113,7 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
       refusal = conflict(HandshakeValidator.peer(hello), hello.getIncarnation(), nowNanos);
     }
     if (refusal == null) {
-      accept(session, hello);
+      accept(session, hello, nowNanos);
     } else {
       refuse(session, HandshakeValidator.peer(hello), refusal);
     }
@@ -129,7 +129,7 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     pending.remove(session);
     RemotePeer remote = session.peer() == null ? null : network.remote(session.peer());
     if (remote != null && remote.session() == session) {
-      remote.disconnected("disconnected", false, nowNanos);
+      network.disconnected(remote, "disconnected", false, nowNanos);
     }
     session.close(Status.CANCELLED);
   }
@@ -165,13 +165,13 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     pending.put(session, nowNanos + timeoutNanos);
   }
 
-  private void accept(PeerSession session, Wire.Hello hello) {
+  private void accept(PeerSession session, Wire.Hello hello, long nowNanos) {
     RemotePeer remote = network.remote(HandshakeValidator.peer(hello));
     reported.remove(remote.peer());
     remote.close(Status.ABORTED.withDescription("replaced by a newer connection"));
     limits.lift(session.caller());
-    session.send(network.identity().helloBatch());
-    network.connected(remote, session, hello);
+    network.connected(remote, session, hello, nowNanos);
+    session.send(network.helloReply());
   }
 
   private void refuse(PeerSession session, Peer peer, Status refusal) {

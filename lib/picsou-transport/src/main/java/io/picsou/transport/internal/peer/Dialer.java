@@ -137,7 +137,7 @@ final class Dialer implements PeerSession.Owner {
       if (found != null && !found.toString().equals(remote.address())) {
         LOG.info("{}: found at {}", remote, found);
       }
-      network.connected(remote, session, hello);
+      network.connected(remote, session, hello, nowNanos);
     }
   }
 
@@ -246,7 +246,7 @@ final class Dialer implements PeerSession.Owner {
 
   /** Reports the peer as disconnected, and schedules the next round after a backoff. */
   private void fail(String reason, boolean refused, long nowNanos) {
-    remote.disconnected(reason, refused, nowNanos);
+    network.disconnected(remote, reason, refused, nowNanos);
     close();
     long maxBackoff = options.reconnectMax().toNanos();
     int doublings = misdirected ? failures / MISDIRECTED_ROUNDS : failures;

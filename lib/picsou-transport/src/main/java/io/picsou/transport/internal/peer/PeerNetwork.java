@@ -13,6 +13,7 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.Wire;
@@ -59,6 +60,9 @@ public final class PeerNetwork {
     /** Called when a peer has connected. Peers of older releases cannot vouch for entries. */
     void greeted(Peer peer, boolean vouches);
 
+    /** Called at a sender with the arguments of {@link MultipathSender#onStripeVersion}. */
+    void stripeVersion(int receiver, int version, long nowNanos);
+
     /** Called repeatedly while a sender's batch is arriving, or is deferred. */
     void arriving(Peer sender, long nowNanos);
 
@@ -97,6 +101,9 @@ public final class PeerNetwork {
   private final long graceEndNanos;
 
   private boolean inGracePeriod = true;
+
+  /** At a receiver, the lowest stripe version among itself and its connected senders. */
+  private int stripeVersion = MultipathSender.STRIPE_VERSION;
 
   /** When the deferred batches are next reported as arriving. */
   private long reportDeferredNanos;
@@ -206,11 +213,51 @@ public final class PeerNetwork {
   }
 
   /** Makes a session with a valid hello the current one of its peer. */
-  void connected(RemotePeer remote, PeerSession session, Wire.Hello hello) {
+  void connected(RemotePeer remote, PeerSession session, Wire.Hello hello, long nowNanos) {
     compression.negotiate(session, hello);
     remote.connected(session, hello);
     connections++;
     listener.greeted(HandshakeValidator.peer(hello), hello.getVouches());
+    propagateStripeVersion(remote, nowNanos);
+  }
+
+  /** Records that a peer's connection has ended, or that an attempt to connect has failed. */
+  void disconnected(RemotePeer remote, String reason, boolean misconfigured, long nowNanos) {
+    boolean wasConnected = remote.session() != null;
+    remote.disconnected(reason, misconfigured, nowNanos);
+    if (wasConnected) {
+      propagateStripeVersion(remote, nowNanos);
+    }
+  }
+
+  /** Returns the batch with which a receiver answers the hello of a caller. */
+  Wire.Batch helloReply() {
+    Wire.Hello.Builder hello = identity.hello().toBuilder().setStripeVersion(stripeVersion);
+    return Wire.Batch.newBuilder().setHello(hello).build();
+  }
+
+  /** Senders must agree on stripes but have no connections to each other, so receivers relay. */
+  private void propagateStripeVersion(RemotePeer changed, long nowNanos) {
+    if (identity.self().side() == Side.SENDING) {
+      listener.stripeVersion(changed.peer().replica(), changed.stripeVersion(), nowNanos);
+      return;
+    }
+    List<RemotePeer> senders =
+        remotes.values().stream()
+            .filter(remote -> remote.peer().side() == Side.SENDING && remote.session() != null)
+            .toList();
+    int lowest =
+        senders.stream()
+            .mapToInt(RemotePeer::stripeVersion)
+            .reduce(MultipathSender.STRIPE_VERSION, Math::min);
+    if (lowest != stripeVersion) {
+      stripeVersion = lowest;
+      for (RemotePeer sender : senders) {
+        if (sender.addStripeVersion(lowest)) {
+          busy.add(sender);
+        }
+      }
+    }
   }
 
   public void send(Envelope envelope) {
@@ -234,6 +281,10 @@ public final class PeerNetwork {
       remote.recordActivity();
       if (batch.ping()) {
         from.send(Wire.Batch.getDefaultInstance());
+      }
+      if (batch.stripeVersion() != 0 && identity.self().side() == Side.SENDING) {
+        remote.onStripeVersion(batch.stripeVersion());
+        propagateStripeVersion(remote, nowNanos);
       }
       if (from.peer().side() == Side.SENDING && (!deferred.isEmpty() || congested(nowNanos))) {
         deferred.add(new DeferredBatch(from, batch));

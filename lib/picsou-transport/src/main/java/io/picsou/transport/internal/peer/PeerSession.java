@@ -45,12 +45,13 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
   /**
    * A decoded batch.
    *
+   * @param stripeVersion the stripe version that it announces, or 0
    * @param bytes its size after decompression, which counts against the inbound budget
    * @param wireBytes its size on the wire
    * @param readAhead whether the next batch has already been requested
    */
   record Inbound(
-      BatchCodec.Decoded content, boolean ping, int bytes, int wireBytes, boolean readAhead) {
+      BatchCodec.Decoded content, boolean ping, int stripeVersion, int bytes, int wireBytes, boolean readAhead) {
     boolean hasEntries() {
       return content.messages().stream().anyMatch(Messages::hasEntries);
     }
@@ -177,7 +178,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     if (!closed) {
       Status status = Status.DATA_LOSS.withDescription(problem);
       owner.received(
-          this, new Inbound(BatchCodec.Decoded.corrupt(problem), false, 0, 0, true), nowNanos);
+          this, new Inbound(BatchCodec.Decoded.corrupt(problem), false, 0, 0, 0, true), nowNanos);
       close(status);
       owner.closed(this, status, nowNanos);
     }
@@ -188,7 +189,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     BatchCodec.Decoded decoded = BatchCodec.decode(batch);
     BatchCodec.Decoded content = proofs == null ? decoded : decoded.filtered(proofs);
     boolean readAhead = budget.charge(bytes);
-    Inbound inbound = new Inbound(content, batch.getPing(), bytes, wireBytes, readAhead);
+    Inbound inbound = new Inbound(content, batch.getPing(), batch.getStripeVersion(), bytes, wireBytes, readAhead);
     driver.post(now -> owner.received(this, inbound, now));
     if (readAhead) {
       stream.request(1);

@@ -5,6 +5,7 @@ import io.picsou.core.pace.CongestionTimer;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.internal.Messages;
+import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.transport.Wire;
 
 /**
@@ -21,6 +22,10 @@ public final class RemotePeer {
   private final PeerConnectionState state = new PeerConnectionState(this);
   private PeerSession session;
   private long incarnation;
+  private int stripeVersion;
+
+  /** The stripe version that the peer has yet to be sent, or 0. */
+  private int queuedStripeVersion;
 
   /**
    * Whether messages are queued for the peer. This holds while it is connected, and also during the
@@ -83,12 +88,33 @@ public final class RemotePeer {
     accepted.accept(peer);
     session = accepted;
     incarnation = hello.getIncarnation();
+    onStripeVersion(hello.getStripeVersion());
     if (!hello.getVouches()) {
       outbox.discardVouches();
     }
     challenged = false;
     queueing = true;
     state.connected();
+  }
+
+  /** Records the peer's stripe version, which is unsigned on the wire, and absent for version 1. */
+  void onStripeVersion(int announced) {
+    long version = Math.max(1, Integer.toUnsignedLong(announced));
+    stripeVersion = (int) Math.min(version, MultipathSender.STRIPE_VERSION);
+  }
+
+  /** Returns the newest stripe version that the peer allows. A disconnected peer allows all. */
+  int stripeVersion() {
+    return session == null ? MultipathSender.STRIPE_VERSION : stripeVersion;
+  }
+
+  /**
+   * Queues a stripe version for a connected peer, in place of an earlier one. Returns true if the
+   * peer was not busy before.
+   */
+  boolean addStripeVersion(int version) {
+    queuedStripeVersion = version;
+    return markBusy();
   }
 
   /** Any thread may call this. */
@@ -109,6 +135,7 @@ public final class RemotePeer {
    */
   void disconnected(String reason, boolean misconfigured, long nowNanos) {
     session = null;
+    queuedStripeVersion = 0;
     stopQueueingIfDown();
     state.disconnected(reason, misconfigured, nowNanos);
   }
@@ -131,6 +158,10 @@ public final class RemotePeer {
     } else if (Messages.hasEntries(envelope.message())) {
       droppedWhileDown++;
     }
+    return markBusy();
+  }
+
+  private boolean markBusy() {
     boolean becameBusy = !busy;
     busy = true;
     return becameBusy;
@@ -144,6 +175,10 @@ public final class RemotePeer {
    *     congestion
    */
   boolean flush(long nowNanos) {
+    if (queuedStripeVersion != 0 && session.ready()) {
+      session.send(Wire.Batch.newBuilder().setStripeVersion(queuedStripeVersion).build());
+      queuedStripeVersion = 0;
+    }
     long before = outbox.entryBytes();
     while (session != null && !outbox.isEmpty() && session.ready()) {
       Wire.Batch batch = outbox.next();
@@ -154,7 +189,7 @@ public final class RemotePeer {
     congestion.observe(outbox.congested(), before - outbox.entryBytes(), nowNanos);
     queuedBytes = outbox.entryBytes();
     dropped = outbox.dropped() + droppedWhileDown;
-    busy = !outbox.isEmpty() || congestion.lasts();
+    busy = !outbox.isEmpty() || queuedStripeVersion != 0 || congestion.lasts();
     return busy;
   }
 
