@@ -16,18 +16,27 @@ public final class BatchCompressor implements AutoCloseable {
   /** A batch can refer to the last 1 MiB. Receivers refuse a larger window. */
   static final int WINDOW_LOG = 20;
 
-  /** The default of both zstd and Kafka. */
-  private static final int LEVEL = 3;
-
   /** Smaller batches, such as probes, would only grow. */
   private static final int MIN_BYTES = 64;
 
   private final CompressionPolicy policy;
+  private final boolean compact;
+  private int streamLevel;
 
   /** Holds native memory, so it is created on first use. */
   private ZstdCompressCtx stream;
 
+  /** Creates a compressor for the format that all releases with compression read. */
   public BatchCompressor(CompressionPolicy policy) {
+    this(policy, false);
+  }
+
+  /**
+   * @param compact whether the receiver expects {@link CompactFrames}, and accepts a new zstd frame,
+   *     which zstd needs to change its level
+   */
+  public BatchCompressor(CompressionPolicy policy, boolean compact) {
+    this.compact = compact;
     this.policy = policy;
   }
 
@@ -41,16 +50,29 @@ public final class BatchCompressor implements AutoCloseable {
       return batch;
     }
     long start = policy.cpuNanos();
-    Wire.Batch compressed = compress(batch.toByteArray());
+    byte[] plain = batch.toByteArray();
+    if (compact && !CompactFrames.compact(plain)) {
+      return batch; // The receiver reports the malformed frame.
+    }
+    Wire.Batch compressed = compact ? compress(plain, policy.level(nowNanos)) : compress(plain);
     policy.compressed(bytes, compressed.getSerializedSize(), policy.cpuNanos() - start, nowNanos);
     return compressed;
   }
 
   /** Returns the batch that carries the given bytes in compressed form. */
   Wire.Batch compress(byte[] plain) {
-    if (stream == null) {
+    return compress(plain, CompressionPolicy.FAST_LEVEL);
+  }
+
+  private Wire.Batch compress(byte[] plain, int level) {
+    boolean restart = stream != null && level != streamLevel;
+    if (restart) {
+      stream.close();
+    }
+    if (stream == null || restart) {
+      streamLevel = level;
       stream = new ZstdCompressCtx();
-      stream.setLevel(LEVEL).setWindowLog(WINDOW_LOG);
+      stream.setLevel(level).setWindowLog(WINDOW_LOG);
     }
     ByteBuffer in = ByteBuffer.wrap(plain);
     ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(Zstd.compressBound(plain.length)));
@@ -59,6 +81,7 @@ public final class BatchCompressor implements AutoCloseable {
       out = ByteBuffer.allocate(2 * out.capacity()).put(out.flip());
     }
     return Wire.Batch.newBuilder()
+        .setZstdRestart(restart)
         .setExpandedBytes(plain.length)
         .setZstd(UnsafeByteOperations.unsafeWrap(out.array(), 0, out.position()))
         .build();

@@ -27,21 +27,29 @@ public final class BatchDecompressor implements AutoCloseable {
 
   /**
    * A batch may be parsed into as many objects as one of this multiple of its compressed size.
-   * Every entry has a checksum that does not compress, so valid messages stay well below that.
+   * Every frame has a checksum that does not compress, so valid messages stay well below that.
    */
   private static final long MAX_OBJECT_RATIO = 64;
 
   private final int maxBytes;
+  private final boolean compact;
 
   /** Holds native memory, so it is created on first use. */
   private ZstdDecompressCtx stream;
 
   private boolean closed;
 
+  /** Creates a decompressor for the format that all releases with compression write. */
+  public BatchDecompressor(int maxBytes) {
+    this(maxBytes, false);
+  }
+
   /**
    * @param maxBytes the largest size to which a batch may expand
+   * @param compact whether the sender writes {@link CompactFrames}, and may start a new zstd frame
    */
-  public BatchDecompressor(int maxBytes) {
+  public BatchDecompressor(int maxBytes, boolean compact) {
+    this.compact = compact;
     this.maxBytes = maxBytes;
   }
 
@@ -61,7 +69,13 @@ public final class BatchDecompressor implements AutoCloseable {
           "it expands to %s bytes, but %s is %d"
               .formatted(Integer.toUnsignedString(bytes), LinkKeys.MAX_MESSAGE, maxBytes));
     }
+    if (compact && compressed.getZstdRestart()) {
+      discardStream();
+    }
     byte[] plain = expand(ByteBuffer.wrap(compressed.getZstd().toByteArray()), bytes);
+    if (compact) {
+      CompactFrames.restore(plain);
+    }
     int budgetBytes = (int) Math.min(bytes, MAX_OBJECT_RATIO * compressed.getZstd().size());
     Wire.Batch batch = BatchParser.parse(new ByteArrayInputStream(plain), budgetBytes);
     // Parsing discards repeated fields, which would cost CPU time without counting against any
@@ -120,6 +134,10 @@ public final class BatchDecompressor implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    discardStream();
+  }
+
+  private synchronized void discardStream() {
     if (stream != null) {
       stream.close();
       stream = null;

@@ -30,9 +30,9 @@ final class BatchParser {
   private static final int END = 0;
   private static final int SENDING_EPOCH = varintTag(Wire.Batch.SENDING_EPOCH_FIELD_NUMBER);
   private static final int RECEIVING_EPOCH = varintTag(Wire.Batch.RECEIVING_EPOCH_FIELD_NUMBER);
-  private static final int MESSAGE = delimitedTag(Wire.Batch.MESSAGES_FIELD_NUMBER);
-  private static final int DATA = delimitedTag(Wire.Message.DATA_FIELD_NUMBER);
-  private static final int DATA_FRAME = delimitedTag(Wire.Data.FRAME_FIELD_NUMBER);
+  static final int MESSAGE = delimitedTag(Wire.Batch.MESSAGES_FIELD_NUMBER);
+  static final int DATA = delimitedTag(Wire.Message.DATA_FIELD_NUMBER);
+  static final int DATA_FRAME = delimitedTag(Wire.Data.FRAME_FIELD_NUMBER);
   private static final int FORWARD = delimitedTag(Wire.Message.FORWARD_FIELD_NUMBER);
   private static final int FORWARD_FRAME = delimitedTag(Wire.Forward.FRAME_FIELD_NUMBER);
 
@@ -93,7 +93,7 @@ final class BatchParser {
   }
 
   private Wire.Message message() throws IOException {
-    int outer = in.pushLimit(length());
+    int outer = in.pushLimit(length(in));
     Wire.Message.Builder message = Wire.Message.newBuilder();
     int tag = in.readTag();
     if (tag == DATA) {
@@ -114,10 +114,10 @@ final class BatchParser {
   private void mergeWithFrame(int frameTag, Consumer<ByteString> frame, Message.Builder builder)
       throws IOException {
     budget.spend(1);
-    int outer = in.pushLimit(length());
+    int outer = in.pushLimit(length(in));
     int tag = in.readTag();
     if (tag == frameTag) {
-      frame.accept(UnsafeByteOperations.unsafeWrap(in.readRawBytes(length())));
+      frame.accept(UnsafeByteOperations.unsafeWrap(in.readRawBytes(length(in))));
       tag = in.readTag();
     }
     mergeRest(tag, builder);
@@ -144,7 +144,7 @@ final class BatchParser {
    * Reads and checks a field's length, so that a peer cannot make us allocate more memory than it
    * has sent.
    */
-  private int length() throws IOException {
+  static int length(CodedInputStream in) throws IOException {
     int length = in.readRawVarint32();
     if (length < 0 || length > in.getBytesUntilLimit()) {
       throw new InvalidProtocolBufferException(

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * Decides which batches of a sender are worth compressing. All of its connections share one policy,
  * because they carry the same kind of data and use the same thread. Only that thread may use it.
  *
- * <p>Both rules are stated in CPU time, so neither needs to know the network's speed. On a slow
+ * <p>The rules are stated in CPU time, so none needs to know the network's speed. On a slow
  * network, compression takes so little time that every batch is compressed.
  *
  * <ul>
@@ -17,6 +17,8 @@ import java.util.function.LongSupplier;
  *       time that the sample took. The multiple grows with each such sample.
  *   <li>Compression may take a third of the thread's time. Further batches are sent as they are, so
  *       a network that is faster than zstd still fills.
+ *   <li>Once a sample has compressed, the level is high as long as compression takes at most a
+ *       sixteenth of the time. The CPU is not the bottleneck then.
  * </ul>
  */
 public final class CompressionPolicy {
@@ -36,6 +38,18 @@ public final class CompressionPolicy {
   /** How much unused time may be saved for a burst. */
   static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /** The default of both zstd and Kafka. */
+  static final int FAST_LEVEL = 3;
+
+  /** It takes about twice the time, and saves about 8% of the bytes of Kubernetes objects. */
+  static final int HIGH_LEVEL = 7;
+
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long HIGH_LEVEL_BUDGET_NANOS = PERIOD_NANOS / 16;
+
+  /** The minimum time at the fast level. Each change of the level discards zstd's window. */
+  private static final long FAST_LEVEL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final LongSupplier cpuClock;
   private long pausedUntilNanos;
 
@@ -46,6 +60,10 @@ public final class CompressionPolicy {
   private long sampleBytes;
   private long sampleCompressedBytes;
   private long sampleNanos;
+  private boolean everCompressible;
+  private long periodStartNanos;
+  private long periodCostNanos;
+  private long fastUntilNanos;
 
   public CompressionPolicy(long nowNanos) {
     this(CompressionPolicy::threadNanos, nowNanos);
@@ -54,6 +72,8 @@ public final class CompressionPolicy {
   CompressionPolicy(LongSupplier cpuClock, long nowNanos) {
     this.cpuClock = cpuClock;
     this.pausedUntilNanos = nowNanos;
+    this.periodStartNanos = nowNanos;
+    this.fastUntilNanos = nowNanos;
     this.spentUntilNanos = nowNanos - BURST_NANOS;
   }
 
@@ -69,6 +89,10 @@ public final class CompressionPolicy {
     return nowNanos - pausedUntilNanos >= 0 && nowNanos - spentUntilNanos >= 0;
   }
 
+  int level(long nowNanos) {
+    return everCompressible && nowNanos - fastUntilNanos >= 0 ? HIGH_LEVEL : FAST_LEVEL;
+  }
+
   /** Reads the clock by which the cost of compression is measured. */
   long cpuNanos() {
     return cpuClock.getAsLong();
@@ -79,6 +103,14 @@ public final class CompressionPolicy {
     long cost = Math.max(0, Math.min(costNanos, MAX_PAUSE_NANOS));
     long saved = Math.min(BURST_NANOS, nowNanos - spentUntilNanos);
     spentUntilNanos = nowNanos - saved + cost * TIME_FACTOR;
+    if (nowNanos - periodStartNanos >= PERIOD_NANOS) {
+      periodStartNanos = nowNanos;
+      periodCostNanos = 0;
+    }
+    periodCostNanos += cost;
+    if (periodCostNanos > HIGH_LEVEL_BUDGET_NANOS) {
+      fastUntilNanos = nowNanos + FAST_LEVEL_NANOS;
+    }
     sampleBytes += bytes;
     sampleCompressedBytes += compressedBytes;
     sampleNanos += cost;
@@ -89,6 +121,7 @@ public final class CompressionPolicy {
       pausedUntilNanos = nowNanos + Math.min(MAX_PAUSE_NANOS, sampleNanos * pauseFactor);
       pauseFactor = Math.min(MAX_PAUSE_FACTOR, 2 * pauseFactor);
     } else {
+      everCompressible = true;
       pauseFactor = MIN_PAUSE_FACTOR;
     }
     sampleBytes = 0;

@@ -91,6 +91,7 @@ public record EndpointIdentity(Link link, Peer self, EndpointOptions options, lo
         .setAcks(options.link().acks().name())
         .setVouches(vouches())
         .setZstd(offersCompression())
+        .setCompact(offersCompression())
         .build();
   }
 

@@ -38,9 +38,9 @@ public final class LinkCompression {
       return;
     }
     if (identity.self().side() == Side.SENDING) {
-      session.compressWith(new BatchCompressor(policy));
+      session.compressWith(new BatchCompressor(policy, theirs.getCompact()));
     } else if (theirs.getSide() == Wire.Side.SENDING) {
-      session.expandWith(new BatchDecompressor(identity.options().connection().maxMessageBytes()));
+      session.expandWith(new BatchDecompressor(identity.options().connection().maxMessageBytes(), theirs.getCompact()));
     }
   }
 

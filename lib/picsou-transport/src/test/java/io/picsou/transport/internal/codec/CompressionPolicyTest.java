@@ -40,6 +40,19 @@ class CompressionPolicyTest {
     assertThat(policy.allows(now)).isTrue();
   }
 
+  @Test
+  void usesTheHighLevelOnlyForCompressibleDataWhileItIsCheap() {
+    compressedShare(100 * COST, SAMPLE_BYTES);
+    assertThat(policy.level(now)).isEqualTo(CompressionPolicy.FAST_LEVEL);
+    compressedShare(100 * COST, SAMPLE_BYTES / 10);
+    assertThat(policy.level(now)).isEqualTo(CompressionPolicy.HIGH_LEVEL);
+    compressedShare(10 * COST, SAMPLE_BYTES / 10);
+    assertThat(policy.level(now)).isEqualTo(CompressionPolicy.FAST_LEVEL);
+    compressedShare(100 * COST, SAMPLE_BYTES / 10);
+    compressedShare(100 * COST, SAMPLE_BYTES / 10);
+    assertThat(policy.level(now)).isEqualTo(CompressionPolicy.HIGH_LEVEL);
+  }
+
   private double compressedShare(long intervalNanos, int compressedBytes) {
     long batches = DURATION / intervalNanos;
     double compressed = 0;
