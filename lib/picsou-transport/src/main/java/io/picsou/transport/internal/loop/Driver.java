@@ -17,7 +17,8 @@ import org.slf4j.MDC;
  *
  * <p>After a cycle the thread lingers: it sleeps for a short time during which nothing wakes it.
  * Events that arrive meanwhile are handled together in the next cycle, which gives fewer and larger
- * batches. An event that arrives after the linger time is handled at once.
+ * batches. An event that arrives after the linger time is handled at once. Recent idle time
+ * counts as lingering, so under a light load the thread sleeps only once per cycle.
  *
  * <p>The event queue needs no bound of its own. A connection can post only a few batches until the
  * driver requests more, and application threads wait for the events that they post.
@@ -43,6 +44,9 @@ public final class Driver {
    */
   static final int MAX_EVENTS = 256;
 
+  /** How many cycles in a row may skip lingering. One entry causes a short burst of messages. */
+  private static final int MAX_BURST_CYCLES = 3;
+
   /** How long {@link #close} waits for the thread. */
   static final long CLOSE_MILLIS = 2_000;
 
@@ -63,6 +67,9 @@ public final class Driver {
   private final LongSupplier linger;
   private Work work;
 
+  /** Time that the thread was idle, and has not yet spent in place of lingering. */
+  private long idleCreditNanos;
+
   /** Whether {@link #wake} was called since the last cycle began. */
   private volatile boolean wakeRequested;
 
@@ -75,7 +82,7 @@ public final class Driver {
   /**
    * Creates a driver whose thread inherits the connector's logging context from the calling thread.
    *
-   * @param linger supplies the minimum time between two cycles in nanoseconds; it is read after
+   * @param linger supplies the minimum average time between two cycles in nanoseconds; it is read after
    *     each cycle, and does not apply if more work is due at once
    */
   public Driver(String name, LongSupplier linger) {
@@ -172,10 +179,19 @@ public final class Driver {
       return;
     }
     long lingerNanos = linger.getAsLong();
-    linger(lingerNanos);
+    long left = Math.max(nanos, lingerNanos);
+    if (idleCreditNanos >= lingerNanos) {
+      idleCreditNanos -= lingerNanos;
+    } else {
+      linger(lingerNanos);
+      left -= lingerNanos;
+    }
     parked = true;
-    if (!wakeRequested && nanos > lingerNanos) {
-      LockSupport.parkNanos(this, Math.min(nanos - lingerNanos, TimeUnit.MINUTES.toNanos(1)));
+    if (!wakeRequested && left > 0) {
+      long start = System.nanoTime();
+      LockSupport.parkNanos(this, Math.min(left, TimeUnit.MINUTES.toNanos(1)));
+      long idle = System.nanoTime() - start;
+      idleCreditNanos = Math.min(MAX_BURST_CYCLES * lingerNanos, idleCreditNanos + idle);
     }
     parked = false;
   }

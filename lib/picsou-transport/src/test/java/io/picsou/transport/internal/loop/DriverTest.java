@@ -2,9 +2,11 @@ package io.picsou.transport.internal.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class DriverTest {
@@ -62,6 +64,33 @@ class DriverTest {
     driver.close();
     long full = EVENTS / Driver.MAX_EVENTS;
     assertThat(work.cycles.get()).isLessThanOrEqualTo((int) (lingers + full) + 3);
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // Java 17 has no replacement for Thread.getId.
+  void sleepsOncePerCycleUnderALightLoad() throws InterruptedException {
+    int cycles = 20;
+    CountDownLatch done = new CountDownLatch(cycles);
+    AtomicLong sleeps = new AtomicLong();
+    Driver driver = new Driver("test", () -> LINGER);
+    driver.start(
+        new Driver.Work() {
+          @Override
+          public long run(long nowNanos) {
+            if (done.getCount() == 1) {
+              long thread = Thread.currentThread().getId();
+              sleeps.set(ManagementFactory.getThreadMXBean().getThreadInfo(thread).getWaitedCount());
+            }
+            done.countDown();
+            return 3 * LINGER;
+          }
+
+          @Override
+          public void stop(Throwable cause) {}
+        });
+    assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
+    driver.close();
+    assertThat(sleeps.get()).isBetween(cycles - 1L, cycles + 5L);
   }
 
   @Test
