@@ -22,7 +22,7 @@ rules:
       partition: $2
 
   # Gauges first, then counters.
-  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(lag_\w+|last_entry|entries_in_flight|compression_ratio|peers_\w+): .*'
+  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(lag_\w+|last_entry|entries_in_flight|compression_ratio|stripe_version|senders_avoided|peers_\w+): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4
@@ -39,7 +39,7 @@ rules:
       link: $2
       replica: $3
 
-  - pattern: 'io.picsou<type=(sender|receiver)-peer, link="(.*)", replica=(\d+), peer=([\w-]+)><>(connected|queued_bytes): .*'
+  - pattern: 'io.picsou<type=(sender|receiver)-peer, link="(.*)", replica=(\d+), peer=([\w-]+)><>(connected|queued_bytes|window_bytes|bytes_in_flight|avoided): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_peer_$5
@@ -48,6 +48,16 @@ rules:
       link: $2
       replica: $3
       peer: $4
+  - pattern: 'io.picsou<type=sender-peer, link="(.*)", replica=(\d+), peer=([\w-]+)><>round_trip_micros: .*'
+    cache: true
+    attrNameSnakeCase: true
+    name: picsou_sender_peer_round_trip_seconds
+    type: GAUGE
+    valueFactor: 0.000001
+    labels:
+      link: $1
+      replica: $2
+      peer: $3
 
   - pattern: 'kafka.connect<type=connect-worker-metrics, connector="?(.+?)"?><>connector-failed-task-count: .*'
     cache: true

@@ -70,6 +70,9 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   /** Null unless this is a sender with a bandwidth limit. */
   private final BandwidthLimiter limiter;
 
+  /** Null unless this is a sender of the PICSOU strategy. */
+  private final PathMonitor paths;
+
   private final Set<String> reported = new HashSet<>();
   private Application application;
   private Server server;
@@ -80,6 +83,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   EndpointLoop(EndpointIdentity identity, Protocol core) {
     this.core = core;
     this.limiter = limiter(identity);
+    this.paths = core instanceof MultipathSender sender ? pathMonitor(identity, sender) : null;
     this.vouches = identity.vouches();
     for (int id = 0; !vouches && id < identity.link().sending().size(); id++) {
       core.greeted(Peer.sender(id), false);
@@ -93,6 +97,14 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
                     identity.peers(),
                     Driver.runningPerCpu()));
     this.network = new PeerNetwork(identity, driver, this, System.nanoTime());
+  }
+
+  private static PathMonitor pathMonitor(EndpointIdentity identity, MultipathSender sender) {
+    return new PathMonitor(
+        sender::status,
+        identity.link().receiving().size(),
+        change -> LOG.info("{} of link {} {}", identity.self(), identity.link().id(), change),
+        System.nanoTime());
   }
 
   private static BandwidthLimiter limiter(EndpointIdentity identity) {
@@ -181,11 +193,13 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     }
     application.publish();
     counters = network.counters(evidence);
+    long untilSample = paths == null ? Long.MAX_VALUE : paths.sample(nowNanos);
     if (more && !network.congested(nowNanos)) {
       return 0;
     }
     return Math.min(
-        network.idleNanos(nowNanos), PeerNetwork.until(core.nextDeadlineNanos(), nowNanos));
+        Math.min(untilSample, network.idleNanos(nowNanos)),
+        PeerNetwork.until(core.nextDeadlineNanos(), nowNanos));
   }
 
   /** Moves the core's outgoing messages to the peers' outboxes. */
@@ -267,7 +281,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   List<MetricGroup> metrics(List<Supplier<? extends Record>> own) {
     List<Supplier<? extends Record>> all = new ArrayList<>(own);
     all.add(network::compressionMetrics);
-    return new EndpointMetrics(network.identity(), network.remotes()).with(all);
+    return new EndpointMetrics(network.identity(), network.remotes(), paths).with(all);
   }
 
   /** Returns the total time during which the bandwidth limit has delayed bytes. */

@@ -15,8 +15,10 @@ import java.util.function.Supplier;
 
 /**
  * Defines the types and tags under which the metrics of an endpoint and its peers are published.
+ *
+ * @param paths null unless the endpoint is a sender of the PICSOU strategy
  */
-record EndpointMetrics(EndpointIdentity identity, Collection<RemotePeer> remotes) {
+record EndpointMetrics(EndpointIdentity identity, Collection<RemotePeer> remotes, PathMonitor paths) {
   /**
    * A summary of an endpoint's connections. The component names are metric names.
    *
@@ -35,13 +37,21 @@ record EndpointMetrics(EndpointIdentity identity, Collection<RemotePeer> remotes
     String type = name(identity.self().side());
     List<Supplier<? extends Record>> all = new ArrayList<>(own);
     all.add(this::peers);
+    if (paths != null) {
+      all.add(paths::senderMetrics);
+    }
     List<MetricGroup> groups = new ArrayList<>();
     groups.add(new MetricGroup(type, tags(), all));
     for (RemotePeer remote : remotes) {
       Peer peer = remote.peer();
       Map<String, String> tags = tags();
       tags.put("peer", name(peer.side()) + "-" + peer.replica());
-      groups.add(new MetricGroup(type + "-peer", tags, List.of(remote::metrics)));
+      List<Supplier<? extends Record>> ofPeer = new ArrayList<>();
+      ofPeer.add(remote::metrics);
+      if (paths != null) {
+        ofPeer.add(() -> paths.pathMetrics(peer.replica()));
+      }
+      groups.add(new MetricGroup(type + "-peer", tags, ofPeer));
     }
     return groups;
   }

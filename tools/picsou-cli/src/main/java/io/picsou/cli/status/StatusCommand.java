@@ -9,6 +9,7 @@ import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.cli.status.WorkerJmx.Bean;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,11 +89,11 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   @Parameters(
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "WORKER",
       split = ",",
       description = "REST address of a worker, such as a0:8083. Name one of each Connect cluster.")
-  private List<String> workers;
+  private List<String> workers = List.of();
 
   @Option(
       names = "--jmx",
@@ -106,6 +107,14 @@ public final class StatusCommand implements Callable<Integer> {
       paramLabel = "NAME[:PASSWORD]",
       description = "User for JMX. Default password: $$PICSOU_JMX_PASSWORD")
   private String jmxUser;
+
+  @Option(
+      names = "--stats",
+      paramLabel = "FILE",
+      description =
+          "The --stats file of a picsou run process, instead of a worker. Repeat it for each process."
+              + " The age of its copies is not checked.")
+  private List<Path> statistics = List.of();
 
   @Option(
       names = "--committed",
@@ -154,11 +163,14 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (workers.isEmpty() && statistics.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "Name a WORKER, or a file with --stats");
+    }
     ParallelQuery query = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));
     Map<String, Callable<List<ConnectorStatus>>> byRest = restQueries();
-    Map<String, Callable<List<Bean>>> byJmx = jmxQueries();
+    Map<String, Callable<List<Bean>>> byMetrics = metricQueries();
     List<ConnectorStatus> connectors = query.run(byRest);
-    List<Bean> metrics = query.run(byJmx);
+    List<Bean> metrics = query.run(byMetrics);
     Status status = new Status(connectors, metrics, query.unreachable());
     double maxAge =
         maxAgeSeconds == null ? Math.max(maxSeconds, MIN_DEFAULT_AGE_SECONDS) : maxAgeSeconds;
@@ -188,7 +200,7 @@ public final class StatusCommand implements Callable<Integer> {
     return queries;
   }
 
-  private Map<String, Callable<List<Bean>>> jmxQueries() {
+  private Map<String, Callable<List<Bean>>> metricQueries() {
     Map<String, Callable<List<Bean>>> queries = new LinkedHashMap<>();
     String[] credentials = jmxCredentials();
     for (String address : jmx) {
@@ -197,6 +209,11 @@ public final class StatusCommand implements Callable<Integer> {
             spec.commandLine(), "--jmx: '" + address + "' is not an address such as a0:9999");
       }
       queries.put("JMX of " + address, () -> WorkerJmx.read(address, credentials));
+    }
+    for (Path file : statistics) {
+      queries.put(
+          "The process of " + file,
+          () -> RunStatistics.read(file, Duration.ofSeconds(timeoutSeconds)));
     }
     return queries;
   }

@@ -1,14 +1,16 @@
 package io.picsou.cli.status;
 
 import io.picsou.cli.status.WorkerJmx.Bean;
+import io.picsou.core.protocol.internal.MultipathSender;
 import java.io.PrintWriter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Prints a status as the age of each copy, a headline, a list of problems, and tables of connectors
- * and links.
+ * Prints a status as the age of each copy, a headline, a list of problems, and tables of connectors,
+ * links and paths.
  */
 final class StatusText {
   private final PrintWriter out;
@@ -30,6 +32,12 @@ final class StatusText {
     if (status.metrics().stream().anyMatch(StatusText::isLinkEndpoint)) {
       out.println();
       links(status).print(out);
+    }
+    List<Bean> senders = beansWith("StripeVersion", status);
+    if (!senders.isEmpty()) {
+      out.println();
+      paths(status).print(out);
+      senders.forEach(this::printNotes);
     }
     out.flush();
   }
@@ -100,6 +108,50 @@ final class StatusText {
       }
     }
     return table;
+  }
+
+  /** Only senders of the PICSOU strategy report their paths, and only after release 1.1.0. */
+  private static Table paths(Status status) {
+    Table table =
+        new Table("LINK", "SENDER", "RECEIVER", "ROUND TRIP", "WINDOW", "IN FLIGHT", "PATH");
+    for (Bean path : beansWith("WindowBytes", status)) {
+      long micros = path.number("RoundTripMicros");
+      String state = path.number("Avoided") == 0 ? "active" : "avoided";
+      table.add(
+          printable(path.tags().get("link")),
+          printable(path.tags().get("replica")),
+          printable(path.tags().get("peer").replace("receiver-", "")),
+          micros == 0 ? "-" : String.format(Locale.ROOT, "%,.1f ms", micros / 1e3),
+          number(path.number("WindowBytes")) + " B",
+          number(path.number("BytesInFlight")) + " B",
+          path.number("Connected") == 0 ? "disconnected" : state);
+    }
+    return table;
+  }
+
+  private void printNotes(Bean sender) {
+    String name = printable(Verdict.name(sender));
+    long avoided = sender.number("SendersAvoided");
+    if (avoided > 0) {
+      out.println("* " + name + " avoids " + avoided + " of the other senders.");
+    }
+    long version = sender.number("StripeVersion");
+    if (version < MultipathSender.STRIPE_VERSION) {
+      out.println("* " + name + " uses stripe version " + version + " for older replicas.");
+    }
+  }
+
+  /** Returns the beans that have a metric, by link, replica and peer, with 9 before 10. */
+  private static List<Bean> beansWith(String metric, Status status) {
+    Comparator<String> numeric =
+        Comparator.comparingInt(String::length).thenComparing(Comparator.<String>naturalOrder());
+    return status.metrics().stream()
+        .filter(bean -> bean.metrics().containsKey(metric))
+        .sorted(
+            Comparator.comparing((Bean bean) -> bean.tags().get("link"))
+                .thenComparing(bean -> bean.tags().get("replica"), numeric)
+                .thenComparing(bean -> bean.tags().getOrDefault("peer", ""), numeric))
+        .toList();
   }
 
   /** Workers of older releases have no such metric. */

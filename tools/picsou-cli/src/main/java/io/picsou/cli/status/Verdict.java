@@ -31,7 +31,12 @@ record Verdict(List<String> problems, List<String> unknown) {
 
   static Verdict of(Status status, Limits limits) {
     List<String> problems = new ArrayList<>(status.unreachable());
-    if (status.connectors().isEmpty() && status.unreachable().isEmpty()) {
+    List<Bean> embedded =
+        status.metrics().stream().filter(bean -> bean.type().equals(RunStatistics.CONNECTOR)).toList();
+    embedded.stream()
+        .filter(bean -> !ConnectorStatus.RUNNING.equals(bean.metrics().get("State")))
+        .forEach(bean -> problems.add(bean.tags().get("name") + " has failed. Its log says why."));
+    if (status.connectors().isEmpty() && embedded.isEmpty() && status.unreachable().isEmpty()) {
       problems.add("No Picsou connector is registered there.");
     }
     for (ConnectorStatus each : status.connectors()) {
@@ -173,7 +178,7 @@ record Verdict(List<String> problems, List<String> unknown) {
         name(stall),
         stall.tags().get("partition"),
         stall.seconds("Seconds"),
-        stall.metrics().get("Reason"));
+        stall.metrics().getOrDefault("Reason", "its log says why"));
   }
 
   private static String lags(String what, long entries, double seconds) {

@@ -96,6 +96,10 @@ final class WorkerJmx {
     for (Attribute each : server.getAttributes(name, attributes).asList()) {
       metrics.put(each.getName(), each.getValue());
     }
+    return bean(name, metrics);
+  }
+
+  static Bean bean(ObjectName name, Map<String, Object> metrics) {
     Map<String, String> tags = tags(name);
     return new Bean(tags.remove("type"), tags, metrics);
   }

@@ -13,12 +13,15 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -214,6 +217,42 @@ class StatusCommandTest {
   @Test
   void saysWhenThereIsNothingToWatch() {
     assertThat(status(1, address())).contains("No Picsou connector is registered there.");
+  }
+
+  @Test
+  void showsThePathsInAStatisticsFile(@TempDir Path directory) throws IOException {
+    String option = statistics(directory, System.currentTimeMillis(), "RUNNING");
+
+    assertThat(status(0, option, "--give-up=600"))
+        .containsPattern("l +0 +2 +61.5 ms +32,000 B +900 B +active\nl +0 +10 +- .* avoided")
+        .contains("sender 0 of link l avoids 2 of the other senders", "uses stripe version 1");
+    assertThat(status(0, option, "--give-up=600", "--json")).contains("\"RoundTripMicros\":61500");
+  }
+
+  @Test
+  void aMissingEndedOrFailedRunIsAProblem(@TempDir Path directory) throws IOException {
+    assertThat(status(2)).contains("WORKER", "--stats");
+    assertThat(status(1, "--stats=" + directory.resolve("none"))).contains("has not written");
+    assertThat(status(1, statistics(directory, 0, "RUNNING"))).contains(" s old");
+    String failed = statistics(directory, System.currentTimeMillis(), "FAILED");
+    assertThat(status(1, failed, "--give-up=600")).contains("out has failed");
+  }
+
+  /** Writes a statistics file, and returns the option that names it. */
+  private static String statistics(Path directory, long updated, String state) throws IOException {
+    String json =
+        """
+        {"updated": %s,
+         "connectors": [{"connector": "out", "state": "%s", "records": 1, "confirmed": 1}],
+         "links": {
+          "io.picsou:type=sender,link=l,replica=0": {"StripeVersion": 1, "SendersAvoided": 2},
+          "io.picsou:type=sender-peer,link=l,replica=0,peer=receiver-10":
+            {"Connected": 1, "WindowBytes": 2000, "Avoided": 1},
+          "io.picsou:type=sender-peer,link=l,replica=0,peer=receiver-2":
+            {"Connected": 1, "WindowBytes": 32000, "BytesInFlight": 900, "RoundTripMicros": 61500}}}
+        """
+            .formatted(updated, state);
+    return "--stats=" + Files.writeString(directory.resolve("stats.json"), json);
   }
 
   @Test

@@ -1,0 +1,54 @@
+package io.picsou.transport.endpoint;
+
+import static io.picsou.transport.endpoint.PathMonitor.MIN_INTERVAL_NANOS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.protocol.internal.SenderStatus;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PathMonitorTest {
+  private static final SenderStatus.Path USED = new SenderStatus.Path(60_000_000, 900, 700, false);
+  private static final SenderStatus.Path AVOIDED = new SenderStatus.Path(0, 200, 0, true);
+
+  private final List<String> log = new ArrayList<>();
+  private SenderStatus status = new SenderStatus(1, List.of(USED, AVOIDED), List.of(2));
+  private final PathMonitor monitor = new PathMonitor(now -> status, 2, log::add, 0);
+
+  @Test
+  void publishesASampleAndKeepsItForTheMinimumInterval() {
+    assertThat(monitor.sample(0)).isEqualTo(PathMonitor.MAX_INTERVAL_NANOS);
+    status = new SenderStatus(2, List.of(USED, USED), List.of());
+    monitor.sample(MIN_INTERVAL_NANOS - 1);
+
+    assertThat(monitor.senderMetrics()).isEqualTo(new PathMonitor.SenderMetrics(1, 1));
+    assertThat(monitor.pathMetrics(0)).isEqualTo(new PathMonitor.PathMetrics(60_000, 900, 700, 0));
+    assertThat(monitor.pathMetrics(1).avoided()).isOne();
+  }
+
+  @Test
+  void wakesAnIdleLinkOnlyForASkippedSample() {
+    SenderStatus.Path idle = new SenderStatus.Path(60_000_000, 900, 0, false);
+    status = new SenderStatus(2, List.of(idle, idle), List.of());
+
+    assertThat(monitor.sample(0)).isEqualTo(Long.MAX_VALUE);
+    assertThat(monitor.sample(1)).isEqualTo(PathMonitor.MAX_INTERVAL_NANOS);
+  }
+
+  @Test
+  void logsEachChangeOnce() {
+    monitor.sample(0);
+    monitor.sample(MIN_INTERVAL_NANOS);
+    status = new SenderStatus(1, List.of(USED, USED), List.of());
+    monitor.sample(2 * MIN_INTERVAL_NANOS);
+
+    assertThat(log)
+        .containsExactly(
+            "now uses stripe version 1",
+            "avoids the path to receiver 1, which is slow or unreachable",
+            "avoids sender 2, which is slow or unreachable",
+            "no longer avoids the path to receiver 1",
+            "no longer avoids sender 2");
+  }
+}
