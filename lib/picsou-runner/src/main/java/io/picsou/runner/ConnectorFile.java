@@ -41,4 +41,10 @@ public record ConnectorFile(String origin, Map<String, String> settings) {
   String connectorClass() {
     return settings.get(CONNECTOR_CLASS);
   }
+
+  /** Omits the settings, which may contain passwords and private keys. */
+  @Override
+  public String toString() {
+    return origin;
+  }
 }

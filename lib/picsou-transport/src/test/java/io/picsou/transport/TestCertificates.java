@@ -4,12 +4,18 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.pkitesting.X509Bundle;
 import io.picsou.transport.internal.handshake.PeerCertificate;
+import io.picsou.transport.settings.PemFile;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** A test certificate authority that issues certificates as PEM files. */
 public final class TestCertificates {
@@ -66,6 +72,48 @@ public final class TestCertificates {
         write(number + "-cert.pem", bundle.getCertificatePathPEM()),
         write(number + "-key.pem", bundle.getPrivateKeyPEM()),
         authorities);
+  }
+
+  /**
+   * Converts PEM files to the settings of a key store and a trust store.
+   *
+   * @param type the type of both stores; PEM is given inline, on one line
+   */
+  static Map<String, String> stores(TlsFiles files, String type) throws Exception {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("picsou.ssl.keystore.type", type);
+    settings.put("picsou.ssl.truststore.type", type);
+    if (type.equals("PEM")) {
+      settings.put("picsou.ssl.keystore.key", oneLine(files.key()));
+      settings.put("picsou.ssl.keystore.certificate.chain", oneLine(files.certificate()));
+      settings.put("picsou.ssl.truststore.certificates", oneLine(files.authorities()));
+      return settings;
+    }
+    char[] password = "sesame".toCharArray();
+    for (String name : List.of("keystore", "truststore")) {
+      KeyStore store = KeyStore.getInstance(type);
+      store.load(null, null);
+      if (name.equals("keystore")) {
+        store.setKeyEntry(
+            "own",
+            new PemFile(name, files.key()).privateKey(),
+            password,
+            new PemFile(name, files.certificate()).certificates());
+      } else {
+        store.setCertificateEntry("ca", new PemFile(name, files.authorities()).certificates()[0]);
+      }
+      Path file = Path.of(files.certificate() + "." + name);
+      try (OutputStream out = Files.newOutputStream(file)) {
+        store.store(out, password);
+      }
+      settings.put("picsou.ssl." + name + ".location", file.toString());
+      settings.put("picsou.ssl." + name + ".password", "sesame");
+    }
+    return settings;
+  }
+
+  private static String oneLine(Path file) throws IOException {
+    return String.join(" ", Files.readAllLines(file));
   }
 
   private Path write(String name, String pem) {

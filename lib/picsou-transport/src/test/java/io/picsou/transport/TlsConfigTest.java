@@ -15,8 +15,10 @@ import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the validation of {@code picsou.tls.*} before an endpoint starts. */
+/** Checks the validation of the TLS settings before an endpoint starts. */
 class TlsConfigTest {
   @TempDir private Path directory;
   private TestCertificates certificates;
@@ -40,6 +42,10 @@ class TlsConfigTest {
     settings.put("picsou.tls.cert", files.certificate().toString());
     settings.put("picsou.tls.key", files.key().toString());
     settings.put("picsou.tls.ca", files.authorities().toString());
+    return read();
+  }
+
+  private EndpointOptions read() {
     ConfigDef definition = LinkConfig.define(new ConfigDef());
     return new LinkConfig(new AbstractConfig(definition, settings, false), Side.SENDING).options();
   }
@@ -108,5 +114,40 @@ class TlsConfigTest {
   @Test
   void anExpiredCertificateIsNamed() throws Exception {
     assertWrong(certificates.expired("cluster a", 1), "picsou.tls.cert", "is not valid now");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"JKS", "PEM"})
+  void theOptionsShowNoSecretOfAStore(String type) throws Exception {
+    settings.putAll(TestCertificates.stores(certificates.of("cluster a", 1), type));
+    assertThat(read().toString()).contains(type).doesNotContain("sesame", "BEGIN");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"picsou.ssl.keystore.", "picsou.ssl.truststore."})
+  void oneStoreAloneIsAnError(String missing) throws Exception {
+    settings.putAll(TestCertificates.stores(certificates.of("cluster a", 1), "JKS"));
+    settings.keySet().removeIf(key -> key.startsWith(missing));
+    assertThatThrownBy(() -> read()).hasMessageContainingAll(missing + "location", "TLS needs");
+  }
+
+  @Test
+  void aStoreReplacesOnlyItsOwnPemFiles() throws Exception {
+    TlsFiles files = certificates.of("cluster a", 1);
+    settings.putAll(TestCertificates.stores(files, "JKS"));
+    settings.put("picsou.tls.ca", files.authorities().toString());
+    assertThatThrownBy(() -> read())
+        .hasMessageContainingAll("picsou.ssl.truststore.location", "picsou.tls.ca is set too");
+
+    settings.keySet().removeIf(key -> key.startsWith("picsou.ssl.truststore."));
+    assertThat(read().tls().authorities()).isEqualTo(files.authorities());
+    assertWrong(files, "picsou.ssl.keystore.location", "picsou.tls.cert is set too");
+  }
+
+  @Test
+  void theKeyStoreOfAnotherReplicaIsNamed() throws Exception {
+    settings.putAll(TestCertificates.stores(certificates.of("cluster a", 0), "JKS"));
+    assertThatThrownBy(() -> read())
+        .hasMessageContainingAll("picsou.ssl.keystore.location", "[picsou://cluster%20a/0]");
   }
 }

@@ -6,16 +6,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.cluster.Link;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
+import io.picsou.transport.internal.tls.StoreSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs links with mutual TLS over real sockets. Sender 0 and both receivers have valid
@@ -107,7 +113,7 @@ class TlsIT {
   void aCertificateOfAnotherReplicaIsRefusedByName() throws Exception {
     assertRejected(
         with(certificates.of("s", 0)),
-        "refused: picsou.tls.cert of picsou://s/1 is for \\[picsou://s/0\\]; give every replica");
+        "refused: the certificate of picsou://s/1 is for \\[picsou://s/0\\]; give every replica");
     // The other receiver may not have answered yet.
     await().until(() -> receiver0.network().refusals() + receiver1.network().refusals() > 0);
   }
@@ -121,7 +127,7 @@ class TlsIT {
         .untilAsserted(
             () ->
                 assertThat(sender.status())
-                    .contains("refused: picsou.tls.cert of picsou://r/1 is for [picsou://r/0]"));
+                    .contains("refused: the certificate of picsou://r/1 is for [picsou://r/0]"));
   }
 
   @Test
@@ -181,5 +187,33 @@ class TlsIT {
           .atMost(POLL)
           .untilAsserted(() -> assertThat(other.status()).containsPattern("certification path"));
     }
+  }
+
+  private static EndpointOptions withStores(TlsFiles files, String type) throws Exception {
+    Map<String, String> settings = TestCertificates.stores(files, type);
+    ConfigDef definition = new ConfigDef();
+    StoreSettings.define(
+        "picsou.",
+        (key, kind, value, doc) ->
+            definition.define(key, kind, value, ConfigDef.Importance.LOW, doc));
+    AbstractConfig config = new AbstractConfig(definition, settings, false);
+    return with(new TlsFiles(null, null, null, StoreSettings.of("picsou.", config)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PKCS12", "JKS", "PEM"})
+  void replicasWithStoresWorkWithReplicasWithPemFiles(String type) throws Exception {
+    sender.close();
+    receiver1.close();
+    receiver1 = ReceiverEndpoint.open(link, 1, withStores(certificates.of("r", 1), type), 0);
+    sender = SenderEndpoint.open(link, 0, withStores(certificates.of("s", 0), type), 0);
+    Loopback.awaitConnected(sender, 2);
+    assertTheLinkStillWorks();
+  }
+
+  @Test
+  void aTrustStoreRejectsAReceiverOfAnotherAuthority() throws Exception {
+    TlsFiles foreign = new TestCertificates(directory, "another").of("s", 1);
+    assertRejected(withStores(foreign, "PKCS12"), "not reachable: .*certification path");
   }
 }

@@ -154,6 +154,18 @@ class SourceConnectorTest {
   }
 
   @Test
+  void reportsAnUnusableKeyStoreOnceAndWithoutItsPassword() {
+    Map<String, String> stores =
+        Map.of(
+            "picsou.ssl.keystore.location", "missing.p12",
+            "picsou.ssl.keystore.password", "sesame",
+            "picsou.ssl.truststore.location", "trust.p12");
+
+    assertThat(errors("picsou", stores)).containsOnlyKeys("picsou.ssl.keystore.location");
+    assertThat(errors("picsou", stores).toString()).doesNotContain("sesame");
+  }
+
+  @Test
   void refusesTooFewReplicasForTheThresholds() {
     assertThat(errors("picsou", Map.of("picsou.receiving.u", "2")))
         .hasEntrySatisfying(

@@ -9,6 +9,8 @@ import static org.apache.kafka.common.config.ConfigDef.Range.between;
 import io.picsou.rsm.etcd.internal.config.EtcdEndpoint;
 import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.internal.ServerSettings;
+import io.picsou.transport.internal.pem.TlsSource;
+import io.picsou.transport.internal.tls.StoreSettings;
 import io.picsou.transport.settings.SettingList;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +28,10 @@ import org.apache.kafka.common.config.ConfigException;
  * Defines the settings of {@link EtcdConfig}, with their defaults, validators and documentation.
  */
 final class EtcdConfigDefinition {
+  static final String PREFIX = "etcd.";
+
   /** The timeout and backoff settings, which all clients of remote servers have in common. */
-  private static final ServerSettings SERVER = new ServerSettings("etcd.");
+  private static final ServerSettings SERVER = new ServerSettings(PREFIX);
 
   private static final Validator ENDPOINTS =
       LambdaValidator.with(
@@ -78,14 +82,16 @@ final class EtcdConfigDefinition {
   }
 
   private void addTls() {
+    StoreSettings.define(
+        PREFIX, (key, type, value, doc) -> add(MEDIUM, key, type, value).documentedAs(doc));
     add(MEDIUM, EtcdConfig.SSL_CA, Type.STRING, "")
         .documentedAs(
-            "PEM file with the CA certificates to trust for https. If empty, the JVM's trust"
-                + " store is used.");
+            "PEM file with the CA certificates to trust for https. If neither it nor a trust"
+                + " store is set, the JVM's trust store is used.");
     add(MEDIUM, EtcdConfig.SSL_CERTIFICATE, Type.STRING, "")
         .documentedAs(
             "PEM file with the client certificate, followed by any intermediate certificates."
-                + " Set it if etcd requires client certificates.");
+                + " Set it, or a key store, if etcd requires client certificates.");
     add(MEDIUM, EtcdConfig.SSL_KEY, Type.STRING, "")
         .documentedAs(
             "PEM file with the private key of "
@@ -279,8 +285,16 @@ final class EtcdConfigDefinition {
             "needs https:// in " + EtcdConfig.ENDPOINTS + "; write that, or empty " + key);
       }
     }
-    requireWith(config, EtcdConfig.SSL_CERTIFICATE, EtcdConfig.SSL_KEY);
-    requireWith(config, EtcdConfig.SSL_KEY, EtcdConfig.SSL_CERTIFICATE);
+    StoreSettings stores = StoreSettings.of(PREFIX, config);
+    TlsSource store = stores.keyStore() == null ? stores.trustStore() : stores.keyStore();
+    if (!tls && store != null) {
+      throw store.invalid(
+          "needs https:// in " + EtcdConfig.ENDPOINTS + "; write that, or remove the store");
+    }
+    if (stores.keyStore() == null) {
+      requireWith(config, EtcdConfig.SSL_CERTIFICATE, EtcdConfig.SSL_KEY);
+      requireWith(config, EtcdConfig.SSL_KEY, EtcdConfig.SSL_CERTIFICATE);
+    }
   }
 
   private static void requireWith(AbstractConfig config, String given, String missing) {

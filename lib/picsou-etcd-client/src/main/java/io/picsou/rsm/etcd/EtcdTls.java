@@ -10,6 +10,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.picsou.transport.internal.tls.ReloadingSslContext;
 import io.picsou.transport.internal.tls.ReloadingValue;
+import io.picsou.transport.internal.tls.StoreSettings;
+import io.picsou.transport.internal.tls.TlsLoader;
 import io.picsou.transport.settings.OwnCertificate;
 import io.picsou.transport.settings.PemFile;
 import java.io.IOException;
@@ -18,7 +20,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +31,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Builds the TLS contexts for etcd members from the files in {@code etcd.ssl.*}. New connections
+ * Builds the TLS contexts for etcd members from {@code etcd.ssl.*}. New connections
  * pick up renewed files.
  */
 final class EtcdTls {
@@ -39,16 +40,10 @@ final class EtcdTls {
   /**
    * The contents of the files.
    *
-   * @param authorities null to use the JVM's trust store
+   * @param authorities empty to use the JVM's trust store
    * @param own null if there is no client certificate
    */
-  private record Content(List<X509Certificate> authorities, OwnCertificate own) {
-    static Content read(PemFile authorities, PemFile certificate, PemFile key) {
-      return new Content(
-          authorities == null ? null : List.of(authorities.certificates()),
-          certificate == null ? null : OwnCertificate.read(certificate, key));
-    }
-  }
+  private record Content(List<X509Certificate> authorities, OwnCertificate own) {}
 
   /**
    * Reads the files.
@@ -56,13 +51,13 @@ final class EtcdTls {
    * @throws ConfigException that names the setting whose file cannot be used
    */
   EtcdTls(AbstractConfig config) {
-    PemFile authorities = file(config, EtcdConfig.SSL_CA);
-    PemFile certificate = file(config, EtcdConfig.SSL_CERTIFICATE);
-    PemFile key = file(config, EtcdConfig.SSL_KEY);
-    files =
-        new ReloadingValue<>(
-            Arrays.asList(authorities, certificate, key),
-            () -> Content.read(authorities, certificate, key));
+    TlsLoader loader =
+        new TlsLoader(
+            StoreSettings.of(EtcdConfigDefinition.PREFIX, config),
+            file(config, EtcdConfig.SSL_CERTIFICATE),
+            file(config, EtcdConfig.SSL_KEY),
+            file(config, EtcdConfig.SSL_CA));
+    files = loader.reloading(() -> new Content(loader.trusted(), loader.own()));
   }
 
   private static PemFile file(AbstractConfig config, String key) {
@@ -105,7 +100,7 @@ final class EtcdTls {
           .setSslSocketAndEnginePeerVerifier(new UnderscoreNames(host));
     }
     AdvancedTlsX509TrustManager manager = trust.build();
-    if (authorities == null) {
+    if (authorities.isEmpty()) {
       manager.useSystemDefaultTrustCerts();
     } else {
       manager.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));

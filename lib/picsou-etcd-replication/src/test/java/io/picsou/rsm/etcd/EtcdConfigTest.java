@@ -79,6 +79,8 @@ class EtcdConfigTest {
         "etcd.txn.max.ops|15|etcd.txn.max.ops",
         "etcd.password|secret|etcd.user",
         "etcd.ssl.ca.path|/no/such/file|https",
+        "etcd.ssl.truststore.location|/no/such/file|https",
+        "etcd.ssl.keystore.password|secret|etcd.ssl.keystore.location",
         "etcd.ssl.key.path|/no/such/file|https",
         "etcd.retry.backoff.max.ms|1|etcd.retry.backoff.ms",
       })

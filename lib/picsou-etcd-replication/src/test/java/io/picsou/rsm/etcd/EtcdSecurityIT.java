@@ -9,7 +9,11 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.transport.settings.PemFile;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +184,40 @@ class EtcdSecurityIT {
       assertThatThrownBy(() -> EtcdApplier.open(stranger, "a"))
           .isInstanceOf(RsmException.class)
           .hasMessageContaining("etcd.ssl");
+    }
+  }
+
+  @Test
+  void speaksTlsWithAPkcs12Store() throws Exception {
+    TestCertificate pem = TestCertificate.renew(directory);
+    char[] password = "sesame".toCharArray();
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry(
+        "own",
+        new PemFile("key", pem.key()).privateKey(),
+        password,
+        new PemFile("certificate", pem.certificate()).certificates());
+    Path file = directory.resolve("store.p12");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      store.store(out, password);
+    }
+    // The certificate is self-signed, so one file serves as both stores.
+    Map<String, String> settings = new HashMap<>();
+    for (String prefix : List.of("etcd.ssl.keystore.", "etcd.ssl.truststore.")) {
+      settings.put(prefix + "type", "PKCS12");
+      settings.put(prefix + "location", file.toString());
+      settings.put(prefix + "password", "sesame");
+    }
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1, pem.settings(), pem.flags())) {
+      settings.put(EtcdConfig.ENDPOINTS, cluster.endpoint(0));
+      EtcdConfig config = EtcdConfig.of(settings);
+      try (EtcdApplier applier = EtcdApplier.open(config, "a");
+          EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+        applyOne(applier, 1);
+        assertThat(ReaderRun.entries(reader, 1)).isNotEmpty();
+      }
+      assertUntrusted("other_etcd:" + cluster.port(0), settings);
     }
   }
 

@@ -18,6 +18,7 @@ import io.picsou.transport.internal.config.SigningKeys;
 import io.picsou.transport.internal.grpc.BandwidthLimiter;
 import io.picsou.transport.internal.handshake.PeerCertificate;
 import io.picsou.transport.internal.handshake.TlsContexts;
+import io.picsou.transport.internal.tls.StoreSettings;
 import io.picsou.transport.settings.HostPorts;
 import io.picsou.transport.settings.SettingList;
 import java.nio.file.Path;
@@ -195,18 +196,37 @@ public class LinkConfig {
     return SettingList.items(key, config.getList(key));
   }
 
-  /** Returns null if TLS is not configured. Either all three files must be set, or none. */
+  /**
+   * Returns null if TLS is not configured. Unlike Kafka, a link never falls back to the JVM's trust
+   * store, because every trusted CA can certify replicas.
+   */
   private TlsFiles readTls(Side side) {
-    List<String> keys = List.of(LinkKeys.TLS_CERT, LinkKeys.TLS_KEY, LinkKeys.TLS_CA);
-    List<String> missing = keys.stream().filter(k -> config.getString(k).isEmpty()).toList();
-    if (missing.size() == keys.size()) {
-      return null;
-    }
-    if (!missing.isEmpty()) {
-      throw new ConfigException(missing.get(0), "", "set all of " + keys + " or none");
-    }
+    StoreSettings stores = StoreSettings.of(LinkKeys.PREFIX, config);
     TlsFiles files =
-        new TlsFiles(path(LinkKeys.TLS_CERT), path(LinkKeys.TLS_KEY), path(LinkKeys.TLS_CA));
+        new TlsFiles(
+            path(LinkKeys.TLS_CERT), path(LinkKeys.TLS_KEY), path(LinkKeys.TLS_CA), stores);
+    List<String> keys = List.of(LinkKeys.TLS_CERT, LinkKeys.TLS_KEY, LinkKeys.TLS_CA);
+    List<String> missing = keys.stream().filter(key -> path(key) == null).toList();
+    if (stores.equals(StoreSettings.NONE)) {
+      if (missing.size() == keys.size()) {
+        return null;
+      }
+      if (!missing.isEmpty()) {
+        throw new ConfigException(missing.get(0), "", "set all of " + keys + " or none");
+      }
+    } else if (stores.keyStore() == null && (files.certificate() == null || files.key() == null)) {
+      throw new ConfigException(
+          "picsou.ssl.keystore.location",
+          "",
+          "a link with TLS needs its own certificate; set this, or picsou.ssl.keystore.key, or"
+              + " picsou.tls.cert and picsou.tls.key");
+    } else if (stores.trustStore() == null && files.authorities() == null) {
+      throw new ConfigException(
+          "picsou.ssl.truststore.location",
+          "",
+          "a link with TLS needs CA certificates; set this, picsou.ssl.truststore.certificates or"
+              + " picsou.tls.ca");
+    }
     Cluster own = side.of(link);
     own.replicas().stream()
         .filter(each -> wholeSide || each.id() == replica)
@@ -215,7 +235,8 @@ public class LinkConfig {
   }
 
   private Path path(String key) {
-    return Path.of(config.getString(key));
+    String path = config.getString(key);
+    return path.isEmpty() ? null : Path.of(path);
   }
 
   private LinkOptions readLinkOptions() {

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A value that is read from PEM files, and reloaded when they change. If the changed files are
+ * A value that is read from TLS files, and reloaded when they change. If the changed files are
  * unusable, such as a new certificate whose key has not been replaced yet, the old value stays in
  * use until they change again. Thread-safe.
  */
@@ -50,7 +50,8 @@ public class ReloadingValue<T> implements Supplier<T> {
       lastContents = contents;
       try {
         value = reader.get();
-        LOG.info("new connections use the new content of {}", files);
+        LOG.info("new connections use the new content of {}",
+            files.stream().map(PemFile::path).toList());
       } catch (ConfigException e) {
         LOG.warn(
             "new files for TLS cannot be used; connections keep the old ones until the files"

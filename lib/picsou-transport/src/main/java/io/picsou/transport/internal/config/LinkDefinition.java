@@ -11,6 +11,7 @@ import io.picsou.transport.BatchOptions;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.internal.grpc.BandwidthLimiter;
 import io.picsou.transport.internal.loop.LingerTime;
+import io.picsou.transport.internal.tls.StoreSettings;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Type;
@@ -317,6 +318,8 @@ public final class LinkDefinition {
   }
 
   private static void defineTls(SettingGroup group) {
+    StoreSettings.define(
+        LinkKeys.PREFIX, (key, type, value, doc) -> group.add(key, type, value, null, doc));
     file(
         group,
         LinkKeys.TLS_CERT,
@@ -333,7 +336,6 @@ public final class LinkDefinition {
   }
 
   private static void file(SettingGroup group, String key, String doc) {
-    String together = " Set all of picsou.tls.* or none.";
-    group.add(key, Type.STRING, "", null, doc + together);
+    group.add(key, Type.STRING, "", null, doc + " Leave it empty if a store provides this.");
   }
 }

@@ -5,6 +5,7 @@ import java.util.Locale;
 
 /** The names of a link's settings. {@link LinkDefinition} describes them. */
 public final class LinkKeys {
+  public static final String PREFIX = "picsou.";
   public static final String LINK_ID = "picsou.link.id";
   public static final String REPLICA_ID = "picsou.replica.id";
   public static final String LISTEN = "picsou.listen";
@@ -63,7 +64,7 @@ public final class LinkKeys {
   }
 
   private static String prefix(Side side) {
-    return "picsou." + name(side) + ".";
+    return PREFIX + name(side) + ".";
   }
 
   /** {@code sending} or {@code receiving}. */

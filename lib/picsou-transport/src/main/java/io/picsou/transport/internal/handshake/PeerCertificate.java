@@ -52,21 +52,21 @@ public final class PeerCertificate {
    */
   static Status refusal(String name, SSLSession session) {
     if (session == null) {
-      return Status.UNAUTHENTICATED.withDescription("no TLS; set picsou.tls.* at both ends");
+      return Status.UNAUTHENTICATED.withDescription("no TLS; enable it at both ends");
     }
     try {
       Set<String> names = names((X509Certificate) session.getPeerCertificates()[0]);
       return names.contains(name)
           ? null
           : Status.PERMISSION_DENIED.withDescription(
-              "picsou.tls.cert of "
+              "the certificate of "
                   + name
                   + " is for "
                   + PeerText.safe(names, PeerText.VALUE_CHARACTERS)
                   + "; give every replica a certificate with its own URI name, and its own"
                   + " picsou.replica.id");
     } catch (SSLPeerUnverifiedException e) {
-      return Status.UNAUTHENTICATED.withDescription("no certificate; set picsou.tls.cert");
+      return Status.UNAUTHENTICATED.withDescription("no certificate; give this replica one");
     }
   }
 }

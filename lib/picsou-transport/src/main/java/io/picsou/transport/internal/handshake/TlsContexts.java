@@ -8,14 +8,16 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.picsou.transport.TlsFiles;
 import io.picsou.transport.internal.config.LinkKeys;
+import io.picsou.transport.internal.pem.TlsSource;
 import io.picsou.transport.internal.tls.ReloadingSslContext;
 import io.picsou.transport.internal.tls.ReloadingValue;
+import io.picsou.transport.internal.tls.TlsLoader;
 import io.picsou.transport.settings.OwnCertificate;
 import io.picsou.transport.settings.PemFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigException;
@@ -28,10 +30,26 @@ import org.apache.kafka.common.config.ConfigException;
 public final class TlsContexts {
   private static final String PROTOCOL = "TLSv1.3";
 
-  private final TlsFiles files;
+  private final TlsLoader loader;
+
+  /** The setting at which errors of the own certificate are reported. */
+  private final TlsSource certificate;
 
   public TlsContexts(TlsFiles files) {
-    this.files = files;
+    this.loader =
+        new TlsLoader(
+            files.stores(),
+            file(LinkKeys.TLS_CERT, files.certificate()),
+            file(LinkKeys.TLS_KEY, files.key()),
+            file(LinkKeys.TLS_CA, files.authorities()));
+    this.certificate =
+        files.certificate() == null
+            ? files.stores().keyStore()
+            : TlsSource.file(LinkKeys.TLS_CERT, files.certificate());
+  }
+
+  private static PemFile file(String setting, Path path) {
+    return path == null ? null : new PemFile(setting, path);
   }
 
   /** Returns the context for outgoing connections. */
@@ -46,29 +64,8 @@ public final class TlsContexts {
   }
 
   private SslContext reloading(Function<OwnCertificate, SslContextBuilder> builder) {
-    List<PemFile> watched = List.of(certificateFile(), keyFile(), authoritiesFile());
-    return new ReloadingSslContext<>(
-        new ReloadingValue<>(watched, () -> build(builder.apply(own()))), Function.identity());
-  }
-
-  private PemFile certificateFile() {
-    return new PemFile(LinkKeys.TLS_CERT, files.certificate());
-  }
-
-  private PemFile keyFile() {
-    return new PemFile(LinkKeys.TLS_KEY, files.key());
-  }
-
-  private PemFile authoritiesFile() {
-    return new PemFile(LinkKeys.TLS_CA, files.authorities());
-  }
-
-  private OwnCertificate own() {
-    return OwnCertificate.read(certificateFile(), keyFile());
-  }
-
-  private X509Certificate[] trusted() {
-    return authoritiesFile().certificates();
+    ReloadingValue<SslContext> context = loader.reloading(() -> build(builder.apply(loader.own())));
+    return new ReloadingSslContext<>(context, Function.identity());
   }
 
   private SslContext build(SslContextBuilder builder) {
@@ -77,10 +74,10 @@ public final class TlsContexts {
           AdvancedTlsX509TrustManager.newBuilder()
               .setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION)
               .build();
-      trust.updateTrustCredentials(trusted());
+      trust.updateTrustCredentials(loader.trusted().toArray(X509Certificate[]::new));
       return GrpcSslContexts.configure(builder).trustManager(trust).protocols(PROTOCOL).build();
     } catch (IOException | GeneralSecurityException e) {
-      throw new ConfigException(LinkKeys.TLS_CERT, files.certificate(), "cannot be used: " + e);
+      throw certificate.invalid("cannot be used: " + e);
     }
   }
 
@@ -91,21 +88,16 @@ public final class TlsContexts {
    * @throws ConfigException that names the invalid setting
    */
   public void check(String name) {
-    X509Certificate first = own().chain()[0];
-    trusted();
+    X509Certificate first = loader.own().chain()[0];
+    loader.trusted();
     try {
       first.checkValidity();
     } catch (GeneralSecurityException e) {
-      throw new ConfigException(
-          LinkKeys.TLS_CERT,
-          files.certificate(),
-          "is not valid now, get a new one: " + e.getMessage());
+      throw certificate.invalid("is not valid now, get a new one: " + e.getMessage());
     }
     Set<String> names = PeerCertificate.names(first);
     if (!names.contains(name)) {
-      throw new ConfigException(
-          LinkKeys.TLS_CERT,
-          files.certificate(),
+      throw certificate.invalid(
           "is for " + names + ", but this replica needs one with the URI name " + name);
     }
   }

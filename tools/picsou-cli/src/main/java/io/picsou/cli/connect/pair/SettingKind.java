@@ -19,6 +19,10 @@ public enum SettingKind {
       poll.max.bytes poll.max.records poll.min.interval.ms records.packed picsou.worker.inspection
       etcd.endpoints etcd.user etcd.password
       etcd.ssl.ca.path etcd.ssl.certificate.path etcd.ssl.key.path
+      etcd.ssl.keystore.type etcd.ssl.keystore.location etcd.ssl.keystore.password
+      etcd.ssl.keystore.key etcd.ssl.keystore.certificate.chain etcd.ssl.key.password
+      etcd.ssl.truststore.type etcd.ssl.truststore.location etcd.ssl.truststore.password
+      etcd.ssl.truststore.certificates
       etcd.request.timeout.ms etcd.unreachable.timeout.ms etcd.stall.timeout.ms
       etcd.retry.backoff.ms etcd.retry.backoff.max.ms etcd.max.message.bytes etcd.catchup.streams
       etcd.forward.applied etcd.on.compaction etcd.on.restore etcd.snapshot.interval.ms etcd.leases
@@ -32,6 +36,10 @@ public enum SettingKind {
       picsou.keepalive.ms picsou.keepalive.timeout.ms picsou.reconnect.min.ms picsou.reconnect.max.ms
       picsou.flow.window.bytes picsou.max.message.bytes picsou.compression
       picsou.bandwidth.limit.bytes.per.second picsou.tls.cert picsou.tls.key picsou.tls.ca
+      picsou.ssl.keystore.type picsou.ssl.keystore.location picsou.ssl.keystore.password
+      picsou.ssl.keystore.key picsou.ssl.keystore.certificate.chain picsou.ssl.key.password
+      picsou.ssl.truststore.type picsou.ssl.truststore.location picsou.ssl.truststore.password
+      picsou.ssl.truststore.certificates
       picsou.on.stall picsou.stall.timeout.ms
       """),
 

@@ -1,4 +1,4 @@
-package io.picsou.transport.settings;
+package io.picsou.transport.internal.pem;
 
 import java.util.ArrayList;
 import java.util.Base64;
@@ -16,6 +16,9 @@ record PemBlock(String type, String body) {
   private static final String END = "-----END ";
   private static final String DASHES = "-----";
 
+  /** Messages show the type. A longer one has lost its dashes, and may contain a private key. */
+  private static final int MAX_TYPE_LENGTH = 40;
+
   /**
    * Returns the blocks of a text in their order.
    *
@@ -27,11 +30,11 @@ record PemBlock(String type, String body) {
       int type = start + BEGIN.length();
       int body = text.indexOf(DASHES, type);
       int end = text.indexOf(END, type);
-      if (body < 0 || end <= body) {
+      if (body < 0 || end < body + DASHES.length()) {
         throw new IllegalArgumentException("a block has no end; copy the whole file again");
       }
-      blocks.add(
-          new PemBlock(text.substring(type, body), text.substring(body + DASHES.length(), end)));
+      String name = body - type > MAX_TYPE_LENGTH ? "a damaged block" : text.substring(type, body);
+      blocks.add(new PemBlock(name, text.substring(body + DASHES.length(), end)));
       start = text.indexOf(BEGIN, end);
     }
     return blocks;

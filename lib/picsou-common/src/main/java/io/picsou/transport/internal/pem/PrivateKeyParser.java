@@ -1,15 +1,22 @@
-package io.picsou.transport.settings;
+package io.picsou.transport.internal.pem;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.UnrecoverableKeyException;
+import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.List;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
 /**
  * Parses private keys in the common PEM formats. Java reads only PKCS#8, so keys in the older
@@ -52,6 +59,37 @@ final class PrivateKeyParser {
           throw new IllegalArgumentException(
               "TLS cannot use its " + block.type() + "; take an RSA, EC or Ed25519 key");
     };
+  }
+
+  /**
+   * Parses an encrypted PKCS#8 key.
+   *
+   * @throws UnrecoverableKeyException if the password is null or wrong
+   * @throws IllegalArgumentException if the key cannot be used
+   */
+  static PrivateKey decrypt(PemBlock block, char[] password) throws UnrecoverableKeyException {
+    if (password == null) {
+      throw new UnrecoverableKeyException("the password is missing");
+    }
+    try {
+      EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(block.content());
+      // For PBES2, which is OpenSSL's default, older JDKs name the cipher only in the parameters.
+      String algorithm =
+          info.getAlgName().startsWith("PBEWith")
+              ? info.getAlgName()
+              : String.valueOf(info.getAlgParameters());
+      Cipher cipher = Cipher.getInstance(algorithm);
+      cipher.init(
+          Cipher.DECRYPT_MODE,
+          SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(password)),
+          info.getAlgParameters());
+      return key(info.getKeySpec(cipher).getEncoded());
+    } catch (InvalidKeySpecException e) {
+      throw new UnrecoverableKeyException("the password is wrong");
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalArgumentException(
+          "Java cannot decrypt its private key; convert it with openssl pkcs8 -topk8 -v2 aes256", e);
+    }
   }
 
   private static PrivateKey key(byte[] pkcs8) {
