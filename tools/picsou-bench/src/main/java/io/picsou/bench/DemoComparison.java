@@ -10,8 +10,8 @@ import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.CompareOptions.Workload;
 import io.picsou.bench.compare.CompareResult;
 import io.picsou.bench.compare.CompareText;
+import io.picsou.bench.compare.Comparison;
 import io.picsou.bench.compare.Contenders;
-import io.picsou.bench.compare.QuickComparison;
 import io.picsou.bench.replica.FaultMode;
 import io.picsou.cli.HeadToHead;
 import io.picsou.cli.Picsou;
@@ -28,7 +28,7 @@ import java.util.Map;
 public final class DemoComparison implements HeadToHead {
   private static final int REPLICAS = 4;
   private static final int BYTES = 1000;
-  private static final Timing SLICES = new Timing(0.05, 0.5, 3);
+  private static final Timing TIMING = new Timing(1, 2, 1);
 
   static CompareOptions options() {
     return new CompareOptions(
@@ -41,7 +41,7 @@ public final class DemoComparison implements HeadToHead {
             FaultMode.CORRECT,
             false),
         new Workload(BYTES, Source.GENERATOR, 0, false),
-        SLICES,
+        TIMING,
         new Hosting(false, Hosting.DEFAULT_JAVA),
         Map.of());
   }
@@ -50,15 +50,16 @@ public final class DemoComparison implements HeadToHead {
   public Result run(String version, Path directory, Interruption interruption)
       throws IOException, InterruptedException {
     CompareOptions options = options();
-    try (Progress progress = Progress.start("compared", QuickComparison.slices(options))) {
-      QuickComparison.Watch watch =
-          slice -> {
-            progress.to(slice);
+    try (Progress progress = Progress.start("measured ms", Comparison.total(options).toMillis())) {
+      Comparison.Watch watch =
+          (what, done) -> {
+            progress.to(done.toMillis());
             if (interruption.requested()) {
               throw new InterruptedException("interrupted");
             }
           };
-      return result(new QuickComparison(options, Picsou.class, version, directory, watch).run());
+      Comparison comparison = new Comparison(options, Picsou.class, version, directory, watch);
+      return result(comparison.withCeiling(false).run());
     }
   }
 

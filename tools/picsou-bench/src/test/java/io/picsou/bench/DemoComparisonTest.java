@@ -17,7 +17,7 @@ class DemoComparisonTest {
   @Test
   void briefTableHasRatiosAndCopies() {
     String text = brief(result(List.of()));
-    assertThat(text).contains("4+4 replicas, 1,000 B", "3 slices of 0.5 s", "bench compare");
+    assertThat(text).contains("4+4 replicas, 1,000 B", "measured for 2 s", "bench compare");
     assertThat(text).containsPattern("(?m)^PICSOU +12,000 +12,000 +12,000 +2.5 +- +1.001$");
     assertThat(text).contains("OK: ");
   }

@@ -88,7 +88,7 @@ final class DemoCommand implements Callable<Integer> {
       names = "--compare",
       description =
           "Afterwards, compare Picsou with the baseline strategies and plain Kafka. This"
-              + " takes about one more minute.")
+              + " takes one or two more minutes.")
   private boolean compare;
 
   @Option(names = "--json", description = "Print the report as JSON.")

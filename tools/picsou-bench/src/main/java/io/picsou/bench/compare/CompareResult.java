@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * The result of a comparison. Its components are the fields of the command's JSON output.
  *
  * @param network the measured values of the shaped network, or null on the loopback interface
- * @param ceiling the result of one raw gRPC stream, whose bytes are counted as entries
+ * @param ceiling the result of one raw gRPC stream, whose bytes are counted as entries, or null
  */
 public record CompareResult(
     CompareOptions parameters,

@@ -40,7 +40,7 @@ public final class CompareText {
     verdict(result, out);
   }
 
-  /** Prints only the throughput and the verdict of a {@link QuickComparison}. */
+  /** Prints only the throughput and the verdict of the demo's comparison. */
   public static void printBrief(CompareResult result, PrintWriter out) {
     out.println(summary(result));
     out.println();
@@ -49,23 +49,19 @@ public final class CompareText {
     verdict(result, out);
   }
 
-  /** Returns a paragraph on the method and the limits of a {@link QuickComparison}. */
+  /** Returns a paragraph on the method and the limits of the demo's comparison. */
   public static String summary(CompareResult result) {
     CompareOptions options = result.parameters();
     return text(
-        "Head to head, a first look: %d+%d replicas, %,d B, acknowledged from memory. The"
-            + " strategies alternate in one process after a shared warm-up, for %d slices of"
-            + " %.1f s each. KAFKA follows with %d cold brokers, for %d slices of %.1f s;"
-            + " warm brokers are two to four times as fast. `picsou bench compare --bytes %d`"
-            + " gives each system fresh processes and more time.",
+        "Head to head, a first look: %d+%d replicas, %,d B, acknowledged from memory. Each system"
+            + " is measured for %.0f s after a short warm-up, so none reaches its full speed."
+            + " KAFKA's %d brokers are two to four times as fast when they are warm."
+            + " `picsou bench compare --bytes %d` gives each system more time.",
         options.clusters().senders(),
         options.clusters().receivers(),
         options.workload().bytes(),
-        options.timing().rounds(),
         options.timing().seconds(),
         LocalBrokers.COUNT,
-        QuickComparison.LONG_SLICE.rounds(),
-        QuickComparison.LONG_SLICE.seconds(),
         options.workload().bytes());
   }
 
@@ -117,11 +113,13 @@ public final class CompareText {
         result.environment().cores(),
         result.environment().commit());
     network(result, out);
-    line(
-        out,
-        "Ceiling: one raw gRPC stream carries %s entries/s, %s MB/s",
-        number(result.ceiling().summary().entriesPerSecond().median()),
-        number(result.ceiling().summary().megabytesPerSecond().median()));
+    if (result.ceiling() != null) {
+      line(
+          out,
+          "Ceiling: one raw gRPC stream carries %s entries/s, %s MB/s",
+          number(result.ceiling().summary().entriesPerSecond().median()),
+          number(result.ceiling().summary().megabytesPerSecond().median()));
+    }
     out.println();
   }
 

@@ -44,6 +44,7 @@ public final class Comparison {
   private final Path directory;
   private final Watch watch;
   private final Map<Contender, List<RoundResult>> results = new LinkedHashMap<>();
+  private boolean measuresCeiling = true;
   private int trials;
 
   /**
@@ -61,6 +62,12 @@ public final class Comparison {
     this.version = version;
     this.directory = directory;
     this.watch = watch;
+  }
+
+  /** Sets whether each round also measures one raw gRPC stream, which is the default. */
+  public Comparison withCeiling(boolean measured) {
+    measuresCeiling = measured;
+    return this;
   }
 
   /** Estimates the duration of a comparison. */
@@ -93,7 +100,11 @@ public final class Comparison {
   private CompareResult run(Sites sites, NetworkMeasurement network)
       throws IOException, InterruptedException {
     RsmPair.Factory rsms = rsms(sites);
-    results.put(new RawContender(), new ArrayList<>());
+    if (measuresCeiling) {
+      results.put(new RawContender(), new ArrayList<>());
+    } else {
+      trials = options.timing().rounds(); // Progress counts the skipped trials as done.
+    }
     for (String name : options.systems()) {
       results.put(Contenders.of(name), new ArrayList<>());
     }

@@ -7,7 +7,6 @@ import io.picsou.bench.replica.ReplicaHost;
 import io.picsou.bench.replica.ReplicaReport;
 import io.picsou.bench.replica.RolePlan;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,11 +33,8 @@ final class Fleet implements AutoCloseable {
 
   private final Map<HostProcess, String> hosts = new LinkedHashMap<>();
   private final List<RolePlan> roles = new ArrayList<>();
-  private final boolean sharedProcess;
 
-  private Fleet(boolean sharedProcess) {
-    this.sharedProcess = sharedProcess;
-  }
+  private Fleet() {}
 
   /**
    * Starts the processes, and waits until they have opened their replicas.
@@ -48,7 +44,7 @@ final class Fleet implements AutoCloseable {
   static Fleet start(
       List<RolePlan> roles, CompareOptions.Hosting hosting, Sites sites, Class<?> main, Path output)
       throws IOException, InterruptedException {
-    Fleet fleet = new Fleet(false);
+    Fleet fleet = new Fleet();
     try {
       for (List<RolePlan> group : groups(roles, hosting.each())) {
         RolePlan first = group.get(0);
@@ -65,16 +61,6 @@ final class Fleet implements AutoCloseable {
       fleet.close();
       throw e;
     }
-  }
-
-  /**
-   * Opens all roles in a process that is already running, and keeps running after {@link #close}.
-   */
-  static Fleet in(HostProcess host, List<RolePlan> roles) throws IOException, InterruptedException {
-    Fleet fleet = new Fleet(true);
-    fleet.add(host, BOTH, roles);
-    fleet.awaitDone();
-    return fleet;
   }
 
   private void add(HostProcess host, String side, List<RolePlan> group) throws IOException {
@@ -165,24 +151,7 @@ final class Fleet implements AutoCloseable {
 
   @Override
   public void close() {
-    if (sharedProcess) {
-      closeReplicas();
-    } else {
-      hosts.keySet().forEach(HostProcess::requestStop);
-      hosts.keySet().forEach(HostProcess::close);
-    }
-  }
-
-  private void closeReplicas() {
-    try {
-      for (HostProcess host : hosts.keySet()) {
-        host.open(new HostPlan(List.of()));
-      }
-      awaitDone();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    hosts.keySet().forEach(HostProcess::requestStop);
+    hosts.keySet().forEach(HostProcess::close);
   }
 }

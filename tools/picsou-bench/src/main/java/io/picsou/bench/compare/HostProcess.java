@@ -69,7 +69,7 @@ final class HostProcess implements AutoCloseable {
     return host;
   }
 
-  /** Replaces the process's replicas with those of a plan. The caller must read the response. */
+  /** Opens the replicas of a plan. The caller must read the response. */
   void open(HostPlan plan) throws IOException {
     send(ReplicaHost.OPEN + JSON.writeValueAsString(plan));
   }

@@ -81,14 +81,10 @@ final class WarmUp {
     return window.stream().skip(1).findFirst().orElse(window.element());
   }
 
-  /** Returns true if this much compilation within the elapsed time counts as quiet. */
-  static boolean quiet(long compileNanos, long elapsedNanos) {
-    return compileNanos <= QUIET_CPU_SHARE * elapsedNanos;
-  }
-
   private boolean quiet(FleetSample now) {
     FleetSample middle = laterHalf.element();
-    return quiet(now.compileNanos() - middle.compileNanos(), now.nanos() - middle.nanos());
+    return now.compileNanos() - middle.compileNanos()
+        <= QUIET_CPU_SHARE * (now.nanos() - middle.nanos());
   }
 
   private boolean steady(FleetSample now) {

@@ -16,7 +16,7 @@ import java.util.List;
  * standard input. Each response is one line with {@link #ANSWER} followed by JSON.
  *
  * <pre>
- *   open PLAN       replaces the current replicas with those of a HostPlan in JSON
+ *   open PLAN       opens the replicas of a HostPlan in JSON
  *   start NANOS     starts the replicas; the run began at NANOS
  *   sample          responds with the progress of all replicas, as a HostSample
  *   pause           makes the senders stop reading
@@ -95,18 +95,9 @@ public final class ReplicaHost {
 
   private void close() {
     replicas.forEach(Replica::close);
-    replicas.clear();
-    roles.clear();
   }
 
-  /**
-   * Collects the garbage of the previous replicas first, so that the next ones do not pay for it.
-   */
   private Object open(String plan) throws IOException {
-    if (!replicas.isEmpty()) {
-      close();
-      System.gc();
-    }
     for (RolePlan role : JSON.readValue(plan, HostPlan.class).roles()) {
       replicas.add(opener.open(role));
       roles.add(role);
