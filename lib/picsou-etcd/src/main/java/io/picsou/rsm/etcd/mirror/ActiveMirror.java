@@ -9,6 +9,7 @@ import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.client.LeaderLease;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;

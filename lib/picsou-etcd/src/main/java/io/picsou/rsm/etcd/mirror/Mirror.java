@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd.mirror;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.client.LeaderLease;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;

@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LastRevision;
+import io.picsou.rsm.etcd.internal.client.LeaderLease;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;

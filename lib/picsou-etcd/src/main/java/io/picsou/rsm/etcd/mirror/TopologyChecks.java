@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.LeaderLease;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.request.Requests;

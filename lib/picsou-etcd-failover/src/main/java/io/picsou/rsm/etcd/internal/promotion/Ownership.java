@@ -10,6 +10,7 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.LeaderLease;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -17,10 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The exclusive right to prepare one fenced key range for clients. The owner holds a key with a
@@ -29,19 +26,13 @@ import org.slf4j.LoggerFactory;
  * former owner's transactions, including those in flight. Not thread-safe.
  */
 public final class Ownership implements AutoCloseable {
-  /** How long a command that was killed or paused delays the next one. */
-  private static final Duration TTL = Duration.ofSeconds(5);
-
-  private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
 
   private final EtcdConfig config;
   private final ByteString key;
   private final KvClient etcd;
-  private final CountDownLatch closed = new CountDownLatch(1);
-  private long lease;
+  private LeaderLease renewal;
 
   /** This is null until {@link #tryAcquire} has succeeded. */
   private List<Compare> conditions;
@@ -60,10 +51,9 @@ public final class Ownership implements AutoCloseable {
    * @return false if another command is the owner, or if a premise does not hold
    */
   public boolean tryAcquire(List<Compare> premises) throws InterruptedException {
-    lease = new LeaseClient(etcd).grant(TTL);
-    Thread renewer = new Thread(this::keepAlive, "picsou-promotion-owner");
-    renewer.setDaemon(true);
-    renewer.start();
+    long lease = new LeaseClient(etcd).grant(LeaderLease.TTL);
+    // If the lease expires, its replacement holds no key, so the ownership stays lost.
+    renewal = new LeaderLease(config, lease, LeaderLease.TTL);
     PutRequest.Builder put =
         PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8("v1")).setLease(lease);
     try {
@@ -143,41 +133,12 @@ public final class Ownership implements AutoCloseable {
     return revision;
   }
 
-  private void keepAlive() {
-    try (LeaseClient leases = new LeaseClient(config, TTL)) {
-      boolean owns = true;
-      while (owns) {
-        owns = renew(leases) && !closed.await(RENEWAL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Returns false if the lease has ended. */
-  private boolean renew(LeaseClient leases) throws InterruptedException {
-    try {
-      return leases.renew(lease);
-    } catch (RsmException e) {
-      LOG.debug("Cannot renew the lease of the promotion's owner", e);
-      return true;
-    }
-  }
-
   /** Gives up the ownership. If etcd does not answer, it ends when the lease expires. */
   @Override
   public void close() {
-    closed.countDown();
     etcd.close();
-    if (lease == 0) {
-      return;
-    }
-    try (LeaseClient leases = new LeaseClient(config, TTL)) {
-      leases.revoke(lease);
-    } catch (RsmException e) {
-      LOG.debug("Cannot revoke the lease of the promotion's owner", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (renewal != null) {
+      renewal.close();
     }
   }
 }

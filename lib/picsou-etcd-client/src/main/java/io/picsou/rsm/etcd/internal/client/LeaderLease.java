@@ -1,9 +1,8 @@
-package io.picsou.rsm.etcd.mirror;
+package io.picsou.rsm.etcd.internal.client;
 
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -11,27 +10,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a lease in the target, which shows other instances of the mirror that this one is alive.
- * The instance whose lease is in the checkpoint is the active one. The lease only decides when
- * another instance may take over: fencing is done by the compare-and-swap on the checkpoint.
- * Thread-safe.
+ * Renews the lease by which the active mirror, or the owner of a promotion, shows that it is alive.
+ * The lease only decides when another process may take over: fencing is done by the conditions of
+ * each transaction. Thread-safe.
  */
-final class LeaderLease implements AutoCloseable {
+public final class LeaderLease implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLease.class);
 
   /** How long other instances wait for an instance that has died. */
-  private static final Duration TTL = Duration.ofSeconds(5);
+  public static final Duration TTL = Duration.ofSeconds(5);
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+  private static final long RENEWAL_MILLIS = 1_000;
 
   private final LeaseClient leases;
+  private final Duration requestTimeout;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::keepAlive, "mirror-lease");
+  private final Thread thread = new Thread(this::keepAlive, "picsou-lease");
   private volatile long id;
   private volatile String failure;
 
-  LeaderLease(EtcdConfig target) {
-    this.leases = new LeaseClient(target, REQUEST_TIMEOUT);
+  /** Acquires a lease in the background. */
+  public LeaderLease(EtcdConfig target) {
+    this(target, 0, REQUEST_TIMEOUT);
+  }
+
+  /** Takes over a lease that was granted with {@link #TTL}. */
+  public LeaderLease(EtcdConfig target, long id, Duration requestTimeout) {
+    this.id = id;
+    this.requestTimeout = requestTimeout;
+    this.leases = new LeaseClient(target, requestTimeout);
     this.thread.setDaemon(true);
     this.thread.start();
   }
@@ -40,12 +48,12 @@ final class LeaderLease implements AutoCloseable {
    * Returns the lease ID, or 0 before the first grant. The ID changes if the lease has expired
    * during an outage.
    */
-  long id() {
+  public long id() {
     return id;
   }
 
   /** Returns why the last grant or renewal failed, or null. */
-  String failure() {
+  public String failure() {
     return failure;
   }
 
@@ -59,17 +67,17 @@ final class LeaderLease implements AutoCloseable {
           failure = null;
         } catch (UnansweredException e) {
           // The target may only be slow. If it has failed, a later attempt reports the reason.
-          LOG.debug("the mirror's lease: {}", e.getMessage());
+          LOG.debug("the lease of this process: {}", e.getMessage());
         } catch (RsmException e) {
           failure = e.getMessage();
-          LOG.info("the mirror's lease: {}", e.getMessage());
+          LOG.info("the lease of this process: {}", e.getMessage());
         }
-      } while (!closed.await(id == 0 ? 100 : TTL.toMillis() / 4, TimeUnit.MILLISECONDS));
+      } while (!closed.await(id == 0 ? 100 : RENEWAL_MILLIS, TimeUnit.MILLISECONDS));
       if (id != 0) {
         leases.revoke(id);
       }
     } catch (RsmException e) {
-      LOG.info("the mirror's lease was not revoked, and will expire: {}", e.getMessage());
+      LOG.info("the lease of this process was not revoked, and will expire: {}", e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -82,7 +90,7 @@ final class LeaderLease implements AutoCloseable {
   public void close() {
     closed.countDown();
     try {
-      thread.join(2 * REQUEST_TIMEOUT.toMillis());
+      thread.join(2 * requestTimeout.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
