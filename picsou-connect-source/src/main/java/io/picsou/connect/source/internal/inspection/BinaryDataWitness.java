@@ -1,6 +1,5 @@
 package io.picsou.connect.source.internal.inspection;
 
-import io.picsou.connect.config.ConverterSettings;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.connect.data.ConnectSchema;
@@ -8,7 +7,6 @@ import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
-import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
@@ -16,10 +14,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  * toString}, as StringConverter does. Such a converter reads neither the type of bytes nor the
  * fields of a struct. Only the worker's thread uses this class.
  */
-public final class BinaryDataWitness {
-  private static final StackWalker STACK =
-      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
-
+public final class BinaryDataWitness implements WitnessRecord.Observer {
   /** The settings whose converters have not passed a record yet. */
   private final Set<String> unverified;
 
@@ -32,7 +27,7 @@ public final class BinaryDataWitness {
 
   /** Returns the record itself once all converters have passed. */
   public SourceRecord watch(SourceRecord record) {
-    return unverified.isEmpty() ? record : new Watched(record);
+    return unverified.isEmpty() ? record : new WitnessRecord(record, this);
   }
 
   private static boolean hasBytes(Schema schema) {
@@ -46,7 +41,8 @@ public final class BinaryDataWitness {
     unverified.remove(setting);
   }
 
-  private Schema watchSchema(String setting, Schema schema) {
+  @Override
+  public Schema schema(String setting, Schema schema, Object data) {
     if (!unverified.contains(setting) || schema == null || schema.type() != Schema.Type.BYTES) {
       return schema;
     }
@@ -70,7 +66,8 @@ public final class BinaryDataWitness {
     };
   }
 
-  private Object watchData(String setting, Object data) {
+  @Override
+  public Object data(String setting, Object data) {
     if (!unverified.contains(setting)
         || !(data instanceof Struct struct)
         || !hasBytes(struct.schema())) {
@@ -95,76 +92,14 @@ public final class BinaryDataWitness {
     return copy;
   }
 
-  /** Like a {@link WitnessRecord}, it is an ordinary record for everyone but the worker. */
-  private final class Watched extends SourceRecord {
-    Watched(SourceRecord record) {
-      super(
-          record.sourcePartition(),
-          record.sourceOffset(),
-          record.topic(),
-          record.kafkaPartition(),
-          record.keySchema(),
-          record.key(),
-          record.valueSchema(),
-          record.value(),
-          record.timestamp(),
-          record.headers());
-    }
-
-    @Override
-    public Schema keySchema() {
-      return WitnessRecord.isWorker(STACK.getCallerClass())
-          ? watchSchema(ConverterSettings.KEY, super.keySchema())
-          : super.keySchema();
-    }
-
-    @Override
-    public Object key() {
-      return WitnessRecord.isWorker(STACK.getCallerClass())
-          ? watchData(ConverterSettings.KEY, super.key())
-          : super.key();
-    }
-
-    @Override
-    public Schema valueSchema() {
-      return WitnessRecord.isWorker(STACK.getCallerClass())
-          ? watchSchema(ConverterSettings.VALUE, super.valueSchema())
-          : super.valueSchema();
-    }
-
-    @Override
-    public Object value() {
-      return WitnessRecord.isWorker(STACK.getCallerClass())
-          ? watchData(ConverterSettings.VALUE, super.value())
-          : super.value();
-    }
-
-    @Override
-    public Long timestamp() {
-      if (!unread.isEmpty()) {
-        String settings = String.join(" and ", unread);
-        throw new ConnectException(
-            ("A record was not sent to topic %s, because the %s in force would replace its"
-                    + " binary data with text such as [B@4a8273e3. Name a converter that supports"
-                    + " bytes, such as JsonConverter, in this connector's configuration.")
-                .formatted(topic(), settings));
-      }
-      return super.timestamp();
-    }
-
-    @Override
-    public SourceRecord newRecord(
-        String topic,
-        Integer kafkaPartition,
-        Schema keySchema,
-        Object key,
-        Schema valueSchema,
-        Object value,
-        Long timestamp,
-        Iterable<Header> headers) {
-      return watch(
-          super.newRecord(
-              topic, kafkaPartition, keySchema, key, valueSchema, value, timestamp, headers));
+  @Override
+  public void verify(String topic) {
+    if (!unread.isEmpty()) {
+      throw new ConnectException(
+          ("A record was not sent to topic %s, because the %s in force would replace its"
+                  + " binary data with text such as [B@4a8273e3. Name a converter that supports"
+                  + " bytes, such as JsonConverter, in this connector's configuration.")
+              .formatted(topic, String.join(" and ", unread)));
     }
   }
 }

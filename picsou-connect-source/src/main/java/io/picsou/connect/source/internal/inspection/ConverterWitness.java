@@ -1,6 +1,10 @@
 package io.picsou.connect.source.internal.inspection;
 
 import io.picsou.connect.config.ConverterSettings;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -10,44 +14,44 @@ import org.apache.kafka.connect.source.SourceRecord;
  * uses this class.
  */
 public final class ConverterWitness {
-  private boolean watchesKeys;
-  private boolean watchesValues;
+  /** Whether the converter of each setting has yet to pass a record. */
+  private final Map<String, Boolean> watched = new HashMap<>();
 
   public ConverterWitness(boolean watchesKeys, boolean watchesValues) {
-    this.watchesKeys = watchesKeys;
-    this.watchesValues = watchesValues;
+    watched.put(ConverterSettings.KEY, watchesKeys);
+    watched.put(ConverterSettings.VALUE, watchesValues);
   }
 
   /** Returns the record itself, unless it has a key or a value whose converter is watched. */
   public SourceRecord watch(SourceRecord record, long sequence) {
-    return (watchesKeys && record.key() != null) || (watchesValues && record.value() != null)
-        ? new WitnessRecord(record, sequence, this)
+    return (watched.get(ConverterSettings.KEY) && record.key() != null)
+            || (watched.get(ConverterSettings.VALUE) && record.value() != null)
+        ? new WitnessRecord(record, observer(sequence))
         : record;
   }
 
-  boolean watchesKeys() {
-    return watchesKeys;
-  }
+  private WitnessRecord.Observer observer(long sequence) {
+    Map<String, WitnessSchema> received = new TreeMap<>();
+    return new WitnessRecord.Observer() {
+      @Override
+      public Schema schema(String setting, Schema schema, Object data) {
+        // A transformation may have turned the bytes into text.
+        boolean isBytes = schema == Schema.OPTIONAL_BYTES_SCHEMA && data instanceof byte[];
+        if (!isBytes || !watched.get(setting)) {
+          return schema;
+        }
+        received.put(setting, new WitnessSchema());
+        return received.get(setting);
+      }
 
-  boolean watchesValues() {
-    return watchesValues;
-  }
-
-  /**
-   * Checks how the converters have read the schemas of a record.
-   *
-   * @param key the schema that the key converter received, or null if it was not watched
-   * @param value the same for the value converter
-   */
-  void verify(long sequence, String topic, WitnessSchema key, WitnessSchema value) {
-    if (key != null) {
-      requireBytes(sequence, topic, key, ConverterSettings.KEY);
-      watchesKeys = false;
-    }
-    if (value != null) {
-      requireBytes(sequence, topic, value, ConverterSettings.VALUE);
-      watchesValues = false;
-    }
+      @Override
+      public void verify(String topic) {
+        Map<String, WitnessSchema> converted = new TreeMap<>(received);
+        received.clear();
+        converted.forEach((setting, schema) -> requireBytes(sequence, topic, schema, setting));
+        converted.keySet().forEach(setting -> watched.put(setting, false));
+      }
+    };
   }
 
   private static void requireBytes(

@@ -1,16 +1,17 @@
 package io.picsou.connect.source.internal.inspection;
 
+import io.picsou.connect.config.ConverterSettings;
 import java.lang.StackWalker.Option;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * A record that reports to a {@link ConverterWitness} after the worker has converted it, just
+ * A record that reports to an {@link Observer} after the worker has converted it, just
  * before it is sent. The worker reads the schemas for the converters first and the timestamp
  * afterwards, so {@link #timestamp} triggers the report.
  *
- * <p>Only the worker gets a {@link WitnessSchema}. Transformations and predicates see an ordinary
+ * <p>Only the worker gets the observer's substitutes. Transformations and predicates see an ordinary
  * record, so they cannot cause a false alarm.
  */
 final class WitnessRecord extends SourceRecord {
@@ -18,13 +19,21 @@ final class WitnessRecord extends SourceRecord {
   private static final String WORKER = "org.apache.kafka.connect.runtime.";
   private static final String WORKER_TASK = "WorkerSourceTask";
 
-  private final long sequence;
-  private final ConverterWitness converters;
-  private WitnessSchema keyWitness;
-  private WitnessSchema valueWitness;
-  private boolean converted;
+  /** Substitutes what a converter receives. A setting names the key or the value converter. */
+  interface Observer {
+    Schema schema(String setting, Schema schema, Object data);
 
-  WitnessRecord(SourceRecord record, long sequence, ConverterWitness converters) {
+    default Object data(String setting, Object data) {
+      return data;
+    }
+
+    /** Throws if a converter has mishandled what it received since the last call. */
+    void verify(String topic);
+  }
+
+  private final Observer observer;
+
+  WitnessRecord(SourceRecord record, Observer observer) {
     super(
         record.sourcePartition(),
         record.sourceOffset(),
@@ -36,39 +45,40 @@ final class WitnessRecord extends SourceRecord {
         record.value(),
         record.timestamp(),
         record.headers());
-    this.sequence = sequence;
-    this.converters = converters;
+    this.observer = observer;
   }
 
   @Override
   public Schema keySchema() {
-    Schema schema = super.keySchema();
-    if (!isWorker(STACK.getCallerClass())) {
-      return schema;
-    }
-    keyWitness =
-        converters.watchesKeys() && isUntransformed(schema, key()) ? new WitnessSchema() : null;
-    return keyWitness == null ? schema : keyWitness;
+    return isWorker(STACK.getCallerClass())
+        ? observer.schema(ConverterSettings.KEY, super.keySchema(), super.key())
+        : super.keySchema();
+  }
+
+  @Override
+  public Object key() {
+    return isWorker(STACK.getCallerClass())
+        ? observer.data(ConverterSettings.KEY, super.key())
+        : super.key();
   }
 
   @Override
   public Schema valueSchema() {
-    Schema schema = super.valueSchema();
-    if (!isWorker(STACK.getCallerClass())) {
-      return schema;
-    }
-    converted = true;
-    valueWitness =
-        converters.watchesValues() && isUntransformed(schema, value()) ? new WitnessSchema() : null;
-    return valueWitness == null ? schema : valueWitness;
+    return isWorker(STACK.getCallerClass())
+        ? observer.schema(ConverterSettings.VALUE, super.valueSchema(), super.value())
+        : super.valueSchema();
+  }
+
+  @Override
+  public Object value() {
+    return isWorker(STACK.getCallerClass())
+        ? observer.data(ConverterSettings.VALUE, super.value())
+        : super.value();
   }
 
   @Override
   public Long timestamp() {
-    if (converted) {
-      converted = false;
-      converters.verify(sequence, topic(), keyWitness, valueWitness);
-    }
+    observer.verify(topic());
     return super.timestamp();
   }
 
@@ -86,17 +96,10 @@ final class WitnessRecord extends SourceRecord {
     SourceRecord copy =
         super.newRecord(
             topic, kafkaPartition, keySchema, key, valueSchema, value, timestamp, headers);
-    return new WitnessRecord(copy, sequence, converters);
+    return new WitnessRecord(copy, observer);
   }
 
-  /**
-   * Returns true if the key or value is still bytes. A transformation may have turned it into text.
-   */
-  private static boolean isUntransformed(Schema schema, Object value) {
-    return schema == Schema.OPTIONAL_BYTES_SCHEMA && value instanceof byte[];
-  }
-
-  static boolean isWorker(Class<?> caller) {
+  private static boolean isWorker(Class<?> caller) {
     return caller.getName().startsWith(WORKER) && caller.getSimpleName().endsWith(WORKER_TASK);
   }
 }
