@@ -2,7 +2,7 @@
  * {@code picsou connect}: manages the four connectors that mirror one etcd cluster to another.
  *
  * <p>A command reads the pair file, and opens a {@link PairSession} to the etcd clusters and
- * workers of both sides. The failover executor of picsou-etcd decides which steps are needed. It
+ * workers of both sides. The executor in picsou-etcd-failover decides which steps are needed. It
  * runs those that concern connectors through {@link ConnectorReplication}, which calls the workers
  * through {@link PairWorkers}. {@link PairConnectors} protects the connectors of other pairs, and
  * {@link ConnectorDrain} applies what is left in the topics after the primary is lost.
