@@ -19,7 +19,7 @@
 
   <modules>
     <module>lib/picsou-common</module>
-    <module>tools/picsou-testkit</module>
+    <module>lib/picsou-testkit</module>
     <module>lib/picsou-core</module>
     <module>lib/picsou-strategies</module>
     <module>lib/picsou-transport</module>

@@ -16,7 +16,8 @@ property() {
 version=$(property revision)
 modules=()
 for pom in {lib/*,picsou-connect-*,tools/picsou-testcontainers}/pom.xml; do
-  modules+=("${pom%/pom.xml}")
+  # The test kit is not a public API, and no published artifact needs it.
+  [ "$pom" = lib/picsou-testkit/pom.xml ] || modules+=("${pom%/pom.xml}")
 done
 
 # publish ARTIFACT SUFFIX stores standard input with its checksum.

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -13,7 +14,16 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import javax.xml.xpath.XPath;
+import javax.xml.xpath.XPathConstants;
+import javax.xml.xpath.XPathExpressionException;
+import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
+import org.w3c.dom.NodeList;
+import org.xml.sax.InputSource;
 
 /** Checks the dependencies between modules, as docs/architecture.md lists them. */
 class DependenciesTest {
@@ -108,6 +118,32 @@ class DependenciesTest {
         .whereLayer("failover")
         .mayOnlyAccessLayers("client", "replication")
         .check(CLASSES);
+  }
+
+  @Test
+  void modulesOutsideToolsUseToolsOnlyInTests() throws XPathExpressionException {
+    List<String> modules = inPom(".", "/*/*[name()='modules']/*");
+    String dependencies =
+        "//*[name()='dependency'][not(*[name()='scope']='test')]/*[name()='artifactId']";
+    assertThat(modules).contains("tools/picsou-cli");
+    assertThat(inPom("tools/picsou-bench", dependencies)).contains("picsou-cli");
+
+    for (String module : modules) {
+      if (!module.startsWith("tools/")) {
+        assertThat(inPom(module, dependencies))
+            .as("the dependencies of %s", module)
+            .noneMatch(artifact -> modules.contains("tools/" + artifact));
+      }
+    }
+  }
+
+  private static List<String> inPom(String module, String query) throws XPathExpressionException {
+    InputSource pom = new InputSource(Path.of("..", module, "pom.xml").toUri().toString());
+    XPath xpath = XPathFactory.newInstance().newXPath();
+    NodeList nodes = (NodeList) xpath.evaluate(query, pom, XPathConstants.NODESET);
+    return IntStream.range(0, nodes.getLength())
+        .mapToObj(i -> nodes.item(i).getTextContent())
+        .toList();
   }
 
   @Test
