@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Assumptions;
  * @param directory holds the two plugin archives, and the jars of the command in {@code lib}
  */
 record PreviousRelease(Path directory) {
-  /** The last release that reports the version 1.0.0. */
-  private static final String COMMIT = "bc1b89a4c75ad9b09c07a8a6b9ba55f7cb06b52e";
+  /** Release 1.1.0. */
+  private static final String COMMIT = "037abbee1238714f94a94a86a4d1ca5b16321527";
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PLUGINS =
@@ -49,7 +49,11 @@ record PreviousRelease(Path directory) {
     if (!Files.isDirectory(cached)) {
       Path sources = build(work);
       Path incomplete = Files.createTempDirectory(Files.createDirectories(cached.getParent()), "");
-      Files.move(collect(sources, incomplete), cached, StandardCopyOption.ATOMIC_MOVE);
+      collect(sources, incomplete);
+      // A test in another JVM may have been faster.
+      if (!Files.isDirectory(cached)) {
+        Files.move(incomplete, cached, StandardCopyOption.ATOMIC_MOVE);
+      }
     }
     return new PreviousRelease(cached);
   }

@@ -94,6 +94,8 @@ class UpgradeIT {
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofSeconds(1))
           .until(() -> spreadConnectors() == CONNECTORS);
+      // Old replicas must carry the heartbeats that the upgraded sources write.
+      awaitKey(a, "picsou/applied/heartbeat/a");
       client.awaitReplicationTo(b);
       upgradeWorker(1, kafka);
       String pair = pairFile(sides);
@@ -102,6 +104,7 @@ class UpgradeIT {
       assertThat(stored(a, "picsou/applied/snapshot/a"))
           .as("nothing was copied again")
           .isEqualTo(snapshotMarker);
+      awaitKey(b, "picsou/applied/!leases/a/source/time");
 
       switchClients(b, "connect", "failover", pair, "b", rescueOption());
       client.awaitReplicationTo(a);
@@ -267,6 +270,10 @@ class UpgradeIT {
             "picsou.receiving.places=" + receivers,
             "picsou.listen=" + receivers)
         .map(setting -> name + "." + setting);
+  }
+
+  private static void awaitKey(EtcdCluster cluster, String key) {
+    await(key).atMost(TIMEOUT).until(() -> stored(cluster, key).getVersion() > 0);
   }
 
   private static KeyValue stored(EtcdCluster cluster, String key) {
