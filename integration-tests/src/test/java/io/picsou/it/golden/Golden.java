@@ -11,6 +11,8 @@ final class Golden {
   /** The argument source of a test that runs once for the directory of each release. */
   static final String RELEASES = "io.picsou.it.golden.Golden#releases";
 
+  static final String SINCE_1_2_0 = "io.picsou.it.golden.Golden#releasesSince120";
+
   static final Path ROOT = Path.of("src", "test", "resources", "golden");
 
   private Golden() {}
@@ -18,6 +20,26 @@ final class Golden {
   static List<Path> releases() throws IOException {
     try (Stream<Path> files = Files.list(ROOT)) {
       return files.filter(Files::isDirectory).sorted().toList();
+    }
+  }
+
+  static List<Path> releasesSince120() throws IOException {
+    return releases().stream()
+        .filter(release -> !release.endsWith("1.0.0") && !release.endsWith("1.1.0"))
+        .toList();
+  }
+
+  /** Returns the files of a directory, without locks and settings. */
+  static List<Path> dataFiles(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> !file.toString().matches(".*\\.(lock|properties)")).toList();
+    }
+  }
+
+  static void copy(Path from, Path to) throws IOException {
+    Files.createDirectories(to);
+    for (Path file : dataFiles(from)) {
+      Files.copy(file, to.resolve(file.getFileName()));
     }
   }
 

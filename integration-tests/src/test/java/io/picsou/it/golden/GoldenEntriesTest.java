@@ -94,6 +94,14 @@ class GoldenEntriesTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void capturesRecordTheirSettingsAndPrefixes(Path release) throws IOException {
+    assertThat(StoredRecord.read(release.resolve("capture.jsonl")))
+        .anyMatch(record -> record.offset().containsKey("settings"))
+        .anyMatch(record -> record.partition().equals(PrefixList.PARTITION));
+  }
+
   private static Operation put(String key, String value) {
     return Operation.put(bytes(key), bytes(value));
   }

@@ -4,10 +4,12 @@ import static io.picsou.rsm.etcd.EtcdClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Entry;
+import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.failover.RescueFile.Kind;
 import io.picsou.rsm.etcd.internal.failover.RescueReader;
 import io.picsou.rsm.file.FileApplier;
+import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,5 +90,37 @@ class GoldenFilesTest {
             new RescueFile.Entry(Kind.DIVERGED, bytes("/shop/a"), null),
             new RescueFile.Entry(Kind.DIVERGED, bytes("/shop/late key"), bytes("100% é")),
             new RescueFile.Entry(Kind.LEASED, bytes("/shop/session"), bytes("open")));
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void trimmedSegmentsAreReadAndWrittenAlike(Path release) throws Exception {
+    Path segments = release.resolve("segments");
+    List<Entry> entries = new ArrayList<>();
+    try (FileLogReader reader = FileLogReader.open(segments, 2)) {
+      while (entries.size() < 2) {
+        entries.addAll(reader.read(1 << 20, Duration.ofSeconds(10)).entries());
+      }
+    }
+    Samples.writeTrimmedSegments(directory);
+
+    assertThat(entries).usingRecursiveComparison().isEqualTo(Samples.entries(1).subList(2, 4));
+    assertThat(segments).isDirectoryContaining("glob:**.previous");
+    for (Path file : Golden.dataFiles(segments)) {
+      assertThat(directory.resolve(file.getFileName())).hasSameBinaryContentAs(file);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void aTextCopyResumesAtItsCheckpoint(Path release) throws IOException {
+    Golden.copy(release.resolve("text"), directory);
+    Map<String, String> settings =
+        Map.of("file.path", directory.resolve("copy.txt").toString(), "file.format", "lines");
+    FileConfig config = new FileConfig(new AbstractConfig(FileConfig.applierSettings(), settings));
+
+    try (EntryApplier writer = config.openApplier()) {
+      assertThat(writer.applied()).isEqualTo(3);
+    }
   }
 }

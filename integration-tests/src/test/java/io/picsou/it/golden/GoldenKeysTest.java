@@ -7,12 +7,15 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeySet;
 import io.picsou.rsm.etcd.internal.history.MirrorHistory;
+import io.picsou.rsm.etcd.internal.history.OffsetDigest;
+import io.picsou.rsm.etcd.internal.lease.Heartbeat;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.lease.TtlTable;
 import io.picsou.rsm.etcd.internal.records.Fence;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
@@ -161,6 +164,40 @@ class GoldenKeysTest {
     assertThat(last(a).upstream().id()).isEqualTo(last(b).id());
     assertThat(last(b).branch().promotedAt()).isGreaterThan(last(b).branch().revision());
     assertThat(last(sink).upstream().checkpoint()).isEqualTo(LOG.checkpoint());
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void heartbeatsAreRead(Path release) throws IOException {
+    ByteString timeKey = LeaseKeys.of(LOG.checkpoint(), APPLIED).fact(SourceFact.TIME);
+    long written = SourceFact.decode(last(values(release, "link-a", LOG.heartbeat())));
+    long applied = SourceFact.decode(last(values(release, "link-b", timeKey)));
+
+    assertThat(last(values(release, "link-a", LOG.ttls())).toStringUtf8())
+        .endsWith(" " + Heartbeat.encode(written));
+    assertThat(applied).isBetween(written - 120_000, written);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void theLinkOfACheckpointIsRead(Path release) throws IOException {
+    ByteString stored = last(values(release, "link-b", LOG.link()));
+    KeyValue key = KeyValue.newBuilder().setModRevision(2).setValue(stored).build();
+    KeyValue absent = KeyValue.getDefaultInstance();
+    LinkId link = LinkId.ofCheckpoint(absent, absent, key);
+
+    assertThat(link.text()).isEqualTo(Samples.LINK_ID);
+    assertThat(link.baseRevision()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void evidenceOfARestoreIsRead(Path release) throws IOException {
+    String role = Files.readString(release.resolve("restored.role"));
+    String digest = Files.readString(release.resolve("restored.digest"));
+
+    assertThat(RoleRecord.parse(role).branch()).isEqualTo(Samples.RESTORED_ROLE.branch());
+    assertThat(OffsetDigest.parse(digest, Samples.REVISION)).isEqualTo(Samples.RESTORED_DIGEST);
   }
 
   /** Parses role records, and asserts that storing them again would keep all of their fields. */

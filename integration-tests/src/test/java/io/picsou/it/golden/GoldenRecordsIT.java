@@ -10,6 +10,7 @@ import io.picsou.rsm.algorand.FakeAlgod;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -100,6 +101,30 @@ class GoldenRecordsIT {
       assertThat(leases).containsKey("picsou/applied/!leases/a/key//shop/leased");
       assertThat(leases.values()).anyMatch(value -> value.endsWith(":" + Samples.TTL_SECONDS));
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void theEtcdSinkAppliesALinkWithHeartbeats(Path release) throws IOException {
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
+        EtcdClient etcd = cluster.client(0)) {
+      Tasks.applyLink(cluster.endpoint(0), records(release, "link"), etcd);
+
+      assertThat(etcd.content("/shop/"))
+          .isEqualTo(Map.of("/shop/a", "1", "/shop/b", "two é", "/shop/c", "3"));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void theRunnerResumesFromItsOffsetsFile(Path release) throws IOException {
+    Golden.copy(release.resolve("text"), directory);
+    assertThat(directory.resolve("picsou.offsets")).content().contains("earlier", "checksum");
+    Path source = Files.writeString(directory.resolve("source.txt"), Samples.TEXT + "fourth\n");
+
+    Tasks.copyText(directory);
+
+    assertThat(directory.resolve("copy.txt")).hasSameBinaryContentAs(source);
   }
 
   private static List<StoredRecord> records(Path release, String source) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.cli.Picsou;
 import io.picsou.connect.source.AlgorandSourceTask;
+import io.picsou.connect.source.EtcdCdcSourceTask;
 import io.picsou.connect.source.EtcdSourceTask;
 import io.picsou.connect.source.FileSourceTask;
 import io.picsou.connect.source.ResilientDbSourceTask;
@@ -34,8 +35,6 @@ import org.apache.kafka.connect.source.SourceTask;
  * directory for them, which must not exist.
  */
 public final class Recorder {
-  private static final String CDC_TASK = "io.picsou.connect.source.EtcdCdcSourceTask";
-
   private final Path output;
   private final Path work;
 
@@ -60,12 +59,27 @@ public final class Recorder {
     recorder.wire();
     recorder.withKeysOf("connectors", recorder::connectors);
     recorder.withKeysOf("mirror", recorder::mirror);
-    boolean since110 = ClassLoader.getSystemResource(CDC_TASK.replace('.', '/') + ".class") != null;
-    if (since110) {
-      recorder.compressedWire();
-      recorder.changeDataCapture();
-      recorder.withKeysOf("steps", recorder::steps);
-    }
+    recorder.compressedWire();
+    recorder.changeDataCapture();
+    recorder.withKeysOf("steps", recorder::steps);
+    recorder.withKeysOf("link", recorder::link);
+    recorder.segmentsAndText();
+    recorder.evidenceOfRestores();
+  }
+
+  private void segmentsAndText() throws IOException {
+    Samples.writeTrimmedSegments(work.resolve("segments"));
+    Golden.copy(work.resolve("segments"), output.resolve("segments"));
+    Path text = Files.createDirectory(work.resolve("text"));
+    Files.writeString(text.resolve("source.txt"), Samples.TEXT);
+    Tasks.copyText(text);
+    Golden.copy(text, output.resolve("text"));
+  }
+
+  private void evidenceOfRestores() throws IOException {
+    Files.writeString(output.resolve("restored.role"), Samples.RESTORED_ROLE.toString());
+    Files.writeString(
+        output.resolve("restored.digest"), Samples.RESTORED_DIGEST.format(Samples.REVISION));
   }
 
   private void logFiles() throws IOException {
@@ -154,6 +168,26 @@ public final class Recorder {
     recordARestore(settings, lastOffset(log));
   }
 
+  /** A link with a base revision in its ID, which begins with a snapshot and has heartbeats. */
+  private void link(Cluster a, Cluster b) throws IOException {
+    Map<String, String> settings = Tasks.with(Samples.LINK_LOG, "etcd.endpoints", a.endpoint);
+    settings.put("etcd.heartbeat.interval.ms", "1000");
+    String marker = "picsou/applied/snapshot/a";
+    // The log has no leases, so only heartbeats have TTLs.
+    Predicate<StoredRecord> heartbeat = withHeader("picsou.lease.ttls");
+    Samples.writeFirstRevisions(a.etcd);
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, null)) {
+      source.pollUntil(heartbeat);
+      a.etcd.put(marker, "begin");
+      source.pollUntil(any -> a.etcd.get(marker).getValue().toStringUtf8().endsWith(" end"));
+      long end = a.etcd.revision();
+      List<StoredRecord> log =
+          source.pollUntil(heartbeat.and(each -> (Long) each.offset().get("seq") >= end));
+      StoredRecord.write(output.resolve("link.jsonl"), log);
+      Tasks.applyLink(b.endpoint, log, b.etcd);
+    }
+  }
+
   /** A transaction whose keys do not fit into one request to the target with their conditions. */
   private void steps(Cluster a, Cluster b) {
     Map<String, String> settings = Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", a.endpoint);
@@ -202,8 +236,7 @@ public final class Recorder {
 
   /** The offsets cover a snapshot, a revision with several changes, and a due tombstone. */
   private void changeDataCapture() throws Exception {
-    SourceTask task =
-        Class.forName(CDC_TASK).asSubclass(SourceTask.class).getConstructor().newInstance();
+    SourceTask task = new EtcdCdcSourceTask();
     try (EtcdCluster cluster = EtcdCluster.start(work.resolve("capture"), 1);
         EtcdClient etcd = cluster.client(0)) {
       Samples.writeFirstRevisions(etcd);

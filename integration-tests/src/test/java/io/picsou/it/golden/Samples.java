@@ -17,9 +17,16 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.rsm.algorand.MadeChain;
 import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.internal.history.OffsetDigest;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.file.FileApplier;
+import io.picsou.rsm.file.FileLogAppender;
+import io.picsou.rsm.file.LogFiles;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +48,33 @@ final class Samples {
 
   static final long TTL_SECONDS = 3_600;
 
+  static final String LINK_ID = "a-to-b-20260131-235959-3fa2c1-r1";
+  static final Map<String, String> LINK_LOG = Map.of("rsm.id", "a", "topic.link.id", LINK_ID);
+
+  static final String TEXT = "first\n\nthird é\r\n";
+
+  /** The role of a cluster that was promoted because its primary had been restored. */
+  static final RoleRecord RESTORED_ROLE =
+      RoleRecord.of("d4", "bb", 1, RoleRecord.Role.PRIMARY, Scope.of(List.of("/shop/"), List.of()))
+          .withBranch(
+              new RoleRecord.Branch(812, 811, 900, /* incomplete= */ false, /* restored= */ true));
+
+  static final long REVISION = 1_812;
+
+  /** The digest in the offset of a source that may not write to its restored cluster. */
+  static final OffsetDigest RESTORED_DIGEST =
+      new OffsetDigest(REVISION + ":91c5e0b2d1f3a764", new RaftPosition(0, 0, -1_790));
+
   private Samples() {}
+
+  /** Writes a segment for each entry, and deletes the first two. */
+  static void writeTrimmedSegments(Path directory) throws IOException {
+    try (FileLogAppender log = FileLogAppender.open(directory, 64)) {
+      log.append(Frame.of(entries(1)));
+      log.force();
+    }
+    LogFiles.trim(directory, 3, 0);
+  }
 
   /** Returns entries with every optional part. Those of format version 2 have a gap. */
   static List<Entry> entries(int logVersion) {

@@ -1,9 +1,16 @@
 package io.picsou.it.golden;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.picsou.cli.Picsou;
 import io.picsou.connect.sink.EtcdSinkTask;
 import io.picsou.it.TaskContexts;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,10 +80,56 @@ final class Tasks {
 
   /** Passes the records of the etcd log to a sink task, and runs it until a condition holds. */
   static void applyToEtcd(String endpoint, List<StoredRecord> records, Callable<Boolean> applied) {
+    apply(with(Samples.ETCD_LOG, "etcd.endpoints", endpoint), records, applied);
+  }
+
+  /** Applies the records of the link, until the target has its snapshot and a heartbeat. */
+  static void applyLink(String endpoint, List<StoredRecord> records, EtcdClient target) {
+    apply(
+        with(Samples.LINK_LOG, "etcd.endpoints", endpoint),
+        records,
+        () ->
+            target.get("picsou/applied/state/a").getValue().equals(SinkKeys.COMPLETE)
+                && target.count("picsou/applied/!leases/a/source/time") > 0);
+  }
+
+  /** Copies source.txt in a directory to copy.txt with {@code picsou run}. */
+  static void copyText(Path directory) throws IOException {
+    String source =
+        """
+        name=source
+        connector.class=io.picsou.connect.source.FileSourceConnector
+        rsm.id=a
+        topic=log
+        file.format=lines
+        file.path=%s
+        """
+            .formatted(directory.resolve("source.txt"));
+    String sink =
+        """
+        name=sink
+        connector.class=io.picsou.connect.sink.FileSinkConnector
+        topics=log
+        file.format=lines
+        file.path=%s
+        """
+            .formatted(directory.resolve("copy.txt"));
+    String[] command = {
+      "run",
+      "--until-idle=0.5",
+      "--offsets=" + directory.resolve("picsou.offsets"),
+      Files.writeString(directory.resolve("source.properties"), source).toString(),
+      Files.writeString(directory.resolve("sink.properties"), sink).toString()
+    };
+    assertThat(Picsou.commandLine().execute(command)).isZero();
+  }
+
+  private static void apply(
+      Map<String, String> settings, List<StoredRecord> records, Callable<Boolean> applied) {
     TopicPartition partition = new TopicPartition(TOPIC, 0);
     EtcdSinkTask task = new EtcdSinkTask();
     task.initialize(new TaskContexts.Sink(partition));
-    task.start(with(with(Samples.ETCD_LOG, "topics", TOPIC), "etcd.endpoints", endpoint));
+    task.start(with(settings, "topics", TOPIC));
     try {
       task.open(Set.of(partition));
       task.put(
