@@ -1,6 +1,6 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
 .NOTPARALLEL:
-.PHONY: test test-ci test-all check build dist format docs api install install-all images up down compose-check clean
+.PHONY: test test-ci test-all check build dist format docs charts api install install-all images up down compose-check clean
 
 MVN := mvn -B -ntp
 
@@ -43,6 +43,10 @@ format:                  ## rewrites the sources in the project's format
 
 docs:                    ## rewrites docs/configuration.md and docs/commands.md from the code
 	$(MVN) -q -pl integration-tests -am test -Dtest=ConfigurationDocTest,CommandsDocTest \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
+
+charts:                  ## redraws docs/images/regions.svg from docs/results, which scripts/benchmarks.sh writes
+	$(MVN) -q -pl tools/picsou-bench -am test -Dtest=RegionsChartTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 
 api:                     ## adds new public types and members to integration-tests/public-api.txt

@@ -39,9 +39,19 @@ import picocli.CommandLine.Spec;
           + " a system violates its guarantee."
     })
 final class CompareCommand implements Callable<Integer> {
+  /** Writes the raw results of benchmarks. */
+  static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .enable(SerializationFeature.INDENT_OUTPUT)
+          .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
+          .build();
+
   private static final String TEMPORARY = "picsou-bench";
 
   @Mixin private CompareArguments arguments;
+
+  @Option(names = "--no-ceiling", description = "Do not measure the raw gRPC stream.")
+  private boolean noCeiling;
 
   @Option(names = "--json", description = "Print the result as JSON, with all rounds.")
   private boolean json;
@@ -108,22 +118,19 @@ final class CompareCommand implements Callable<Integer> {
             }
           };
       String version = spec.root().version()[0];
-      return new Comparison(options, Picsou.class, version, directory, watch).run();
+      return new Comparison(options, Picsou.class, version, directory, watch)
+          .withCeiling(!noCeiling)
+          .run();
     }
   }
 
   private void show(CompareResult result) throws IOException {
-    ObjectMapper mapper =
-        JsonMapper.builder()
-            .enable(SerializationFeature.INDENT_OUTPUT)
-            .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
-            .build();
     if (file != null) {
-      mapper.writeValue(file.toFile(), result);
+      JSON.writeValue(file.toFile(), result);
     }
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(mapper.writeValueAsString(result));
+      out.println(JSON.writeValueAsString(result));
     } else {
       CompareText.print(result, out);
     }

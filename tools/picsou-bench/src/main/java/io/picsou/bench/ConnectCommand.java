@@ -2,6 +2,7 @@ package io.picsou.bench;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.picsou.bench.compare.Environment;
 import io.picsou.bench.connect.ConnectBench;
 import io.picsou.bench.connect.ConnectRound;
 import io.picsou.bench.connect.EtcdBench;
@@ -19,10 +20,12 @@ import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.TemporaryFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +33,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -224,6 +228,9 @@ final class ConnectCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}")
   private int giveUpSeconds;
 
+  @Option(names = "--out", paramLabel = "FILE", description = "Write all rounds to a JSON file.")
+  private Path file;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -243,6 +250,10 @@ final class ConnectCommand implements Callable<Integer> {
     for (String option : etcd ? TOPIC_OPTIONS : ETCD_OPTIONS) {
       checkArgument(!isGiven(option), "%s %s --etcd", option, etcd ? "does not apply to" : "needs");
     }
+    checkArgument(
+        file == null
+            || (!Files.isDirectory(file) && Files.isDirectory(file.toAbsolutePath().getParent())),
+        "--out must name a file in an existing directory");
     checkArgument(rounds >= 1, "--rounds must be at least 1");
     checkArgument(warmUp == null || warmUp >= 0, "--warm-up must not be negative");
     if (etcd) {
@@ -370,6 +381,7 @@ final class ConnectCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     out.print(EtcdText.report(results));
     out.flush();
+    save(results);
     return results.stream().anyMatch(EtcdResult::failed) ? ExitCode.SOFTWARE : ExitCode.OK;
   }
 
@@ -412,6 +424,25 @@ final class ConnectCommand implements Callable<Integer> {
       out.print(ConnectText.wireBytes(results));
     }
     out.flush();
+    save(results);
+  }
+
+  /** Writes the raw results, with the given options except the paths of this machine. */
+  private void save(Object results) throws IOException {
+    if (file == null) {
+      return;
+    }
+    Map<String, Object> options = new LinkedHashMap<>();
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!option.type().equals(Path.class)) {
+        options.put(option.longestName(), option.getValue());
+      }
+    }
+    Map<String, Object> raw = new LinkedHashMap<>();
+    raw.put("parameters", options);
+    raw.put("environment", Environment.here(spec.root().version()[0]));
+    raw.put("systems", results);
+    CompareCommand.JSON.writeValue(file.toFile(), raw);
   }
 
   /** Returns true if the warm-up rounds that are done, with these results, are enough. */

@@ -45,6 +45,7 @@ class ConnectCommandIT {
                     "--systems=PACKED,PICSOU,MIRRORMAKER",
                     "--rounds=1",
                     "--warm-up=0",
+                    "--out=" + profile.resolve("raw.json"),
                     "--profile=" + profile)
                 .lines())
         .hasSize(4)
@@ -52,6 +53,10 @@ class ConnectCommandIT {
             line -> assertThat(line).matches("PACKED +[0-9,]+ +[0-9,]+ +[0-9,]+ +[0-9.]+ +\\S+"))
         .anySatisfy(
             line -> assertThat(line).matches("MIRRORMAKER +[0-9,]+ +[0-9,]+ +[0-9,]+ +1.0 +\\S+"));
+    assertThat(profile.resolve("raw.json"))
+        .content()
+        .contains("--entries", "PACKED", "perSecond")
+        .doesNotContain(directory.toString(), profile.toString());
     assertThat(RecordingFile.readAllEvents(profile.resolve("packed-sending.jfr"))).isNotEmpty();
     assertThat(profile.resolve("mirrormaker-receiving.jfr")).isNotEmptyFile();
   }

@@ -19,10 +19,11 @@ class ConnectEtcdIT {
   @TempDir private Path directory;
 
   @Test
-  void everySystemSurvivesTheCrashAndEndsWithAnEqualCopy() {
+  void everySystemSurvivesTheCrashAndEndsWithAnEqualCopy(@TempDir Path results) {
+    Path raw = results.resolve("raw.json");
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
-    String options = "--members=1 --loads=50 --seconds=2 --rounds=1 --warm-up=0";
+    String options = "--members=1 --loads=50 --seconds=2 --rounds=1 --warm-up=0 --out=" + raw;
 
     int exitCode =
         Picsou.commandLine()
@@ -38,6 +39,7 @@ class ConnectEtcdIT {
     }
     assertThat(out.toString())
         .contains("broker", "etcd-A0", "etcd-B0", "etcdctl", "worker-A", "worker-B");
+    assertThat(raw).content().contains("pause", "equalAfter").doesNotContain(directory.toString());
     assertThat(directory).isEmptyDirectory();
   }
 }

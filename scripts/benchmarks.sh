@@ -1,0 +1,71 @@
+#!/usr/bin/env bash
+# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about half an hour
+# on two CPUs. Each one writes its rounds to docs/results/NAME.json, and its command and tables to NAME.txt. A failed
+# measurement changes no file. Run `make charts` afterwards.
+#
+# It needs an idle Linux machine with etcd, and root for shaped networks. The servers keep up to 12 GB in /dev/shm, or in
+# $PICSOU_BENCH_DATA. On a disk, Kafka and etcd would be limited by that disk.
+set -euo pipefail
+unset CDPATH
+cd "$(dirname "$0")/.."
+. scripts/lib.sh
+
+names=()
+declare -A commands
+
+# define NAME ARGUMENTS adds a measurement with these arguments of picsou bench.
+define() {
+  names+=("$1")
+  commands[$1]=$2
+}
+
+links='--pair-mbit 0.5 --rtt-ms 60'
+line='--line-mbit 4 --rtt-ms 60'
+all='--systems PICSOU,MIRRORMAKER,MIRRORMAKER_UNORDERED'
+compare='compare --rounds 1 --no-ceiling'
+kafka="$compare --strategies PICSOU,KAFKA --replicas 3 $links --warmup 2 --seconds 20"
+loopback="$compare --strategies PICSOU,ATA,KAFKA --seconds 5 --set topic.retention.bytes=536870912"
+nic="$compare --bytes 10000 --nic-mbit 100 --warmup 2 --seconds 5"
+
+define etcd 'connect --etcd --members 3 --loads 100,0 --seconds 5 --warm-up 6 --rounds 3'
+define sites-history-links "connect $all --source history $links --rounds 3"
+define sites-history-line "connect --source history $line --rounds 1"
+define sites-random-links "connect $all --bytes 1800 $links --warm-up 0 --rounds 1"
+define sites-random-line "connect --bytes 1800 $line --warm-up 0 --rounds 1"
+define steady "connect --source history --load 100 --entries 1500 $line --rounds 1"
+define kafka-history "$kafka --source history"
+define kafka-random "$kafka --bytes 1800 --set batch.bytes=32768"
+define loopback-100b "$loopback --bytes 100 --warmup 4"
+define loopback-10kb "$loopback --bytes 10000 --warmup 6"
+define loopback-1mb "$loopback --bytes 1000000 --warmup 3"
+define replicas-19 "$compare --strategies PICSOU,ATA --bytes 100 --replicas 19 --warmup 3 --seconds 5"
+define byzantine "$compare --strategies PICSOU,ATA --bytes 10000 --thresholds byzantine --warmup 3 --seconds 5"
+define nic "$nic --strategies PICSOU,ATA"
+define nic-crash "$nic --strategies PICSOU,ATA --crash"
+for behavior in ack-inf ack-zero ack-delay; do
+  define "nic-$behavior" "$nic --strategies PICSOU --byzantine $behavior"
+done
+define etcd-regions "$compare --strategies PICSOU,ATA --source etcd --replicas 3 --bytes 50000 --load 45 --pair-mbit 4 --rtt-ms 60 --warmup 2"
+
+[ $# -gt 0 ] || set -- "${names[@]}"
+for name in "$@"; do
+  [[ -n "$name" && -n "${commands[$name]:-}" ]] || die "there is no measurement '$name'; there are: ${names[*]}"
+done
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+trap 'exit 130' INT
+mkdir -p docs/results
+failed=()
+for name in "$@"; do
+  read -r -a arguments <<<"${commands[$name]}"
+  began=$SECONDS
+  printf './picsou bench %s\n\n' "${commands[$name]}" | tee "$work/$name.txt"
+  if ./picsou bench "${arguments[@]}" --data "${PICSOU_BENCH_DATA:-/dev/shm}" --out "$work/$name.json" | tee -a "$work/$name.txt"; then
+    mv "$work/$name".{json,txt} docs/results/
+  else
+    failed+=("$name")
+  fi
+  say "$name took $((SECONDS - began)) s"
+done
+[ ${#failed[@]} -eq 0 ] || die "these measurements failed: ${failed[*]}"
