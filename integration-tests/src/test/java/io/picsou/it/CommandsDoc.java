@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -12,18 +13,21 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Generates docs/commands.md from the definitions that {@code --help} prints. */
+/** Generates the command references from the definitions that {@code --help} prints. */
 final class CommandsDoc {
+  private static final Set<String> FOR_DEVELOPERS = Set.of("sim", "shim", "bench");
+
   private static final String INTRODUCTION =
       """
       # Commands
 
       <!-- Generated from the commands' definitions by `make docs`. Do not edit. -->
 
-      This page lists every command of `picsou` with its options. `picsou COMMAND --help` prints the same text.
+      This page lists the commands of `picsou` with their options. `picsou COMMAND --help` prints the same text.
+      [Developer commands](developer-commands.md) covers the simulator, the Kafka baseline and the benchmarks.
 
       The command is the script `picsou` in the release archive, where it needs only Java 17 or newer. In a checkout, the script first builds what it
-      needs with Maven. The benchmark commands exist only in a checkout.
+      needs with Maven.
 
       | Environment variable | Meaning |
       | --- | --- |
@@ -33,25 +37,48 @@ final class CommandsDoc {
 
       """;
 
+  private static final String DEVELOPER_INTRODUCTION =
+      """
+      # Developer commands
+
+      <!-- Generated from the commands' definitions by `make docs`. Do not edit. -->
+
+      These commands run the [simulator](simulator.md), the [Kafka baseline](kafka-baseline.md) and the [benchmarks](benchmark-method.md).
+      The benchmark commands exist only in a checkout. [Commands](commands.md) lists all others, and the environment variables.
+
+      """;
+
   private final CommandSpec root = Picsou.commandLine().getCommandSpec();
-  private final StringBuilder page = new StringBuilder(INTRODUCTION);
+  private final StringBuilder page;
 
-  private CommandsDoc() {}
+  private CommandsDoc(String introduction) {
+    this.page = new StringBuilder(introduction);
+  }
 
-  static String text() {
-    CommandsDoc doc = new CommandsDoc();
-    doc.overview();
-    doc.commands().forEach(doc::section);
-    return doc.page.toString().stripTrailing() + "\n";
+  /** Returns the text of each page by its file name in docs. */
+  static Map<String, String> pages() {
+    return Map.of(
+        "commands.md", new CommandsDoc(INTRODUCTION).text(/* forDevelopers= */ false),
+        "developer-commands.md",
+            new CommandsDoc(DEVELOPER_INTRODUCTION).text(/* forDevelopers= */ true));
+  }
+
+  private String text(boolean forDevelopers) {
+    List<CommandSpec> commands =
+        subcommands(root)
+            .filter(each -> FOR_DEVELOPERS.contains(each.name()) == forDevelopers)
+            .toList();
+    overview(commands);
+    for (CommandSpec command : commands) {
+      section(command);
+      below(command).forEach(this::section);
+    }
+    return page.toString().stripTrailing() + "\n";
   }
 
   /** Returns all commands below the root that {@code --help} lists, each before its subcommands. */
   static Stream<CommandSpec> below(CommandSpec parent) {
     return subcommands(parent).flatMap(each -> Stream.concat(Stream.of(each), below(each)));
-  }
-
-  private Stream<CommandSpec> commands() {
-    return below(root);
   }
 
   private static Stream<CommandSpec> subcommands(CommandSpec parent) {
@@ -61,8 +88,8 @@ final class CommandsDoc {
         .distinct();
   }
 
-  private void overview() {
-    subcommandTable(root);
+  private void overview(List<CommandSpec> commands) {
+    table("Command", commands.stream().map(CommandsDoc::link));
     page.append(
         "All commands have these options, and these exit codes unless they list others:\n\n");
     table("Option", root.options().stream().map(CommandsDoc::row));
@@ -78,7 +105,7 @@ final class CommandsDoc {
         page.append(markdown(paragraph)).append("\n\n");
       }
     }
-    subcommandTable(command);
+    table("Command", subcommands(command).map(CommandsDoc::link));
     table("Argument", arguments(command).map(CommandsDoc::row));
     if (!command.usageMessage().exitCodeList().equals(root.usageMessage().exitCodeList())) {
       exitCodes(command);
@@ -112,10 +139,6 @@ final class CommandsDoc {
       words.add("COMMAND");
     }
     return String.join(" ", words);
-  }
-
-  private void subcommandTable(CommandSpec parent) {
-    table("Command", subcommands(parent).map(CommandsDoc::link));
   }
 
   private static Map.Entry<String, String> link(CommandSpec command) {

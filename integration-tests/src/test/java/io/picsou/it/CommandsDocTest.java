@@ -7,22 +7,33 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
 class CommandsDocTest {
-  private static final Path DOC = Path.of("..", "docs", "commands.md");
+  private static final Path DOCS = Path.of("..", "docs");
 
   @Test
-  void thePageMatchesTheCommands() throws IOException {
-    String text = CommandsDoc.text();
-    if (Boolean.getBoolean("picsou.docs.write")) {
-      Files.writeString(DOC, text);
-    }
+  void thePagesMatchTheCommands() throws IOException {
+    for (Map.Entry<String, String> page : CommandsDoc.pages().entrySet()) {
+      Path file = DOCS.resolve(page.getKey());
+      if (Boolean.getBoolean("picsou.docs.write")) {
+        Files.writeString(file, page.getValue());
+      }
 
-    assertThat(Files.readString(DOC))
-        .as("docs/commands.md is out of date: run 'make docs'")
-        .isEqualTo(text);
+      assertThat(Files.readString(file))
+          .as("docs/%s is out of date: run 'make docs'", page.getKey())
+          .isEqualTo(page.getValue());
+    }
+  }
+
+  @Test
+  void everyCommandIsOnExactlyOnePage() {
+    String text = String.join("", CommandsDoc.pages().values());
+
+    CommandsDoc.below(Picsou.commandLine().getCommandSpec())
+        .forEach(each -> assertThat(text).containsOnlyOnce("# " + each.qualifiedName() + "\n"));
   }
 
   @Test
