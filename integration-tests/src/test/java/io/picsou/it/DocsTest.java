@@ -58,6 +58,19 @@ class DocsTest {
   }
 
   @Test
+  void theIndexListsEveryPage() throws IOException {
+    Path docs = ROOT.resolve("docs");
+    List<String> names =
+        pages().stream()
+            .map(MarkdownPage::file)
+            .filter(file -> docs.equals(file.getParent()) && !file.endsWith("README.md"))
+            .map(file -> file.getFileName().toString())
+            .toList();
+
+    assertThat(MarkdownPage.read(docs.resolve("README.md")).links()).containsAll(names);
+  }
+
+  @Test
   void commandsExist() throws IOException {
     List<String> unknown = new ArrayList<>();
     for (MarkdownPage page : pages()) {
@@ -120,7 +133,7 @@ class DocsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"README.md, 1", "docs/getting-started.md, 8", "docs/change-data-capture.md, 1"})
+  @CsvSource({"docs/getting-started.md, 8", "docs/change-data-capture.md, 1"})
   void connectorsAcceptTheSettingsShown(String page, int connectors) throws Exception {
     String text = Files.readString(ROOT.resolve(page)).replace("'\"$PWD\"'", ROOT.toString());
     // CaptureToPostgresIT runs the example of Debezium's sink.
