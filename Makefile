@@ -41,7 +41,7 @@ dist:                    ## build/dist: the picsou command for any machine with 
 format:                  ## rewrites the sources in the project's format
 	$(MVN) -q spotless:apply
 
-docs:                    ## rewrites docs/configuration.md and docs/commands.md from the code
+docs:                    ## rewrites the references of settings and commands from the code
 	$(MVN) -q -pl integration-tests -am test -Dtest=ConfigurationDocTest,CommandsDocTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 

@@ -395,7 +395,7 @@ class ChangeCaptureIT {
     }
   }
 
-  /** Prints the result for docs/benchmarks.md. Its assertions do not depend on the timing. */
+  /** Prints the timings. Its assertions do not depend on the timing. */
   @Test
   void everyWriteOfASourceAtFullSpeedArrives() throws Exception {
     int writes = Integer.getInteger("picsou.capture.writes", 10_000);

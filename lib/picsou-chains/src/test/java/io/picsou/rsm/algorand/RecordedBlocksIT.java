@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordedBlocksIT {
   private static final String SKIPPED =
       "Real Algorand blocks are not tested, because -Dpicsou.algorand=FOLDER is not set."
-          + " See docs/algorand.md.";
+          + " See CONTRIBUTING.md.";
 
   private static List<byte[]> rounds;
   private static String genesis;

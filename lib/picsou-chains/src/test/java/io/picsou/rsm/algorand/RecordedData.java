@@ -14,7 +14,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 
-/** Blocks of real nodes, in a folder outside the repository that docs/algorand.md describes. */
+/** Blocks of real nodes, in a folder outside the repository that CONTRIBUTING.md describes. */
 final class RecordedData {
   /** The system property that names the folder. */
   static final String PROPERTY = "picsou.algorand";
@@ -28,7 +28,7 @@ final class RecordedData {
   static byte[] file(String name) throws IOException {
     Path file = Path.of(System.getProperty(PROPERTY)).resolve(name);
     assertThat(file)
-        .as("-D%s must be the absolute path of the folder in docs/algorand.md", PROPERTY)
+        .as("-D%s must be the absolute path of the folder in CONTRIBUTING.md", PROPERTY)
         .isAbsolute()
         .isRegularFile();
     byte[] content = Files.readAllBytes(file);

@@ -168,7 +168,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
         && (link.sending().thresholds().r() > 0 || link.receiving().thresholds().r() > 0)) {
       LOG.warn(
           "link {} is configured to tolerate Byzantine replicas, but has no TLS, so one replica can"
-              + " impersonate all others. Set picsou.tls.cert, picsou.tls.key and picsou.tls.ca",
+              + " impersonate all others. Set picsou.ssl.* or picsou.tls.*",
           link.id());
     }
     SslContext context = tls == null ? null : new TlsContexts(tls).client();

@@ -44,6 +44,7 @@ class LinkUpdateTest {
         "etcd.include.prefixes=y/,x/ | false",
         "picsou.acks=durable | false",
         "picsou.phi=64 | false",
+        "a.picsou.tls.cert=a.pem b.picsou.ssl.keystore.location=b.p12 | false",
         "b.picsou.listen=0.0.0.0:7100-7109 | false",
         "b.picsou.listen=0.0.0.0:7200-7202 b.picsou.receiving.places=b:7200-7202 | false",
         "b.etcd.endpoints=b0:1,b1:1,b2:1 | true",
@@ -64,6 +65,7 @@ class LinkUpdateTest {
         "picsou.strategy=ost | cannot change picsou.strategy",
         "b.picsou.acks=memory b.etcd.endpoints=b0:1,b1:1 | cannot change picsou.acks",
         "a.picsou.phi=64 | without the name of a side",
+        "b.picsou.ssl.keystore.location=b.p12 | for both sides",
         "b.picsou.tls.cert=b.pem | for both sides",
         "a.picsou.send.window.bytes=40000000 | at least twice",
         "b.etcd.endpoints=b0:1,b1:1,b2:1,b3:1 | a port for each of its 4 receivers",
@@ -83,6 +85,8 @@ class LinkUpdateTest {
   void aDryRunShowsTheChangesWithoutSecrets() throws InterruptedException {
     plan("a.etcd.endpoints=a0:1,a1:1 a.topic.sent=wider etcd.password=new-sesame"
             + " producer.override.sasl.jaas.config=sesame producer.override.ssl.keystore.key=sesame"
+            + " picsou.ssl.keystore.key=sesame picsou.ssl.keystore.certificate.chain=sesame"
+            + " picsou.ssl.key.password=sesame picsou.ssl.truststore.certificates=sesame"
             + " b.etcd.password=${env:PASSWORD}")
         .describe();
 

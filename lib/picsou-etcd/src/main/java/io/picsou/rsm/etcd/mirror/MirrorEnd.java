@@ -58,4 +58,10 @@ public record MirrorEnd(Map<String, String> settings, Map<String, String> names)
         .map(each -> each.strip().replaceFirst("^https?://", ""))
         .toList();
   }
+
+  /** Omits the settings, which may contain passwords and private keys. */
+  @Override
+  public String toString() {
+    return "etcd at " + settings.get(EtcdConfig.ENDPOINTS);
+  }
 }

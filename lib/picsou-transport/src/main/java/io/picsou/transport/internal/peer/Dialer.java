@@ -299,7 +299,7 @@ final class Dialer implements PeerSession.Owner {
     return "not reachable: "
         + reason
         + "; start it, correct its address in picsou.receiving.replicas, or use"
-        + " picsou.tls.* at both ends alike. Retrying";
+        + " picsou.ssl.* or picsou.tls.* at both ends alike. Retrying";
   }
 
   private static String describe(Status status) {

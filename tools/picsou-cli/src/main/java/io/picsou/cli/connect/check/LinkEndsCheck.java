@@ -39,7 +39,10 @@ public record LinkEndsCheck(
           "picsou.receiving.u",
           "picsou.receiving.r");
 
-  private static final String CERTIFICATE = "picsou.tls.cert";
+  /** An end uses TLS if it has one of these settings. */
+  private static final List<String> CERTIFICATES =
+      List.of("picsou.tls.cert", "picsou.ssl.keystore.location", "picsou.ssl.keystore.key");
+
   private static final String SEND_WINDOW = "picsou.send.window.bytes";
   private static final String RECEIVE_WINDOW = "picsou.receive.window.bytes";
 
@@ -53,10 +56,9 @@ public record LinkEndsCheck(
                 .formatted(key));
       }
     }
-    if (changes(CERTIFICATE)
-        && value(PICSOU_SINK, CERTIFICATE).isEmpty()
-            != value(PICSOU_SOURCE, CERTIFICATE).isEmpty()) {
-      problems.add("Only one end of the link would use TLS. Set picsou.tls.* for both sides.");
+    if (CERTIFICATES.stream().anyMatch(this::changes)
+        && usesTls(PICSOU_SINK) != usesTls(PICSOU_SOURCE)) {
+      problems.add("Only one end of the link would use TLS. Configure it for both sides.");
     }
     try {
       checkWindows(problems);
@@ -65,6 +67,10 @@ public record LinkEndsCheck(
       // The value is malformed or refers to a config provider. The workers validate it.
     }
     return problems;
+  }
+
+  private boolean usesTls(ConnectorRole role) {
+    return CERTIFICATES.stream().anyMatch(key -> !value(role, key).isEmpty());
   }
 
   private void checkWindows(List<String> problems) {

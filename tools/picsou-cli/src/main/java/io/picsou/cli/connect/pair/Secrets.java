@@ -27,7 +27,9 @@ public final class Secrets {
           "env", EnvVarConfigProvider::new);
 
   private static final Pattern SECRET_SETTING =
-      Pattern.compile("password|secret|jaas|token|credential|user\\.info|keystore\\.key");
+      Pattern.compile(
+          "password|secret|jaas|token|credential|user\\.info|keystore\\.key"
+              + "|certificate\\.chain|truststore\\.certificates");
 
   private static final String HIDDEN = "[hidden]";
 

@@ -145,7 +145,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   + " topic. If %s still has its data, run: %s%nTo fill %1$s from the topic instead, back"
                   + " it up, start its etcd without any data, and repeat this command. To promote it"
                   + " with the data of the backup, add --allow-incomplete. If it was not restored,"
-                  + " keep its data, and see docs/failover.md#a-restored-or-wiped-standby")
+                  + " keep its data, and see docs/restores.md#a-restored-or-wiped-standby")
               .formatted(targetName(), sourceName(), operator.replicateCommand(source, target));
       case UNAPPLIED_ENTRIES ->
           ("%s has received entries that it has not applied. %s To promote it without them, add"
