@@ -3,6 +3,7 @@ package io.picsou.sim;
 import io.picsou.core.protocol.Peer;
 import io.picsou.sim.check.History;
 import io.picsou.sim.event.EventQueue;
+import io.picsou.sim.net.Impairments;
 import io.picsou.sim.net.Lines;
 import io.picsou.sim.net.Network;
 import io.picsou.sim.node.Node;
@@ -18,11 +19,13 @@ import java.util.Random;
 final class FaultInjector {
   private final History history;
   private final Network network;
+  private final Impairments impairments;
   private final EventQueue events;
 
-  FaultInjector(History history, Network network) {
+  FaultInjector(History history, Network network, Impairments impairments) {
     this.history = history;
     this.network = network;
+    this.impairments = impairments;
     this.events = history.events();
   }
 
@@ -47,6 +50,19 @@ final class FaultInjector {
       }
     } else if (fault instanceof Fault.Expiry expiry) {
       events.at(expiry.atNanos(), () -> sender(expiry.peer()).expire(expiry.upTo()));
+    } else if (fault instanceof Fault.Impaired impaired) {
+      impairments.schedule(
+          impaired.peer(), impaired.impairment(), impaired.atNanos(), impaired.untilNanos());
+    } else if (fault instanceof Fault.Batching batching) {
+      network.lines().batch(batching.bytes());
+    } else if (fault instanceof Fault.StripeVersions versions) {
+      Random random = new Random(history.scenario().seed());
+      for (int i = 0; i < versions.changes(); i++) {
+        SenderNode node = history.senders().get(random.nextInt(history.senders().size()));
+        events.at(
+            random.nextLong(history.scenario().healAtNanos()),
+            () -> node.reportStripeVersion(random));
+      }
     } else if (fault instanceof Fault.Pause pause) {
       events.at(pause.atNanos(), () -> history.node(pause.peer()).pause(pause.forNanos()));
     } else if (fault instanceof Fault.ClockJump jump) {
@@ -84,8 +100,14 @@ final class FaultInjector {
   }
 
   private void schedule(Fault.Reconfiguration change, Node<?> node, Random random) {
+    if (change.restarts()) {
+      events.at(change.atNanos(), () -> node.crash(true));
+    }
     long at = change.atNanos() + random.nextLong(change.spreadNanos() + 1);
     events.at(at, () -> node.reconfigure(change.next()));
+    if (change.restarts()) {
+      events.at(at, node::start);
+    }
   }
 
   /** Returns false for a replica with a stale configuration, which never learns of changes. */

@@ -13,6 +13,7 @@ import io.picsou.sim.check.Checkers;
 import io.picsou.sim.check.History;
 import io.picsou.sim.check.Violation;
 import io.picsou.sim.event.EventQueue;
+import io.picsou.sim.net.Impairments;
 import io.picsou.sim.net.Network;
 import io.picsou.sim.node.CommittedLog;
 import io.picsou.sim.node.Node;
@@ -53,6 +54,7 @@ public final class Simulation {
   private final History history;
   private final Checkers checkers;
   private final Network network;
+  private final Impairments impairments;
   private final Observers observers = new Observers();
 
   /**
@@ -71,8 +73,7 @@ public final class Simulation {
         new CommittedLog(
             scenario.seed(),
             workload.entries(),
-            workload.minBytes(),
-            workload.maxBytes(),
+            workload.sizes(),
             workload.snapshotInterval(),
             signing == null ? null : signing.prover());
     this.history = new History(scenario, events, log, new ArrayList<>(), new ArrayList<>());
@@ -85,11 +86,13 @@ public final class Simulation {
             scenario.size(Side.RECEIVING),
             this::arrived);
     if (scenario.profile() == Profile.SLOW_LINES) {
-      network.useLines((from, to) -> history.node(to).arriving(from));
+      network.useLines(this::arriving);
     }
+    this.impairments =
+        new Impairments(events, new Random(~scenario.seed()), network, this::arriving);
     observers.add(recorder);
     createNodes(
-        new NodeContext(events, log, network::send, observers, scenario.setup().nodeOptions()));
+        new NodeContext(events, log, this::send, observers, scenario.setup().nodeOptions()));
     this.checkers = new Checkers(history, observers);
   }
 
@@ -116,7 +119,7 @@ public final class Simulation {
     for (Workload.Burst burst : scenario.workload().bursts()) {
       events.at(burst.atNanos(), () -> commit(burst.entries()));
     }
-    new FaultInjector(history, network).schedule();
+    new FaultInjector(history, network, impairments).schedule();
   }
 
   private void runEvents() {
@@ -156,6 +159,14 @@ public final class Simulation {
         }
       }
     }
+  }
+
+  private void send(Peer from, Envelope out) {
+    impairments.send(from, out, network::send);
+  }
+
+  private void arriving(Peer from, Peer to) {
+    history.node(to).arriving(from);
   }
 
   private void arrived(Peer from, Peer to, Envelope in) {

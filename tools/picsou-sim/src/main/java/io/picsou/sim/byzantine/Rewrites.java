@@ -96,7 +96,7 @@ final class Rewrites {
    */
   static Frame altered(Frame frame) {
     List<Entry> entries = new ArrayList<>();
-    for (Entry entry : frame.entries()) {
+    for (Entry entry : entries(frame)) {
       byte[] payload = entry.payload();
       if (entry.sequence() % 3 == 0 && payload != null && payload.length > 0) {
         payload = payload.clone();
@@ -121,7 +121,17 @@ final class Rewrites {
         entry -> new Entry(entry.sequence() + by, entry.key(), entry.payload(), entry.headers()));
   }
 
+  /** Takes the sequence numbers from the frame, because experiments do not encode the real ones. */
+  private static List<Entry> entries(Frame frame) {
+    List<Entry> entries = new ArrayList<>();
+    for (Entry entry : frame.entries()) {
+      entries.add(
+          new Entry(frame.first() + entries.size(), entry.key(), entry.payload(), entry.headers()));
+    }
+    return entries;
+  }
+
   private static Frame map(Frame frame, UnaryOperator<Entry> change) {
-    return Frame.of(frame.entries().stream().map(change).toList());
+    return Frame.of(entries(frame).stream().map(change).toList());
   }
 }

@@ -1,10 +1,12 @@
 package io.picsou.sim.experiment;
 
 import io.picsou.core.cluster.Cluster;
+import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.sim.event.EventQueue;
 import io.picsou.sim.experiment.Channel.Batch;
+import io.picsou.sim.net.Impairments;
 import io.picsou.sim.net.Network;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,6 +20,7 @@ final class ExperimentContext {
   private final Experiment experiment;
   private final EventQueue events;
   private final Network network;
+  private final Impairments impairments;
   private final ThroughputMeter meter;
   private final List<Peer> peers;
   private final ExperimentNode<?>[] nodes;
@@ -26,10 +29,15 @@ final class ExperimentContext {
   private long ackBytes;
 
   ExperimentContext(
-      Experiment experiment, EventQueue events, Network network, ThroughputMeter meter) {
+      Experiment experiment,
+      EventQueue events,
+      Network network,
+      Impairments impairments,
+      ThroughputMeter meter) {
     this.experiment = experiment;
     this.events = events;
     this.network = network;
+    this.impairments = impairments;
     this.meter = meter;
     int senders = experiment.link().sending().size();
     int receivers = receiving().size();
@@ -87,6 +95,11 @@ final class ExperimentContext {
   /** Returns the stake of slow receivers that a node may leave behind. */
   long toleratedSlowStake() {
     return experiment.strategy().repairs() ? receiving().thresholds().u() : 0;
+  }
+
+  /** Queues a message on its connection, unless an impairment delays or omits it. */
+  void send(Peer from, Envelope out) {
+    impairments.send(from, out, (origin, passed) -> node(origin).enqueue(passed));
   }
 
   void transmit(Peer from, Batch batch) {

@@ -124,11 +124,23 @@ abstract class ExperimentNode<P extends Protocol> {
     for (Envelope out = protocol.poll(); out != null; out = protocol.poll()) {
       busy(context.testbed().costs().nanosPerMessage());
       if (!context.node(out.peer()).crashed()) {
-        channels[context.index(out.peer())].add(out, now());
+        context.send(self, out);
       }
     }
     while (protocol.pollEvidence() != null) {
       // Experiments ignore evidence.
+    }
+  }
+
+  final void enqueue(Envelope out) {
+    channels[context.index(out.peer())].add(out, now());
+  }
+
+  /** Reports that part of a batch has arrived, as the transport does. */
+  final void arriving(Peer from) {
+    if (!crashed() && now() >= stalledUntilNanos) {
+      protocol.arriving(from, now());
+      settle();
     }
   }
 

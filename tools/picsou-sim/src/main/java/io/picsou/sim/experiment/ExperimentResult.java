@@ -5,11 +5,20 @@ package io.picsou.sim.experiment;
  *
  * @param entriesPerSecond the rate at which entries reach all correct receivers
  * @param quacksPerSecond the rate at which the highest QUACK advances
+ * @param deliveredBytes the encoded entries that reached all correct receivers during the
+ *     measurement
+ * @param latencySeconds the mean time from an entry's commit until it has reached them, or 0 for a
+ *     log without a fixed rate
  * @param traffic the traffic during the measurement
  * @param events the number of simulated events
  */
 public record ExperimentResult(
-    double entriesPerSecond, double quacksPerSecond, Traffic traffic, long events) {
+    double entriesPerSecond,
+    double quacksPerSecond,
+    long deliveredBytes,
+    double latencySeconds,
+    Traffic traffic,
+    long events) {
   /**
    * The traffic of an experiment. Bytes and copies are per entry that reached all correct
    * receivers.

@@ -5,21 +5,28 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Protocol;
 import io.picsou.core.protocol.ReceiverProtocol;
 import io.picsou.core.protocol.SenderCounters;
+import io.picsou.core.protocol.SenderProtocol;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.byzantine.ReceiverBehavior;
 import io.picsou.sim.event.EventQueue;
 import io.picsou.sim.experiment.Experiment.Fault;
 import io.picsou.sim.experiment.ExperimentResult.Traffic;
+import io.picsou.sim.net.Impairments;
 import io.picsou.sim.net.Network;
+import io.picsou.sim.net.NetworkOptions;
+import io.picsou.sim.scenario.Fault.ByzantineReceiver;
+import io.picsou.sim.scenario.Fault.ByzantineSender;
+import io.picsou.sim.scenario.Fault.Impaired;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Random;
 
 /**
  * Runs one experiment in virtual time, with the real protocol classes over the network model. It
- * measures only throughput and traffic, and checks no invariants. The results are deterministic.
- * Not thread-safe.
+ * measures only throughput, latency and traffic, and checks no invariants. The results are
+ * deterministic. Not thread-safe.
  */
 public final class ExperimentRun {
   /** Receives progress reports, and can cancel the run. */
@@ -38,7 +45,12 @@ public final class ExperimentRun {
 
   private static final int EVENTS_PER_PROGRESS_REPORT = 20_000;
 
+  private static final long BACKLOG_SAMPLE_NANOS = 10_000_000;
+
   private final Experiment experiment;
+  private final Conditions conditions;
+  private final EndlessLog log;
+  private final LongSummaryStatistics backlog = new LongSummaryStatistics();
   private final long warmNanos;
   private final long endNanos;
   private final EventQueue events = new EventQueue();
@@ -52,7 +64,14 @@ public final class ExperimentRun {
    * @param seconds the virtual duration of the measurement
    */
   public ExperimentRun(Experiment experiment, double warmupSeconds, double seconds) {
+    this(experiment, Conditions.PUBLISHED, warmupSeconds, seconds);
+  }
+
+  ExperimentRun(
+      Experiment experiment, Conditions conditions, double warmupSeconds, double seconds) {
     this.experiment = experiment;
+    this.conditions = conditions;
+    this.log = new EndlessLog(experiment.load(), conditions.mixedSizes());
     this.warmNanos = (long) (warmupSeconds * NANOS_PER_SECOND);
     this.endNanos = warmNanos + (long) (seconds * NANOS_PER_SECOND);
     this.meter = new ThroughputMeter(warmNanos, experiment.strategy() == Strategy.OST, correct());
@@ -66,14 +85,29 @@ public final class ExperimentRun {
             (from, to, in) -> {
               throw new IllegalStateException("only batches travel here");
             });
-    this.context = new ExperimentContext(experiment, events, network, meter);
+    if (conditions.slowLines()) {
+      network.useLines(this::arriving);
+      network.lines().share(NetworkOptions.UNLIMITED, Integer.MAX_VALUE);
+    }
+    Impairments impairments = new Impairments(events, new Random(SEED), network, this::arriving);
+    for (var fault : conditions.faults()) {
+      if (fault instanceof Impaired each) {
+        impairments.schedule(each.peer(), each.impairment(), each.atNanos(), each.untilNanos());
+      }
+    }
+    this.context = new ExperimentContext(experiment, events, network, impairments, meter);
     createNodes();
+  }
+
+  private void arriving(Peer from, Peer to) {
+    context.node(to).arriving(from);
   }
 
   private boolean[] correct() {
     boolean[] correct = new boolean[experiment.link().receiving().size()];
     for (int i = 0; i < correct.length; i++) {
-      correct[i] = experiment.fault(Side.RECEIVING, i) == Fault.NONE;
+      correct[i] =
+          experiment.fault(Side.RECEIVING, i) == Fault.NONE && conditions.correct(Peer.receiver(i));
     }
     return correct;
   }
@@ -93,8 +127,17 @@ public final class ExperimentRun {
     receivers.forEach(node -> events.at(0, node::start));
     runUntil(warmNanos, watch);
     Totals before = totals();
+    if (log.paced()) {
+      sampleBacklog();
+    }
     runUntil(endNanos, watch);
     return result(before, totals());
+  }
+
+  /** By Little's law, the mean backlog gives the latency. It includes entries that never arrive. */
+  private void sampleBacklog() {
+    backlog.accept(log.committed(events.nowNanos()) - meter.everywhere());
+    events.in(BACKLOG_SAMPLE_NANOS, this::sampleBacklog);
   }
 
   private void runUntil(long untilNanos, Watch watch) throws InterruptedException {
@@ -108,41 +151,43 @@ public final class ExperimentRun {
   }
 
   private void createNodes() {
-    LinkOptions options = experiment.options();
-    Strategy strategy = experiment.strategy();
-    EndlessLog log = new EndlessLog(experiment.load());
     for (Peer self : context.peers()) {
       Fault fault = experiment.fault(self.side(), self.replica());
       boolean up = fault != Fault.CRASHED;
       if (self.side() == Side.SENDING) {
-        senders.add(
-            new ExperimentSender(
-                context,
-                self,
-                up
-                    ? withoutVouching(
-                        strategy.sender(experiment.link(), self.replica(), options, 0))
-                    : null,
-                log));
+        senders.add(new ExperimentSender(context, self, up ? sender(self) : null, log));
         context.install(senders.get(self.replica()));
       } else {
-        receivers.add(
-            new ExperimentReceiver(context, self, up ? receiver(self.replica(), fault) : null));
+        receivers.add(new ExperimentReceiver(context, self, up ? receiver(self, fault) : null));
         context.install(receivers.get(self.replica()));
       }
     }
   }
 
-  /** The published protocol does not vouch, and the time that digests take is not simulated. */
-  private <P extends Protocol> P withoutVouching(P protocol) {
-    context.peers().forEach(peer -> protocol.greeted(peer, false));
+  private <P extends Protocol> P greeted(P protocol) {
+    context.peers().forEach(peer -> protocol.greeted(peer, conditions.vouching()));
     return protocol;
   }
 
-  private ReceiverProtocol receiver(int replica, Fault fault) {
+  private SenderProtocol sender(Peer self) {
+    SenderProtocol honest =
+        greeted(
+            experiment
+                .strategy()
+                .sender(experiment.link(), self.replica(), experiment.options(), 0));
+    for (var fault : conditions.faults()) {
+      if (fault instanceof ByzantineSender byzantine && byzantine.peer().equals(self)) {
+        return byzantine.behavior().wrap(honest, new Random(SEED));
+      }
+    }
+    return honest;
+  }
+
+  private ReceiverProtocol receiver(Peer self, Fault fault) {
+    int replica = self.replica();
     LinkOptions options = experiment.options();
     ReceiverProtocol honest =
-        withoutVouching(experiment.strategy().receiver(experiment.link(), replica, options, 0));
+        greeted(experiment.strategy().receiver(experiment.link(), replica, options, 0));
     ReceiverBehavior behavior =
         switch (fault) {
           case ACK_INF -> ReceiverBehavior.ACK_INF;
@@ -150,6 +195,11 @@ public final class ExperimentRun {
           case ACK_DELAY -> ReceiverBehavior.ACK_DELAY;
           case NONE, CRASHED -> null;
         };
+    for (var other : conditions.faults()) {
+      if (other instanceof ByzantineReceiver byzantine && byzantine.peer().equals(self)) {
+        behavior = byzantine.behavior();
+      }
+    }
     return behavior == null
         ? honest
         : behavior.wrap(honest, options.phi(), new Random(SEED + replica));
@@ -195,6 +245,8 @@ public final class ExperimentRun {
     return new ExperimentResult(
         meter.entriesPerSecond(endNanos),
         meter.quacksPerSecond(endNanos),
+        log.bytesUpTo(to.everywhere()) - log.bytesUpTo(from.everywhere()),
+        log.paced() ? backlog.getAverage() / experiment.load().entriesPerSecond() : 0,
         traffic,
         events.executed());
   }

@@ -3,7 +3,9 @@ package io.picsou.sim.net;
 import io.picsou.core.protocol.Peer;
 import io.picsou.sim.event.EventQueue;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -15,7 +17,10 @@ public final class Lines {
   private static final long STEP_NANOS = 5_000_000;
 
   /** The transport reports a partly received message this often. */
-  private static final long REPORT_NANOS = 100_000_000;
+  static final long REPORT_NANOS = 100_000_000;
+
+  /** The transport collects messages for a batch this long. */
+  private static final long LINGER_NANOS = 1_000_000;
 
   private static final int PACKET_BYTES = 1_400;
 
@@ -30,10 +35,16 @@ public final class Lines {
     }
   }
 
-  private record Message(int bytes, boolean entries, Runnable departure) {}
+  /** Messages that are written together. None of them departs before the last byte. */
+  private static final class Batch {
+    final List<Runnable> departures = new ArrayList<>();
+    long openedAtNanos;
+    int bytes;
+    boolean entries;
+  }
 
   private static final class Connection {
-    final ArrayDeque<Message> queue = new ArrayDeque<>();
+    final ArrayDeque<Batch> queue = new ArrayDeque<>();
     final Limit path = new Limit();
     long sentBytes;
     long reportedAtNanos;
@@ -52,6 +63,7 @@ public final class Lines {
 
   private int turnBytes = PACKET_BYTES;
   private long sentInTurn;
+  private int batchBytes;
 
   Lines(
       EventQueue events,
@@ -76,6 +88,15 @@ public final class Lines {
     turnBytes = bytesPerTurn;
   }
 
+  /** Combines messages into batches of up to this size, as the transport does. */
+  public void batch(int bytes) {
+    batchBytes = bytes;
+  }
+
+  long pairBits() {
+    return pairBits;
+  }
+
   /** Limits one path, or restores its usual capacity if the bits are 0. */
   public void limitPath(Peer sender, Peer receiver, long bits) {
     connection(sender, receiver).path.bits = bits == 0 ? pairBits : bits;
@@ -96,7 +117,17 @@ public final class Lines {
     if (connection(from, to).queue.isEmpty()) {
       waiting.add(from.replica() * receivers + to.replica());
     }
-    connection(from, to).queue.add(new Message(bytes, entries, departure));
+    Batch batch = connection(from, to).queue.peekLast();
+    if (batch == null
+        || batch.bytes + bytes > batchBytes
+        || events.nowNanos() - batch.openedAtNanos > LINGER_NANOS) {
+      batch = new Batch();
+      batch.openedAtNanos = events.nowNanos();
+      connection(from, to).queue.add(batch);
+    }
+    batch.bytes += bytes;
+    batch.entries |= entries;
+    batch.departures.add(departure);
   }
 
   private Connection connection(Peer sender, Peer receiver) {
@@ -126,23 +157,23 @@ public final class Lines {
     }
   }
 
-  /** Sends as much of a connection's first message as the limits allow, and returns how much. */
+  /** Sends as much of a connection's first batch as the limits allow, and returns how much. */
   private long transmit(int index, long maxBytes) {
     Connection connection = connections[index];
-    Message message = connection.queue.peek();
+    Batch batch = connection.queue.peek();
     Limit uplink = uplinks[index / receivers];
     long allowed =
         Math.min(Math.min(shared.bytesLeft, uplink.bytesLeft), connection.path.bytesLeft);
-    long bytes = Math.min(Math.min(allowed, maxBytes), message.bytes() - connection.sentBytes);
+    long bytes = Math.min(Math.min(allowed, maxBytes), batch.bytes - connection.sentBytes);
     shared.bytesLeft -= bytes;
     uplink.bytesLeft -= bytes;
     connection.path.bytesLeft -= bytes;
     connection.sentBytes += bytes;
-    if (connection.sentBytes == message.bytes()) {
+    if (connection.sentBytes == batch.bytes) {
       connection.sentBytes = 0;
-      connection.queue.poll().departure().run();
+      connection.queue.poll().departures.forEach(Runnable::run);
     } else if (bytes > 0
-        && message.entries()
+        && batch.entries
         && events.nowNanos() - connection.reportedAtNanos >= REPORT_NANOS) {
       connection.reportedAtNanos = events.nowNanos();
       arriving.accept(Peer.sender(index / receivers), Peer.receiver(index % receivers));

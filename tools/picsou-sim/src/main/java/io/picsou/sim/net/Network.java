@@ -129,7 +129,24 @@ public final class Network {
       Peer from, Peer to, int bytes, boolean ahead, long workNanos, Runnable arrival) {
     messages++;
     this.bytes += bytes;
-    travel(from, to, bytes, departureNanos(from, to, bytes, ahead), workNanos, arrival);
+    if (lines != null && from.side() == Side.SENDING) {
+      lines.send(
+          from,
+          to,
+          bytes,
+          !ahead,
+          () -> travel(from, to, bytes, events.nowNanos(), workNanos, arrival));
+    } else {
+      travel(from, to, bytes, departureNanos(from, to, bytes, ahead), workNanos, arrival);
+    }
+  }
+
+  /** Calls an action with the sender and the receiver of each of a replica's paths. */
+  void forEachPath(Peer replica, BiConsumer<Peer, Peer> action) {
+    boolean sends = replica.side() == Side.SENDING;
+    for (int i = 0; i < (sends ? ports.length - senders : senders); i++) {
+      action.accept(sends ? replica : Peer.sender(i), sends ? Peer.receiver(i) : replica);
+    }
   }
 
   /**

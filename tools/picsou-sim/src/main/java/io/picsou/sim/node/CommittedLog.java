@@ -30,20 +30,13 @@ public final class CommittedLog {
 
   /**
    * @param entries how many entries will ever be committed
-   * @param minBytes the shortest payload
-   * @param maxBytes the longest payload
    * @param snapshotInterval the number of entries between snapshot starts, or 0 for no snapshots
    * @param prover gives the entries commit proofs, or null
    */
   public CommittedLog(
-      long seed,
-      int entries,
-      int minBytes,
-      int maxBytes,
-      int snapshotInterval,
-      CommitProver prover) {
+      long seed, int entries, PayloadSizes sizes, int snapshotInterval, CommitProver prover) {
     this.snapshotInterval = snapshotInterval;
-    List<Entry> generated = entries(new Random(seed), entries, minBytes, maxBytes);
+    List<Entry> generated = entries(new Random(seed), entries, sizes);
     List<Entry> log = prover == null ? generated : proven(generated, prover);
     ends = new int[entries + 1];
     for (int i = 0; i < entries; i++) {
@@ -60,10 +53,10 @@ public final class CommittedLog {
         && sequence % snapshotInterval == 1 % snapshotInterval;
   }
 
-  private List<Entry> entries(Random random, int count, int minBytes, int maxBytes) {
+  private List<Entry> entries(Random random, int count, PayloadSizes sizes) {
     List<Entry> entries = new ArrayList<>(count);
     for (int i = 1; i <= count; i++) {
-      byte[] payload = new byte[minBytes + random.nextInt(maxBytes - minBytes + 1)];
+      byte[] payload = new byte[sizes.next(random)];
       random.nextBytes(payload);
       entries.add(new Entry(i, null, payload, isStart(i) ? START : List.of()));
     }

@@ -4,6 +4,7 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
 import io.picsou.sim.byzantine.ReceiverBehavior;
 import io.picsou.sim.byzantine.SenderBehavior;
+import io.picsou.sim.net.Impairment;
 import java.util.List;
 
 /**
@@ -15,7 +16,9 @@ public sealed interface Fault {
   long NEVER = Long.MAX_VALUE;
 
   /** Returns the affected replicas. */
-  List<Peer> victims();
+  default List<Peer> victims() {
+    return List.of();
+  }
 
   /** Returns whether the victims are permanently faulty, and count against u. */
   default boolean permanent() {
@@ -58,6 +61,26 @@ public sealed interface Fault {
    */
   record Rollback(Peer peer, long atNanos, long backAtNanos, int keptPercent) implements Single {}
 
+  /** A replica delays or omits messages. If that {@link #NEVER} ends, it counts against u. */
+  record Impaired(Peer peer, Impairment impairment, long atNanos, long untilNanos)
+      implements Single {
+    @Override
+    public boolean permanent() {
+      return untilNanos == NEVER;
+    }
+
+    @Override
+    public String kind() {
+      return "Impaired " + impairment.kind();
+    }
+  }
+
+  /** Messages on slow lines travel in batches of up to this size. */
+  record Batching(int bytes) implements Fault {}
+
+  /** Single senders learn of random stripe versions this many times, and may never agree again. */
+  record StripeVersions(int changes) implements Fault {}
+
   /** The process pauses for a while. */
   record Pause(Peer peer, long atNanos, long forNanos) implements Single {}
 
@@ -74,12 +97,7 @@ public sealed interface Fault {
    * @param turnBytes how much a connection sends before the next one does. A large value models a
    *     deep queue, in which one connection's data delays all others.
    */
-  record SharedLine(long atNanos, long bits, int turnBytes) implements Fault {
-    @Override
-    public List<Peer> victims() {
-      return List.of();
-    }
-  }
+  record SharedLine(long atNanos, long bits, int turnBytes) implements Fault {}
 
   /** The path from one sender to one receiver is temporarily limited to {@code bits} per second. */
   record SlowPath(Peer sender, Peer receiver, long atNanos, long untilNanos, long bits)
@@ -112,13 +130,11 @@ public sealed interface Fault {
    *
    * @param next a configuration with higher epochs for both clusters
    * @param spreadNanos the maximum delay after {@code atNanos} until a replica learns of it
+   * @param restarts whether all replicas stop at {@code atNanos} and start when they learn of it,
+   *     as the tasks of Kafka Connect do
    */
-  record Reconfiguration(long atNanos, long spreadNanos, Link next) implements Fault {
-    @Override
-    public List<Peer> victims() {
-      return List.of();
-    }
-  }
+  record Reconfiguration(long atNanos, long spreadNanos, Link next, boolean restarts)
+      implements Fault {}
 
   /**
    * A sender's copy of the log lacks the entries from {@code first} to {@code last}, inclusive.

@@ -183,7 +183,7 @@ final class FaultGenerator {
       Cluster sending = clusters.successor(last.sending(), minReplicas);
       last = new Link(link.id(), sending, clusters.successor(last.receiving(), minReplicas));
       links.add(last);
-      faults.add(new Fault.Reconfiguration(at, random.between(0, slot / 2 - 1), last));
+      faults.add(new Fault.Reconfiguration(at, random.between(0, slot / 2 - 1), last, false));
     }
     return links;
   }

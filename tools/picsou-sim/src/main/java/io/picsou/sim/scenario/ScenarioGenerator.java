@@ -13,6 +13,7 @@ import io.picsou.sim.net.NetworkOptions.Cpu;
 import io.picsou.sim.net.NetworkOptions.Delays;
 import io.picsou.sim.net.NetworkOptions.Rates;
 import io.picsou.sim.node.NodeContext;
+import io.picsou.sim.node.PayloadSizes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class ScenarioGenerator {
   /** Increase this whenever a change makes a seed generate a different history. */
-  public static final int VERSION = 10;
+  public static final int VERSION = 11;
 
   /** The minimum share of histories that run Picsou, if it is among the strategies. */
   private static final double PICSOU_SHARE = 0.5;
@@ -64,6 +65,15 @@ public final class ScenarioGenerator {
 
   /** The seed offset of the separate random source for slow lines. */
   private static final long SLOW_LINE_SEED_OFFSET = 6_000_000_000L;
+
+  /** The share of Picsou's histories that {@link VariantGenerator} varies. */
+  private static final double VARIANT_SHARE = 0.5;
+
+  /**
+   * The seed offset of the separate random source for variants. It was chosen so that the seeds of
+   * known failures are not varied.
+   */
+  private static final long VARIANT_SEED_OFFSET = 7_002_030_233L;
 
   /** The smallest cluster with equal stakes that tolerates a Byzantine replica. */
   private static final int MIN_BYZANTINE_CLUSTER = 4;
@@ -105,9 +115,14 @@ public final class ScenarioGenerator {
         strategies.contains(Strategy.PICSOU)
             && profiles.contains(Profile.SLOW_LINES)
             && (slowLineRandom.chance(SLOW_LINES_SHARE) || others.isEmpty());
-    return slowLines
-        ? new SlowLineGenerator(slowLineRandom).scenario(seed)
-        : new ScenarioGenerator(seed, strategies, others).scenario();
+    Scenario base =
+        slowLines
+            ? new SlowLineGenerator(slowLineRandom).scenario(seed)
+            : new ScenarioGenerator(seed, strategies, others).scenario();
+    SeededRandom variantRandom = new SeededRandom(seed + VARIANT_SEED_OFFSET);
+    return base.setup().strategy() == Strategy.PICSOU && variantRandom.chance(VARIANT_SHARE)
+        ? new VariantGenerator(variantRandom, base).scenario()
+        : base;
   }
 
   private Scenario scenario() {
@@ -181,7 +196,8 @@ public final class ScenarioGenerator {
     int maxBytes = largeEntries ? 30_000 : random.between(0, 200);
     int snapshotInterval =
         profile == Profile.GAPS ? gapRandom.between(2, Math.max(2, entries / 3)) : 0;
-    return new Workload(list, largeEntries ? 100 : 0, maxBytes, snapshotInterval);
+    return new Workload(
+        list, new PayloadSizes(largeEntries ? 100 : 0, maxBytes, false), snapshotInterval);
   }
 
   private NetworkOptions network(LinkOptions options, Rates rates) {

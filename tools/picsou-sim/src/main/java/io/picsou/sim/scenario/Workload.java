@@ -1,16 +1,15 @@
 package io.picsou.sim.scenario;
 
+import io.picsou.sim.node.PayloadSizes;
 import java.util.List;
 
 /**
  * What the sending cluster commits, and when.
  *
  * @param bursts in order of time
- * @param minBytes the shortest payload
- * @param maxBytes the longest payload
  * @param snapshotInterval the number of entries between snapshot starts, or 0 for no snapshots
  */
-public record Workload(List<Burst> bursts, int minBytes, int maxBytes, int snapshotInterval) {
+public record Workload(List<Burst> bursts, PayloadSizes sizes, int snapshotInterval) {
   /** Entries committed at one moment. */
   public record Burst(long atNanos, int entries) {}
 
@@ -20,12 +19,28 @@ public record Workload(List<Burst> bursts, int minBytes, int maxBytes, int snaps
 
   /** Without snapshots. */
   public Workload(List<Burst> bursts, int minBytes, int maxBytes) {
-    this(bursts, minBytes, maxBytes, 0);
+    this(bursts, new PayloadSizes(minBytes, maxBytes, false), 0);
   }
 
   /** The same with other bursts. */
   public Workload with(List<Burst> other) {
-    return new Workload(other, minBytes, maxBytes, snapshotInterval);
+    return new Workload(other, sizes, snapshotInterval);
+  }
+
+  /** The same with skewed sizes of the same mean. */
+  Workload withSkew() {
+    return new Workload(
+        bursts, PayloadSizes.skewedAround((sizes.min() + sizes.max()) / 2), snapshotInterval);
+  }
+
+  /** The size of the shortest payload. */
+  public int minBytes() {
+    return sizes.min();
+  }
+
+  /** The size of the longest payload. */
+  public int maxBytes() {
+    return sizes.max();
   }
 
   /** The number of entries. */
