@@ -31,8 +31,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Builds the TLS contexts for etcd members from {@code etcd.ssl.*}. New connections
- * pick up renewed files.
+ * Builds the TLS contexts for etcd members from {@code etcd.ssl.*}. New connections pick up renewed
+ * files.
  */
 final class EtcdTls {
   private final ReloadingValue<Content> files;

@@ -18,7 +18,8 @@ import java.util.function.Supplier;
  *
  * @param paths null unless the endpoint is a sender of the PICSOU strategy
  */
-record EndpointMetrics(EndpointIdentity identity, Collection<RemotePeer> remotes, PathMonitor paths) {
+record EndpointMetrics(
+    EndpointIdentity identity, Collection<RemotePeer> remotes, PathMonitor paths) {
   /**
    * A summary of an endpoint's connections. The component names are metric names.
    *

@@ -23,7 +23,8 @@ final class RunStatistics {
   /**
    * Reads all beans.
    *
-   * @throws IOException also if the file is older than the given age, as after the process has ended
+   * @throws IOException also if the file is older than the given age, as after the process has
+   *     ended
    */
   static List<Bean> read(Path file, Duration maxAge)
       throws IOException, MalformedObjectNameException {

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Prints a status as the age of each copy, a headline, a list of problems, and tables of connectors,
- * links and paths.
+ * Prints a status as the age of each copy, a headline, a list of problems, and tables of
+ * connectors, links and paths.
  */
 final class StatusText {
   private final PrintWriter out;

@@ -32,7 +32,9 @@ record Verdict(List<String> problems, List<String> unknown) {
   static Verdict of(Status status, Limits limits) {
     List<String> problems = new ArrayList<>(status.unreachable());
     List<Bean> embedded =
-        status.metrics().stream().filter(bean -> bean.type().equals(RunStatistics.CONNECTOR)).toList();
+        status.metrics().stream()
+            .filter(bean -> bean.type().equals(RunStatistics.CONNECTOR))
+            .toList();
     embedded.stream()
         .filter(bean -> !ConnectorStatus.RUNNING.equals(bean.metrics().get("State")))
         .forEach(bean -> problems.add(bean.tags().get("name") + " has failed. Its log says why."));

@@ -21,7 +21,8 @@ record FaultCost(Setup setup, String name, List<Fault> faults) {
   /** Impairments begin after the senders have measured the healthy link. */
   private static final long FAULT_NANOS = 2_000_000_000;
 
-  private static final int SECONDS = 16;
+  /** Covers the longest backoff, and the trial that follows it. */
+  private static final int SECONDS = 36;
 
   /** Many cases are compared with the same crash, which is therefore simulated only once. */
   private static final Map<Run, ExperimentResult> RESULTS = new ConcurrentHashMap<>();

@@ -88,7 +88,8 @@ final class PrivateKeyParser {
       throw new UnrecoverableKeyException("the password is wrong");
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException(
-          "Java cannot decrypt its private key; convert it with openssl pkcs8 -topk8 -v2 aes256", e);
+          "Java cannot decrypt its private key; convert it with openssl pkcs8 -topk8 -v2 aes256",
+          e);
     }
   }
 

@@ -50,7 +50,8 @@ public class ReloadingValue<T> implements Supplier<T> {
       lastContents = contents;
       try {
         value = reader.get();
-        LOG.info("new connections use the new content of {}",
+        LOG.info(
+            "new connections use the new content of {}",
             files.stream().map(PemFile::path).toList());
       } catch (ConfigException e) {
         LOG.warn(

@@ -32,8 +32,8 @@ public final class BatchCompressor implements AutoCloseable {
   }
 
   /**
-   * @param compact whether the receiver expects {@link CompactFrames}, and accepts a new zstd frame,
-   *     which zstd needs to change its level
+   * @param compact whether the receiver expects {@link CompactFrames}, and accepts a new zstd
+   *     frame, which zstd needs to change its level
    */
   public BatchCompressor(CompressionPolicy policy, boolean compact) {
     this.compact = compact;

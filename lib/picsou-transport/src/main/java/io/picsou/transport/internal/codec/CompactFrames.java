@@ -19,12 +19,13 @@ import java.util.zip.CRC32C;
  * <ul>
  *   <li>The length of each entry counts only its headers.
  *   <li>After the first entry, checksums and sequence numbers are zero.
- *   <li>A digest of those checksums is added to the first checksum. It starts at 0, and each checksum
- *       extends it to {@code digest * FACTOR + checksum}, modulo 2^32.
+ *   <li>A digest of those checksums is added to the first checksum. It starts at 0, and each
+ *       checksum extends it to {@code digest * FACTOR + checksum}, modulo 2^32.
  * </ul>
  *
- * <p>The sender uses the stored checksums, so the check remains end-to-end. If any entry is corrupt,
- * the restored frame has a wrong first checksum, and is rejected like any other corrupt frame.
+ * <p>The sender uses the stored checksums, so the check remains end-to-end. If any entry is
+ * corrupt, the restored frame has a wrong first checksum, and is rejected like any other corrupt
+ * frame.
  */
 final class CompactFrames {
   /** The factor is odd, so that a change of any one checksum changes the digest. */

@@ -153,7 +153,9 @@ public final class LinkDefinition {
         defaults.stripeBytes(),
         atLeast(1),
         "Maximum bytes in one sender's stripe, rounded down to a power of two. The stripes of all senders"
-            + " together have at most 4 MiB, or one entry each."
+            + " together have at most 4 MiB, or one entry each. Small entries of all sizes share"
+            + " stripes of one entry per 2 KiB of this setting, and at least 128 entries, which can be"
+            + " four times as large. Raise it for more throughput with entries below 1 kB."
             + BOTH_ENDS);
     group.add(
         LinkKeys.PHI,

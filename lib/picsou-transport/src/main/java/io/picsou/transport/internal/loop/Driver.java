@@ -17,8 +17,8 @@ import org.slf4j.MDC;
  *
  * <p>After a cycle the thread lingers: it sleeps for a short time during which nothing wakes it.
  * Events that arrive meanwhile are handled together in the next cycle, which gives fewer and larger
- * batches. An event that arrives after the linger time is handled at once. Recent idle time
- * counts as lingering, so under a light load the thread sleeps only once per cycle.
+ * batches. An event that arrives after the linger time is handled at once. Recent idle time counts
+ * as lingering, so under a light load the thread sleeps only once per cycle.
  *
  * <p>The event queue needs no bound of its own. A connection can post only a few batches until the
  * driver requests more, and application threads wait for the events that they post.
@@ -82,8 +82,8 @@ public final class Driver {
   /**
    * Creates a driver whose thread inherits the connector's logging context from the calling thread.
    *
-   * @param linger supplies the minimum average time between two cycles in nanoseconds; it is read after
-   *     each cycle, and does not apply if more work is due at once
+   * @param linger supplies the minimum average time between two cycles in nanoseconds; it is read
+   *     after each cycle, and does not apply if more work is due at once
    */
   public Driver(String name, LongSupplier linger) {
     this.linger = linger;

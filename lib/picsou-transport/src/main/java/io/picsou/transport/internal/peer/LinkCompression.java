@@ -40,7 +40,9 @@ public final class LinkCompression {
     if (identity.self().side() == Side.SENDING) {
       session.compressWith(new BatchCompressor(policy, theirs.getCompact()));
     } else if (theirs.getSide() == Wire.Side.SENDING) {
-      session.expandWith(new BatchDecompressor(identity.options().connection().maxMessageBytes(), theirs.getCompact()));
+      session.expandWith(
+          new BatchDecompressor(
+              identity.options().connection().maxMessageBytes(), theirs.getCompact()));
     }
   }
 

@@ -51,7 +51,12 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
    * @param readAhead whether the next batch has already been requested
    */
   record Inbound(
-      BatchCodec.Decoded content, boolean ping, int stripeVersion, int bytes, int wireBytes, boolean readAhead) {
+      BatchCodec.Decoded content,
+      boolean ping,
+      int stripeVersion,
+      int bytes,
+      int wireBytes,
+      boolean readAhead) {
     boolean hasEntries() {
       return content.messages().stream().anyMatch(Messages::hasEntries);
     }
@@ -189,7 +194,9 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     BatchCodec.Decoded decoded = BatchCodec.decode(batch);
     BatchCodec.Decoded content = proofs == null ? decoded : decoded.filtered(proofs);
     boolean readAhead = budget.charge(bytes);
-    Inbound inbound = new Inbound(content, batch.getPing(), batch.getStripeVersion(), bytes, wireBytes, readAhead);
+    Inbound inbound =
+        new Inbound(
+            content, batch.getPing(), batch.getStripeVersion(), bytes, wireBytes, readAhead);
     driver.post(now -> owner.received(this, inbound, now));
     if (readAhead) {
       stream.request(1);

@@ -42,7 +42,8 @@ class CompactFramesTest {
       Wire.Batch sent = compressor.compress(batch(ByteString.copyFrom(corrupt), intact), 0);
 
       BatchCodec.Decoded decoded =
-          BatchCodec.decode(BatchDecompressor.isCompressed(sent) ? decompressor.expand(sent) : sent);
+          BatchCodec.decode(
+              BatchDecompressor.isCompressed(sent) ? decompressor.expand(sent) : sent);
 
       assertThat(decoded.corrupt()).isOne();
       assertThat(frames(decoded)).isEqualTo(List.of(intact));

@@ -79,7 +79,8 @@ class DriverTest {
           public long run(long nowNanos) {
             if (done.getCount() == 1) {
               long thread = Thread.currentThread().getId();
-              sleeps.set(ManagementFactory.getThreadMXBean().getThreadInfo(thread).getWaitedCount());
+              sleeps.set(
+                  ManagementFactory.getThreadMXBean().getThreadInfo(thread).getWaitedCount());
             }
             done.countDown();
             return 3 * LINGER;

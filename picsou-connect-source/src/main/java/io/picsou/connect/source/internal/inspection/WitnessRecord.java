@@ -7,12 +7,12 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * A record that reports to an {@link Observer} after the worker has converted it, just
- * before it is sent. The worker reads the schemas for the converters first and the timestamp
- * afterwards, so {@link #timestamp} triggers the report.
+ * A record that reports to an {@link Observer} after the worker has converted it, just before it is
+ * sent. The worker reads the schemas for the converters first and the timestamp afterwards, so
+ * {@link #timestamp} triggers the report.
  *
- * <p>Only the worker gets the observer's substitutes. Transformations and predicates see an ordinary
- * record, so they cannot cause a false alarm.
+ * <p>Only the worker gets the observer's substitutes. Transformations and predicates see an
+ * ordinary record, so they cannot cause a false alarm.
  */
 final class WitnessRecord extends SourceRecord {
   private static final StackWalker STACK = StackWalker.getInstance(Option.RETAIN_CLASS_REFERENCE);

@@ -28,7 +28,6 @@ import java.util.List;
 public final class Ownership implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-
   private final EtcdConfig config;
   private final ByteString key;
   private final KvClient etcd;
