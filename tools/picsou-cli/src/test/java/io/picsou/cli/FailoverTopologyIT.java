@@ -11,6 +11,9 @@ import io.picsou.rsm.etcd.LogCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -294,8 +297,13 @@ class FailoverTopologyIT {
       mirror(0, b, c);
       assertThat(picsou(1, "promote", c, "--source", b)).contains("still replicating");
       clusterA.kill(0);
-      assertThat(picsou(0, "promote", c, "--source", b))
-          .contains("warning: " + b + " is itself a standby", "Clients may write");
+      try (ServerSocket loadBalancer = new ServerSocket()) {
+        loadBalancer.setReuseAddress(true);
+        int port = Integer.parseInt(a.substring(a.lastIndexOf(':') + 1));
+        loadBalancer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        assertThat(picsou(0, "promote", c, "--source", b))
+            .contains("warning: " + b + " is itself a standby", "Clients may write");
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd.internal.failover;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.transport.settings.HostPort;
@@ -10,7 +11,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Looks for signs that a cluster which may be lost is still there. It sends it no credentials. */
 public final class Liveness {
@@ -41,18 +44,22 @@ public final class Liveness {
 
   /** Returns whether the source of a standby is known to be still replicating to it. */
   static boolean isReplicatedTo(Site standby, Checkpoint checkpoint) throws InterruptedException {
-    if (checkpoint.origin() != null) {
-      if (!hasActiveMirror(standby, checkpoint)) {
-        return false;
-      }
-      // A mirror also stays active while it waits for a source that is lost.
-      if (acceptsConnections(checkpoint.origin().addresses())) {
-        return true;
-      }
+    if (checkpoint.origin() != null && !hasActiveMirror(standby, checkpoint)) {
+      return false;
+    }
+    // A mirror stays active while it waits for a lost source, but it then records no heartbeat.
+    ByteString key = CopyAge.key(standby.config(), checkpoint.key());
+    Optional<Instant> heartbeat = CopyAge.read(standby.etcd(), key);
+    if (heartbeat.isEmpty()
+        && checkpoint.origin() != null
+        && acceptsConnections(checkpoint.origin().addresses())) {
+      return true; // Without heartbeats, an idle source gives no other sign.
     }
     Thread.sleep(PROGRESS_PERIOD.toMillis());
     Checkpoint later = new RoleStore(standby).read(null).state().checkpoint();
-    return later != null && later.position() != checkpoint.position();
+    return later != null
+        && (later.position() != checkpoint.position()
+            || !CopyAge.read(standby.etcd(), key).equals(heartbeat));
   }
 
   private static boolean hasActiveMirror(Site standby, Checkpoint checkpoint)
