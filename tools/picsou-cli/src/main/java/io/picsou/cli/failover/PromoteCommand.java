@@ -220,6 +220,15 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
   }
 
   @Override
+  public String promoteLostCommand(Site site) {
+    // Without --log, the command would fence the standby's other sinks too.
+    String command = Operator.super.promoteLostCommand(site);
+    return logs.isEmpty() || !site.name().equals(standby)
+        ? command
+        : command + " --log " + String.join(" --log ", logs);
+  }
+
+  @Override
   public Promotion promotion() {
     return skip.promotion();
   }

@@ -196,7 +196,8 @@ final class CatchUp {
   private RsmException missingWritesError(Result result, String reason) {
     return RsmException.fatal(
         ("%s was not promoted, because it lacks the last writes to %s%s. %s. Fix that and repeat"
-                + " this command. To promote %1$s without these writes, run: %s")
+                + " this command. To promote %1$s without these writes, stop the clients of %2$s,"
+                + " and run: %s")
             .formatted(
                 target.name(),
                 source.name(),

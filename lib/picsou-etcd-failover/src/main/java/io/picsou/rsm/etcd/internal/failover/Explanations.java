@@ -154,8 +154,8 @@ record Explanations(Site source, Site target, Operator operator) {
                   targetName(),
                   observed.forward().atTarget() == Connectors.Presence.BOTH
                       ? "They may delete its keys, because its source was restored or wiped, and"
-                          + " the connectors may lack etcd.on.restore=fail."
-                      : "To apply them, register its etcd sink again.");
+                          + " the connectors may have sent a snapshot of it."
+                      : "To apply them, register its etcd sink again with its former settings.");
       case TARGET_INCOMPLETE ->
           ("%s is an incomplete copy of %s: a copy of all keys or of a large revision was still in progress, so keys can be"
                   + " missing or outdated. If %2$s can be recovered, let replication finish."

@@ -1,7 +1,10 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
+import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The interface to the person who runs a command. It prints progress, asks for confirmation, and
@@ -23,25 +26,37 @@ public interface Operator {
 
   /** Returns the command that replicates one site to another. */
   default String replicateCommand(Site from, Site to) {
-    String prefixes = prefixOption("--prefix", from);
+    if (!from.scope().isSameAs(Scope.ofPrefix(from.scope().prefix()))) {
+      // A mirror cannot select these keys, and would overwrite others.
+      return "picsou connect start PAIR_FILE SIDE_OF_%s SIDE_OF_%s"
+          .formatted(from.name(), to.name());
+    }
+    String prefixes = prefixOptions(from);
     if (!from.root().equals(to.root())) {
-      prefixes += " --to-prefix '" + to.root().toStringUtf8() + "'";
+      prefixes += " --to-prefix " + quoted(to.root());
     }
     return "picsou mirror %s %s%s".formatted(from.name(), to.name(), prefixes);
   }
 
   /** Returns the command for a planned switch. */
   default String switchCommand(Site from, Site to) {
-    return "picsou promote %s --source %s%s"
-        .formatted(to.name(), from.name(), prefixOption("--prefix", to));
+    return "picsou promote %s --source %s%s".formatted(to.name(), from.name(), prefixOptions(to));
   }
 
   /** Returns the command that promotes a site whose source is lost. */
   default String promoteLostCommand(Site site) {
-    return "picsou promote --lost " + site.name() + prefixOption("--prefix", site);
+    return "picsou promote --lost " + site.name() + prefixOptions(site);
   }
 
-  private static String prefixOption(String option, Site site) {
-    return site.root().isEmpty() ? "" : " " + option + " '" + site.root().toStringUtf8() + "'";
+  /** Returns the options that keep a command from affecting other keys than the site's. */
+  private static String prefixOptions(Site site) {
+    Scope scope = site.isMirror() ? Scope.ofPrefix(site.root()) : site.scope();
+    return scope.include().stream()
+        .map(each -> " --prefix " + quoted(each))
+        .collect(Collectors.joining());
+  }
+
+  private static String quoted(ByteString prefix) {
+    return "'" + prefix.toStringUtf8().replace("'", "'\\''") + "'";
   }
 }

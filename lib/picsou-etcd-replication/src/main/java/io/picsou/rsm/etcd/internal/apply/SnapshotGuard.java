@@ -86,7 +86,8 @@ public final class SnapshotGuard {
       throw RsmException.fatal(
           ("another client has written to %s in etcd %s since entry %s was applied. The"
                   + " snapshot that follows would undo that, so nothing was changed. If clients"
-                  + " use this cluster now, stop the sink. If not, delete those keys, or run"
+                  + " use this cluster now, stop the sink. If not, delete those keys and"
+                  + " restart the task, or run"
                   + " picsou connect start --replace. For a sink that you registered by hand, delete"
                   + " key %s and set %s=%s")
               .formatted(
