@@ -22,6 +22,7 @@ import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -142,14 +143,19 @@ final class ConnectorReplication implements Replication {
     long base = Math.max(target.upstream().baseRevision(), new LinkId(link.id()).baseRevision());
     long revision = SourceFact.revisionOf(received, -base);
     String onRestore = "";
+    boolean wentBack = false;
     if (has(sending, ConnectorRole.ETCD_SOURCE)) {
-      revision = Math.max(revision, lastRevisionRead());
+      long checkpoint = target.checkpoint() == null ? 0 : target.checkpoint().position();
+      for (JsonNode offset : offsetsOfLostSource()) {
+        revision = Math.max(revision, SourceOffsets.revision(offset, link.baseRevision()));
+        wentBack |= SourceOffsets.wentBack(offset, checkpoint, link.baseRevision());
+      }
       onRestore = sending.setting(ConnectorRole.ETCD_SOURCE, EtcdConfig.ON_RESTORE);
     } else if (base > 0) {
-      // Every release that records its links also gives their source this setting.
+      // Every release that records its links asks the workers for this setting.
       onRestore = link.settings(ConnectorRole.ETCD_SOURCE).get(EtcdConfig.ON_RESTORE);
     }
-    return new Connectors.Backlog(received, revision, onRestore.equals("fail"));
+    return new Connectors.Backlog(received, revision, onRestore.equals("fail"), wentBack);
   }
 
   /** Returns the last entry in the target's topic, or 0 if it is unknown and not essential. */
@@ -169,19 +175,14 @@ final class ConnectorReplication implements Replication {
     return connectors != null && connectors.found().containsKey(role);
   }
 
-  /** Returns the last revision in the offsets of the lost side's source, or 0 if it is unknown. */
-  private long lastRevisionRead() throws InterruptedException {
+  /** Returns no offsets if the lost side's workers do not report them. */
+  private Collection<JsonNode> offsetsOfLostSource() throws InterruptedException {
     try {
       return PairSession.askLostSide(
               link.from(), () -> workers.offsets(link, ConnectorRole.ETCD_SOURCE))
-          .values()
-          .stream()
-          .mapToLong(
-              each -> SourceOffsets.sequence(each) - SourceOffsets.shift(each, link.baseRevision()))
-          .max()
-          .orElse(0);
+          .values();
     } catch (RsmException e) {
-      return 0;
+      return List.of();
     }
   }
 

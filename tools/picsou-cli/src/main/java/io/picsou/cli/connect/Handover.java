@@ -113,9 +113,7 @@ record Handover(
           "The link must deliver its entries first, because the revision of entry %d is unknown."
               .formatted(checkpoint));
     }
-    long revision =
-        SourceOffsets.sequence(offset.get())
-            - SourceOffsets.shift(offset.get(), link.baseRevision());
+    long revision = SourceOffsets.revision(offset.get(), link.baseRevision());
     if (drain.leavesEntriesAfter(checkpoint) && !primary.canReplayAfter(revision)) {
       throw failure(
           link,

@@ -30,6 +30,17 @@ final class SourceOffsets {
     return offset.path(SHIFT).asLong(-Math.max(1, baseRevision));
   }
 
+  static long revision(JsonNode offset, long baseRevision) {
+    return sequence(offset) - shift(offset, baseRevision);
+  }
+
+  /** Returns whether an offset proves that its cluster has lost revisions up to a checkpoint. */
+  static boolean wentBack(JsonNode offset, long checkpoint, long baseRevision) {
+    return checkpoint < RENUMBERED
+        && sequence(offset) > checkpoint
+        && revision(offset, baseRevision) <= checkpoint + baseRevision;
+  }
+
   static JsonNode partition(String log, int replica) {
     return JsonNodeFactory.instance
         .objectNode()

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.cli.Picsou;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -90,6 +92,46 @@ class FailoverCommandIT {
           .asString()
           .contains("still changing")
           .doesNotContain("removed");
+    }
+  }
+
+  @Test
+  void theSnapshotOfAWipedPrimaryIsNotDrained() throws Exception {
+    try (EtcdCluster first = EtcdCluster.start(directory.resolve("a"), 1);
+        EtcdCluster second = EtcdCluster.start(directory.resolve("b"), 1);
+        FakeConnectMirror mirror = new FakeConnectMirror();
+        MovingClients clients = new MovingClients()) {
+      a = first;
+      b = second;
+      describe(mirror);
+      operator = new Operator(directory.resolve("pair.properties"), clients, Map.of());
+      operator.connect(0, "start", "a", "b");
+      operator.connect(0, "stop");
+      a.wipe();
+      assertThat(operator.connect(0, "failover", "b", "--lost", "--dry-run"))
+          .contains("Would apply the entries");
+
+      // A source without etcd.on.restore renumbers its log, and sends a snapshot.
+      long shift = SourceFact.RENUMBERED;
+      try (EtcdClient wiped = a.client(0)) {
+        wiped.put(
+            "picsou/applied/snapshot/a",
+            SnapshotMarker.first(shift, 1024, "00000000").value().toStringUtf8());
+      }
+      mirror.workers("b").reportOffset(shift + 2, shift);
+      mirror.workers("a").kill();
+      assertThat(operator.connect(1, "failover", "b", "--lost", "--give-up=1"))
+          .as("with only the primary's marker")
+          .contains("may delete its keys")
+          .doesNotContain("started");
+
+      a.kill(0);
+      mirror.workers("a").start();
+      mirror.workers("a").reportOffset(shift + 2, shift);
+      assertThat(operator.connect(1, "failover", "b", "--lost", "--give-up=1"))
+          .as("with only the source's offsets")
+          .contains("may delete its keys")
+          .doesNotContain("started");
     }
   }
 

@@ -27,6 +27,7 @@ final class FakeWorkers implements AutoCloseable {
   private final Runnable changed;
   private final int port = LocalPorts.next();
   private HttpServer server;
+  private volatile List<?> offsets = List.of();
 
   /**
    * @param changed called after each request that has changed something
@@ -48,6 +49,12 @@ final class FakeWorkers implements AutoCloseable {
     server.stop(0);
   }
 
+  /** Makes the side's source connectors report an offset. */
+  void reportOffset(long sequence, long shift) {
+    offsets =
+        List.of(Map.of("partition", Map.of(), "offset", Map.of("seq", sequence, "shift", shift)));
+  }
+
   String address() {
     return "localhost:" + port;
   }
@@ -65,6 +72,8 @@ final class FakeWorkers implements AutoCloseable {
     Object found = Map.of();
     if (action.equals("GET") && exchange.getRequestURI().getPath().equals("/connectors")) {
       found = list();
+    } else if (action.equals("GET offsets") && !offsets.isEmpty()) {
+      found = Map.of("offsets", offsets);
     } else if (path[1].equals("connectors") && !action.startsWith("GET")) {
       change(action, name, body);
       changed.run();

@@ -60,4 +60,18 @@ class SourceOffsetsTest {
           .isEqualTo(OffsetFormat.partition("a", replica).get(OffsetFormat.RSM));
     }
   }
+
+  @Test
+  void onlyALowerRevisionAfterTheCheckpointProvesARestore() {
+    for (int applied = 2; applied <= 30; applied++) {
+      for (int read = 2; read <= 30; read++) {
+        assertThat(
+                SourceOffsets.wentBack(
+                    offsetAt(read), SourceOffsets.sequence(offsetAt(applied)), 1))
+            .isFalse();
+      }
+    }
+    JsonNode wiped = offsetAt(3).put("seq", MICROS + 3).put("shift", MICROS);
+    assertThat(SourceOffsets.wentBack(wiped, 5, 1)).isTrue();
+  }
 }

@@ -76,16 +76,23 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
         sourceRevision,
         stored.getModRevision(),
         null,
-        sourceLog(keys, marker),
-        link);
+        sourceLog(keys, marker, sequence),
+        link.orNumberedBy(storedShift(keys)));
   }
 
-  private SourceLog sourceLog(SinkKeys keys, KeyValue marker) throws InterruptedException {
+  private SourceLog sourceLog(SinkKeys keys, KeyValue marker, long sequence)
+      throws InterruptedException {
     if (marker == null) {
       return SourceLog.UNREMARKABLE;
     }
     if (marker.getValue().equals(RestoreGuard.RESTORED)) {
       return SourceLog.RESTORED;
+    }
+    if (SnapshotMarker.isMarker(marker.getValue())) {
+      long shift = SnapshotMarker.parse(marker.getValue()).shift();
+      if (shift > 0 && marker.getModRevision() + shift > sequence) {
+        return SourceLog.RENUMBERED;
+      }
     }
     boolean known = marker.getVersion() > 0 || sourceMayKnowLog(keys);
     return known ? SourceLog.UNREMARKABLE : SourceLog.ABSENT;
@@ -122,8 +129,7 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
     if (linkBase > 0 && !renumbered) {
       return sequence + linkBase;
     }
-    LeaseKeys leaseKeys = LeaseKeys.of(keys.checkpoint(), site.config().appliedPrefix());
-    Long recorded = SourceFact.decode(value(leaseKeys.fact(SourceFact.SHIFT)));
+    Long recorded = storedShift(keys);
     if (marker != null && SnapshotMarker.isMarker(marker.getValue())) {
       long shift = SnapshotMarker.parse(marker.getValue()).shift();
       // Each renumbering raises the shift, so the lower one is outdated.
@@ -174,6 +180,11 @@ record CheckpointReader(Site site, Site peer, RoleRecord record, long revision) 
         && SnapshotMarker.parse(marker.getValue()).isEnd()
         && SnapshotMarker.parse(marker.getValue()).shift() == sequence - sourceRevision
         && sourceRevision >= marker.getModRevision();
+  }
+
+  private Long storedShift(SinkKeys keys) throws InterruptedException {
+    return SourceFact.decode(
+        value(LeaseKeys.of(keys.checkpoint(), keys.prefix()).fact(SourceFact.SHIFT)));
   }
 
   private ByteString value(ByteString key) throws InterruptedException {

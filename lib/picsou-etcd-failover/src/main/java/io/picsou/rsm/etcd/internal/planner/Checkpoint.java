@@ -33,6 +33,8 @@ public record Checkpoint(
     UNREMARKABLE,
     /** There are no such keys, which suggests that the log did not come from that cluster. */
     ABSENT,
+    /** The log was renumbered for a snapshot of that cluster, which the sink has not finished. */
+    RENUMBERED,
     /** A source connector or a mirror has recorded that the cluster was restored from a backup. */
     RESTORED
   }

@@ -28,11 +28,13 @@ public record Connectors(
    *
    * @param received the last entry in the target's topic, or 0
    * @param sourceRevision the highest revision of the source in either topic, or 0
-   * @param stopsOnRestore whether the source connector is known to send nothing from a cluster that
-   *     was restored or wiped
+   * @param failsOnRestore whether the source connector has, or is presumed to have, {@code
+   *     etcd.on.restore=fail}
+   * @param wentBack whether an entry after the checkpoint has a lower revision than the checkpoint
    */
-  public record Backlog(long received, long sourceRevision, boolean stopsOnRestore) {
-    public static final Backlog UNKNOWN = new Backlog(0, 0, false);
+  public record Backlog(
+      long received, long sourceRevision, boolean failsOnRestore, boolean wentBack) {
+    public static final Backlog UNKNOWN = new Backlog(0, 0, false, false);
   }
 
   /** The observation of a command that does not manage connectors. */

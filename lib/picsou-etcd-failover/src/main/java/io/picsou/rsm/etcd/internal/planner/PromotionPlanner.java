@@ -213,9 +213,19 @@ final class PromotionPlanner {
     if (target.checkpoint() == null) {
       return target.role() == null && connectors.backlog().received() > 0;
     }
-    // Connectors that follow a wiped source send a snapshot that deletes every key.
-    return target.wasFilledBy(connectors.link())
-        && (connectors.backlog().stopsOnRestore() || !sourceHasLostHistory());
+    return target.wasFilledBy(connectors.link()) && !mayCarryOtherHistory();
+  }
+
+  /**
+   * Returns whether the topics may hold a snapshot of a restored or wiped source, which would
+   * delete keys. The setting alone does not rule that out: it may have been added after the
+   * snapshot.
+   */
+  private boolean mayCarryOtherHistory() {
+    boolean hasStopped =
+        connectors.backlog().failsOnRestore()
+            && target.checkpoint().sourceLog() != Checkpoint.SourceLog.RENUMBERED;
+    return connectors.backlog().wentBack() || (sourceHasLostHistory() && !hasStopped);
   }
 
   /** Returns a refusal if the target's topic has entries that no drain applies, or else null. */

@@ -283,7 +283,10 @@ final class ModelPair {
         oldRule == OldRule.PLANNER_IGNORES_TOPICS
             ? Connectors.Backlog.UNKNOWN
             : new Connectors.Backlog(
-                id.isEmpty() || link.received() == null ? 0 : link.received().revision(), 0, true);
+                id.isEmpty() || link.received() == null ? 0 : link.received().revision(),
+                0,
+                true,
+                false);
     return new Connectors(presence(from, link.atSource()), atTarget, id, 0, false, backlog, "");
   }
 

@@ -14,14 +14,19 @@ import java.util.regex.Pattern;
  * each of its checkpoints. Older releases generate IDs without that suffix.
  *
  * @param text the ID, or empty if the link is unknown
+ * @param baseRevision the source revision before the first entry, or 0 if it is unknown
  */
-public record LinkId(String text) {
-  public static final LinkId UNKNOWN = new LinkId("");
+public record LinkId(String text, long baseRevision) {
+  public static final LinkId UNKNOWN = new LinkId("", 0);
 
   private static final String VERSION = "v1 ";
   private static final Pattern TAG =
       Pattern.compile(
           "(?<id>.+-to-.+-\\d{8}-\\d{6}-[0-9a-f]{6}(-r(?<base>\\d{1,18}))?)(-\\d{1,9})?(-received)?");
+
+  public LinkId(String text) {
+    this(text, baseRevisionIn(text));
+  }
 
   /** Returns the link that a sink's {@code topic.link.id} or topic is named after, if any. */
   public static LinkId ofTag(String tag) {
@@ -49,13 +54,23 @@ public record LinkId(String text) {
     }
   }
 
+  /**
+   * Returns this link if it is known, and otherwise what the standby's numbering shows of it. A
+   * sink of 1.1.0 records nothing else when it fills a wiped standby.
+   *
+   * @param shift the stored sequence number minus source revision, or null
+   */
+  public LinkId orNumberedBy(Long shift) {
+    return isKnown() || shift == null ? this : new LinkId("", Math.max(0, -shift));
+  }
+
   /** Returns the ID for a log that begins after the given revision. */
   public LinkId startingAfter(long baseRevision) {
     return new LinkId(text + "-r" + baseRevision);
   }
 
   /** Returns the base revision in the ID, or 0 if it has none. */
-  public long baseRevision() {
+  private static long baseRevisionIn(String text) {
     Matcher form = TAG.matcher(text);
     return form.matches() && form.group("base") != null ? Long.parseLong(form.group("base")) : 0;
   }
@@ -66,7 +81,9 @@ public record LinkId(String text) {
 
   /** Returns whether this link may resume from a checkpoint for which that link is recorded. */
   public boolean mayResume(LinkId recorded) {
-    return recorded.isKnown() ? equals(recorded) : baseRevision() == 0;
+    return recorded.isKnown()
+        ? equals(recorded)
+        : (baseRevision == 0 || baseRevision == recorded.baseRevision);
   }
 
   /** Returns the value of {@link SinkKeys#link}. */

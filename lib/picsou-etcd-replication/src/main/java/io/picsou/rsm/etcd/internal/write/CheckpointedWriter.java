@@ -163,7 +163,8 @@ public final class CheckpointedWriter implements AutoCloseable {
                 ? RangeRequest.newBuilder().setKey(checkpointKey).build()
                 : linkGuard.request());
     long before = checkpoint.getModRevision();
-    checkpoint = linkGuard == null ? Requests.firstKey(response) : linkGuard.checkpointIn(response);
+    checkpoint =
+        linkGuard == null ? Requests.firstKey(response) : linkGuard.checkpointIn(response, target);
     if (checkpoint.getModRevision() != before
         || response.getHeader().getRevision() < targetRevision) {
       invalidate();

@@ -6,6 +6,9 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -35,11 +38,13 @@ public record LinkGuard(SinkKeys keys, LinkId link) {
    *
    * @throws RsmException if it belongs to another link
    */
-  KeyValue checkpointIn(RangeResponse response) {
+  KeyValue checkpointIn(RangeResponse response, EtcdCaller target) throws InterruptedException {
     KeyValue checkpoint = find(response, keys.checkpoint());
     LinkId recorded =
         LinkId.ofCheckpoint(checkpoint, find(response, keys.role()), find(response, keys.link()));
-    if (ReservedKeys.isSequence(checkpoint.getValue()) && !link.mayResume(recorded)) {
+    if (ReservedKeys.isSequence(checkpoint.getValue())
+        && !link.mayResume(recorded)
+        && !link.mayResume(recorded.orNumberedBy(storedShift(target)))) {
       throw RsmException.fatal(
           ("The checkpoint %s counts the entries of another link than %s. The standby was probably"
                   + " restored from a backup that is older than this link. To make a new copy, run"
@@ -47,6 +52,11 @@ public record LinkGuard(SinkKeys keys, LinkId link) {
               .formatted(KeyText.of(keys.checkpoint()), link.text()));
     }
     return checkpoint;
+  }
+
+  private Long storedShift(EtcdCaller target) throws InterruptedException {
+    ByteString key = LeaseKeys.of(keys.checkpoint(), keys.prefix()).fact(SourceFact.SHIFT);
+    return SourceFact.decode(target.get("reading the numbering of the log", key, 0).getValue());
   }
 
   /** Returns what the transaction that creates the checkpoint must write as well. */

@@ -80,6 +80,21 @@ class RefilledStandbyIT {
   }
 
   @Test
+  void aCopyThatRecordsNoLinkIsRecognizedByItsNumbering() throws InterruptedException {
+    String shift = "picsou/applied/!leases/a/source/shift";
+    target.put(CHECKPOINT, "300");
+    target.put(shift, "v1 -3");
+    assertRefused(LINK);
+    target.put(shift, "v1 -2");
+    try (EtcdApplier sink = sink(LINK)) {
+      sink.keepUp();
+      assertThat(sink.applied()).isEqualTo(300);
+    }
+    target.put("picsou/applied/link/a", "v1 " + OLD.startingAfter(2).text());
+    assertRefused(LINK);
+  }
+
+  @Test
   void aWipedStandbyIsIncompleteUntilTheEndOfTheFirstSnapshot() throws InterruptedException {
     // With this revision, the empty cluster looks like a backup of the base revision.
     target.put("k", "1");
