@@ -277,7 +277,10 @@ record Explanations(Site source, Site target, Operator operator) {
     if (state.role() == null) {
       keep = operator.replicateCommand(target, source);
     } else if (state.checkpoint() != null && !state.hasOwnCheckpoint()) {
-      keep = "picsou promote --lost " + String.join(",", target.config().endpoints());
+      keep =
+          "picsou promote --lost "
+              + String.join(",", target.config().endpoints())
+              + Operator.prefixOptions(target);
     }
     return ("%s is not a standby of %s that this command manages. If %1$s has the data that you want"
             + " to keep, run: %s%nIf %2$s has it, run: %s")

@@ -49,7 +49,7 @@ public interface Operator {
   }
 
   /** Returns the options that keep a command from affecting other keys than the site's. */
-  private static String prefixOptions(Site site) {
+  static String prefixOptions(Site site) {
     Scope scope = site.isMirror() ? Scope.ofPrefix(site.root()) : site.scope();
     return scope.include().stream()
         .map(each -> " --prefix " + quoted(each))
