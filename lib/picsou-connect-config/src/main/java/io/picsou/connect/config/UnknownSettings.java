@@ -107,8 +107,10 @@ final class UnknownSettings {
 
   private static boolean isOfConnect(String key) {
     // Picsou's commands accept all of errors.*, and validate before they start a connector.
+    // Platforms may add Kafka's ssl.*, which must not count as etcd.ssl.* without its prefix.
     return CONNECT_SETTINGS.contains(key)
         || key.startsWith("errors.")
+        || key.startsWith("ssl.")
         || CONNECT_PREFIXES.stream().anyMatch(key::startsWith);
   }
 
