@@ -28,6 +28,9 @@ public final class Dispatcher {
    */
   static final double MIN_THROUGHPUT = 0.8;
 
+  /** After this many owners have lost a run, every sender sends it, which bounds its delay. */
+  static final int MAX_LOSSES = 3;
+
   /** A run that is not QUACKed. It is kept after it has arrived, because receivers may lose it. */
   private static final class Run {
     final long first;
@@ -37,6 +40,9 @@ public final class Dispatcher {
 
     /** The owner's position in the stripe's succession, which repeats. */
     int attempt = -1;
+
+    /** How many owners have missed its deadline. */
+    int losses;
 
     Sender owner;
 
@@ -248,6 +254,7 @@ public final class Dispatcher {
           owner.backoff.start(nowNanos);
           owner.avoided = true;
         }
+        run.losses++;
         owner.blocking = false;
         queuedBytes[owner.id] -= run.bytes;
         passOn(run, nowNanos);
@@ -296,7 +303,9 @@ public final class Dispatcher {
     run.attempt++;
     run.ownerKnows = run.attempt == 0;
     run.owner = senders[schedule.sender(run.stripe)];
-    if (run.attempt > 0 || run.owner.avoided) {
+    if (run.losses >= MAX_LOSSES) {
+      run.owner = self;
+    } else if (run.attempt > 0 || run.owner.avoided) {
       int[] order =
           stripeVersion == 1 ? schedule.rotation(run.stripe) : schedule.succession(run.stripe);
       run.owner = senders[order[run.attempt % order.length]];

@@ -7,6 +7,7 @@ import io.picsou.core.gc.SentLog;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.internal.SenderStatus;
 import io.picsou.core.quack.AckPacer;
+import io.picsou.core.quack.Quorum;
 import io.picsou.core.quack.ReceiverProgress;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -70,6 +71,7 @@ public final class PathScheduler {
   }
 
   private final Cluster cluster;
+  private final Quorum quorum;
   private final int self;
   private final long reorderNanos;
   private final long maxTimeoutNanos;
@@ -107,6 +109,7 @@ public final class PathScheduler {
       Link link, int self, LinkOptions options, SentLog log, Feedback feedback, Output output) {
     this.ackRoundNanos = link.sending().size() * options.ackInterval().toNanos();
     this.cluster = link.receiving();
+    this.quorum = new Quorum(cluster);
     this.self = self;
     this.reorderNanos = Math.max(options.minReorderWindow().toNanos(), TOLERANCE * ackRoundNanos);
     this.maxTimeoutNanos = options.maxReorderWindow().toNanos();
@@ -284,6 +287,9 @@ public final class PathScheduler {
    * timeout grows with them, and none is lost.
    */
   private long quorumRtt(long nowNanos) {
+    // Without recent samples, a delay that has long ended would keep the timeout high.
+    boolean stale = rateAtNanos < nowNanos - PEAK_DECAY_NANOS;
+    long limitNanos = stale ? INITIAL_RTT_WINDOWS * reorderNanos : Long.MAX_VALUE;
     long[] rtts = new long[paths.length];
     for (Path path : paths) {
       boolean queued =
@@ -295,18 +301,12 @@ public final class PathScheduler {
       long plausibleNanos =
           queued ? Math.min(Backoff.MAX_NANOS, (long) (path.window.inFlightBytes() / MIN_RATE)) : 0;
       rtts[path.receiver] =
-          Math.max(path.window.rttNanos(), Math.min(age(path, nowNanos), plausibleNanos));
+          Math.max(
+              Math.min(limitNanos, path.window.rttNanos()),
+              Math.min(age(path, nowNanos), plausibleNanos));
     }
-    long lowest = Arrays.stream(rtts).max().orElseThrow();
-    for (long rtt : rtts) {
-      // A path that has failed is no reference until it delivers again.
-      if (rtt < lowest
-          && cluster.stakeOf(id -> rtts[id] <= rtt && paths[id].lastLoss == 0)
-              >= cluster.totalStake() - cluster.thresholds().u()) {
-        lowest = rtt;
-      }
-    }
-    return lowest;
+    // Faulty receivers cannot raise this, because it leaves out the slowest stake of u.
+    return Math.min(Backoff.MAX_NANOS, quorum.reached(id -> rtts[id], cluster.quackStake()));
   }
 
   private boolean hasLostPiece(Path path, long nowNanos) {

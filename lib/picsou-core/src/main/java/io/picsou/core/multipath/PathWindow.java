@@ -98,10 +98,10 @@ final class PathWindow {
     return isMeasured() ? minRttNanos : 0;
   }
 
-  /** Adopts the sample of any path, as long as this one has none of its own. */
+  /** Adopts the lowest sample of any path, as long as this one has none of its own. */
   void assumeRtt(long sampleNanos) {
     if (!isMeasured()) {
-      rttNanos = sampleNanos;
+      rttNanos = Math.min(rttNanos, sampleNanos);
     }
   }
 

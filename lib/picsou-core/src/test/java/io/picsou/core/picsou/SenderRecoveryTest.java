@@ -77,12 +77,14 @@ class SenderRecoveryTest {
     assertThat(offer(1, 20)).isTrue();
 
     waitLong(1);
-    assertThat(sent).containsExactly(new Sent(1, 0, false));
+    // A stalled receiver gets a backfill, but its complaints alone cause no resend.
+    assertThat(sender.counters().entriesResent()).isZero();
+    sent.clear();
     assertThat(status().paths()).noneMatch(SenderStatus.Path::avoided);
 
-    waitUntil(() -> sent.size() > 1, 1, 2);
+    waitUntil(() -> !sent.isEmpty(), 1, 2);
     assertThat(resent()).containsExactly(1);
-    assertThat(sent.get(1).receiver()).isNotZero();
+    assertThat(sent.get(0).receiver()).isNotZero();
     assertThat(status().paths().stream().map(SenderStatus.Path::avoided).toList())
         .containsExactly(true, false, false, false);
 

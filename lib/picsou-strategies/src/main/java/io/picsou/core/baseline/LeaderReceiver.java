@@ -6,6 +6,7 @@ import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverProtocol;
+import java.util.TreeMap;
 
 /**
  * The receiving leader of leader-to-leader (docs/protocol.md, section 11). It gets the log from the
@@ -17,6 +18,12 @@ import io.picsou.core.protocol.ReceiverProtocol;
 public final class LeaderReceiver extends BaselineReceiver {
   private final Fanout forwards;
   private final long maxPauseNanos;
+  private final long maxEarlyBytes;
+
+  /** Fetched frames that have overtaken the one that is needed next. */
+  private final TreeMap<Long, Frame> early = new TreeMap<>();
+
+  private long earlyBytes;
   private long requested;
   private long requestedAtNanos;
   private long pauseNanos;
@@ -24,6 +31,7 @@ public final class LeaderReceiver extends BaselineReceiver {
   private LeaderReceiver(Link link, int self, LinkOptions options, long delivered) {
     super(link, self, options, delivered);
     this.maxPauseNanos = options.maxReorderWindow().toNanos();
+    this.maxEarlyBytes = options.sendWindowBytes();
     this.forwards =
         new Fanout(
             link.receiving(),
@@ -48,9 +56,30 @@ public final class LeaderReceiver extends BaselineReceiver {
       if (sender != FanoutSender.LEADER) {
         return false;
       }
-      forwards.history(data.frame());
+      onHistory(data.frame());
     }
     return super.onSenderMessage(sender, message, nowNanos);
+  }
+
+  /** Passes fetched entries on in order. Dropping reordered ones would cost a request for each. */
+  private void onHistory(Frame frame) {
+    forwards.history(frame);
+    if (forwards.historyWanted() == 0) {
+      early.clear();
+      earlyBytes = 0;
+      return;
+    }
+    if (early.putIfAbsent(frame.first(), frame) == null) {
+      earlyBytes += frame.sizeBytes();
+    }
+    while (!early.isEmpty() && early.firstKey() <= forwards.historyWanted()) {
+      Frame next = early.pollFirstEntry().getValue();
+      earlyBytes -= next.sizeBytes();
+      forwards.history(next);
+    }
+    while (earlyBytes > maxEarlyBytes) {
+      earlyBytes -= early.pollLastEntry().getValue().sizeBytes();
+    }
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.schedule.Stripes;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.node.Node;
@@ -18,6 +19,11 @@ final class LoadChecker extends Checker {
   private final long[] sent;
   private final long[] received;
 
+  /**
+   * Entries leave their scheduled receiver if its path has no room, which starts at half a window.
+   */
+  private boolean pathWasFull;
+
   LoadChecker(History history) {
     super(history);
     this.sent = new long[history.scenario().size(Side.SENDING)];
@@ -29,6 +35,11 @@ final class LoadChecker extends Checker {
     if (out.message() instanceof Message.Data data) {
       sent[from.peer().replica()] += data.frame().count();
       received[out.peer().replica()] += data.frame().count();
+      if (history.is(Profile.CALM) && from.protocol() instanceof MultipathSender sender) {
+        pathWasFull |=
+            sender.status(history.events().nowNanos()).paths().stream()
+                .anyMatch(path -> path.inFlightBytes() >= path.windowBytes() / 2);
+      }
     }
   }
 
@@ -37,7 +48,7 @@ final class LoadChecker extends Checker {
     if (history.is(Profile.CALM)) {
       check(Side.SENDING, sent);
       // In one-shot, each sender has a fixed receiver.
-      if (history.strategy() == Strategy.PICSOU) {
+      if (history.strategy() == Strategy.PICSOU && !pathWasFull) {
         check(Side.RECEIVING, received);
       }
     }
