@@ -36,12 +36,12 @@ define steady "connect --source history --load 100 --entries 1500 $line --rounds
 define kafka-history "$kafka --source history"
 define kafka-random "$kafka --bytes 1800 --set batch.bytes=32768"
 define loopback-100b "$loopback --bytes 100 --warmup 4"
-define loopback-10kb "$loopback --bytes 10000 --warmup 6"
+define loopback-10kb "$loopback --bytes 10000 --warmup 4"
 define loopback-1mb "$loopback --bytes 1000000 --warmup 3"
 define replicas-19 "$compare --strategies PICSOU,ATA --bytes 100 --replicas 19 --warmup 3 --seconds 5"
 define byzantine "$compare --strategies PICSOU,ATA --bytes 10000 --thresholds byzantine --warmup 3 --seconds 5"
 define nic "$nic --strategies PICSOU,ATA"
-define nic-crash "$nic --strategies PICSOU,ATA --crash"
+define nic-crash "$compare --bytes 10000 --nic-mbit 100 --warmup 2 --seconds 15 --strategies PICSOU,ATA --crash"
 for behavior in ack-inf ack-zero ack-delay; do
   define "nic-$behavior" "$nic --strategies PICSOU --byzantine $behavior"
 done
