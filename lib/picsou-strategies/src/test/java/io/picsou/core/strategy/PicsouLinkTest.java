@@ -231,7 +231,7 @@ class PicsouLinkTest {
 
     link.countAgain();
     long first = link.sent - link.resent - sent;
-    assertThat(first).as("first attempts on 9 of 16 paths").isEqualTo(900);
+    assertThat(first).as("the shares of the three living senders").isEqualTo(1_200);
     assertThat(link.forwarded - forwarded).as("to two living peers").isEqualTo(2 * 1_600);
   }
 
