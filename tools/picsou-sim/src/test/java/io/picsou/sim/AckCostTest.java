@@ -60,19 +60,19 @@ class AckCostTest {
             network(),
             new NodeContext.Options(MILLIS, MILLIS, 100 * MILLIS, 2_000, 64, 0),
             false);
-    Workload workload = new Workload(bursts, 5_000, 5_000);
+    Workload workload = new Workload(bursts, 40_000, 40_000);
     return new Scenario(1, Profile.CALM, setup, workload, List.of(), 1_000 * MILLIS);
   }
 
   private static LinkOptions options() {
     return new LinkOptions(
         8,
-        64 << 10,
+        512 << 10,
         256,
         LinkOptions.Acks.DURABLE,
-        4 << 20,
-        8 << 20,
-        4 << 20,
+        32 << 20,
+        64 << 20,
+        32 << 20,
         Duration.ofMillis(2),
         Duration.ofMillis(40),
         Duration.ofSeconds(1));
