@@ -82,9 +82,9 @@ class SenderRecoveryTest {
     sent.clear();
     assertThat(status().paths()).noneMatch(SenderStatus.Path::avoided);
 
-    waitUntil(() -> !sent.isEmpty(), 1, 2);
-    assertThat(resent()).containsExactly(1);
-    assertThat(sent.get(0).receiver()).isNotZero();
+    waitUntil(() -> sender.counters().entriesResent() > 0, 1, 2);
+    assertThat(sender.counters().entriesResent()).isEqualTo(1);
+    assertThat(sent).isNotEmpty().noneMatch(each -> each.receiver() == 0);
     assertThat(status().paths().stream().map(SenderStatus.Path::avoided).toList())
         .containsExactly(true, false, false, false);
 
