@@ -1,6 +1,5 @@
 package io.picsou.core.multipath;
 
-import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.quack.Quorum;
@@ -12,7 +11,7 @@ import java.util.stream.IntStream;
 
 /**
  * Decides which sender owns each run, and passes this sender's runs to the {@link PathScheduler}
- * (docs/protocol.md, section 6, rule 3). A sender that falls too far behind the others is avoided,
+ * (docs/protocol.md, section 6, rule 3). A sender that misses its {@link RunDeadlines} is avoided,
  * and they share its runs. Senders exchange no messages: each one decides from the acknowledgments
  * that it sees. Not thread-safe.
  */
@@ -23,85 +22,21 @@ public final class Dispatcher {
   /** A check visits every run, so with very many runs the checks are this far apart for each. */
   static final long NANOS_PER_RUN = 2_000;
 
-  /**
-   * A sender is too slow if it leaves less than this share of the throughput that its crash would.
-   */
-  static final double MIN_THROUGHPUT = 0.8;
-
   /** After this many owners have lost a run, every sender sends it, which bounds its delay. */
   static final int MAX_LOSSES = 3;
 
-  /** A run that is not QUACKed. It is kept after it has arrived, because receivers may lose it. */
-  private static final class Run {
-    final long first;
-    final long last;
-    final int bytes;
-    final long stripe;
-
-    /** The owner's position in the stripe's succession, which repeats. */
-    int attempt = -1;
-
-    /** How many owners have missed its deadline. */
-    int losses;
-
-    Sender owner;
-
-    /**
-     * Since when it has been due, which means that the other senders have nothing older to send.
-     */
-    long sinceNanos;
-
-    /** A new successor is not blamed for a run, because it may not know yet that it is one. */
-    boolean ownerKnows;
-
-    boolean due;
-    boolean arrived;
-    boolean credited;
-
-    Run(Frame frame, long stripe) {
-      this.first = frame.first();
-      this.last = frame.last();
-      this.bytes = frame.sizeBytes();
-      this.stripe = stripe;
-    }
-  }
-
-  private static final class Sender {
-    final int id;
-    final Backoff backoff = new Backoff();
-    boolean avoided;
-
-    /** Whether any receiver reported its data at the last check. */
-    boolean active;
-
-    /** When it would have delivered its last run at the slowest pace that is tolerated. */
-    long paceNanos = Long.MIN_VALUE;
-
-    /** Its oldest run that had not arrived at the last check, or null. */
-    Run oldest;
-
-    /** Whether it has been holding up the link since an earlier check. */
-    boolean blocking;
-
-    Sender(int id) {
-      this.id = id;
-    }
-  }
-
-  private final Cluster cluster;
   private final int receivers;
   private final Schedule schedule;
   private final int stripeVersion;
   private final long sendWindowBytes;
   private final Feedback feedback;
   private final PathScheduler paths;
-  private final Sender[] senders;
-  private final Sender self;
+  private final SenderState[] senders;
+  private final SenderState self;
   private final Quorum quorum;
-  private final ArrayDeque<Run> runs = new ArrayDeque<>();
+  private final RunDeadlines deadlines;
+  private final ArrayDeque<AssignedRun> runs = new ArrayDeque<>();
   private long nextCheckNanos = Long.MIN_VALUE;
-  private long newestArrivalNanos = Long.MIN_VALUE;
-  private long liveStake;
 
   /** Whether an acknowledgment has arrived since the last check. */
   private boolean unchecked;
@@ -113,24 +48,23 @@ public final class Dispatcher {
       long sendWindowBytes,
       Feedback feedback,
       PathScheduler paths) {
-    this.cluster = link.sending();
     this.receivers = link.receiving().size();
     this.schedule = new Schedule(link);
     this.stripeVersion = stripeVersion;
     this.sendWindowBytes = sendWindowBytes;
     this.feedback = feedback;
     this.paths = paths;
-    this.senders = new Sender[cluster.size()];
-    Arrays.setAll(senders, Sender::new);
+    this.senders = new SenderState[link.sending().size()];
+    Arrays.setAll(senders, SenderState::new);
     this.self = senders[self];
-    this.quorum = new Quorum(cluster);
-    this.liveStake = cluster.totalStake();
+    this.quorum = new Quorum(link.sending());
+    this.deadlines = new RunDeadlines(link, self, senders, paths);
   }
 
   /** Assigns the next run of the log, and sends it if this sender owns it. */
   public void onOffered(Frame frame, long stripe, long nowNanos) {
     if (frame.last() > feedback.quacked()) {
-      Run run = new Run(frame, stripe);
+      AssignedRun run = new AssignedRun(frame, stripe);
       runs.add(run);
       passOn(run, nowNanos);
       // The clock's origin is arbitrary, so the first check is scheduled here.
@@ -147,7 +81,7 @@ public final class Dispatcher {
   public void onAck(int receiver, boolean backlog, long nowNanos) {
     paths.onAck(receiver, nowNanos);
     while (!runs.isEmpty() && runs.peek().last <= feedback.quacked()) {
-      credit(runs.poll(), nowNanos);
+      deadlines.credit(runs.poll(), nowNanos);
     }
     unchecked = true;
     tick(backlog, nowNanos);
@@ -168,7 +102,7 @@ public final class Dispatcher {
       paths.detectLosses(nowNanos);
       updateSenders(nowNanos);
       reassignOverdueRuns(nowNanos);
-      markBlockingSenders(backlog, nowNanos);
+      deadlines.markBlockingSenders(backlog, nowNanos);
     }
     paths.send(nowNanos);
   }
@@ -178,7 +112,7 @@ public final class Dispatcher {
   }
 
   private void updateSenders(long nowNanos) {
-    for (Sender sender : senders) {
+    for (SenderState sender : senders) {
       sender.oldest = null;
       sender.active = feedback.isActive(sender.id, nowNanos);
       // An avoided sender keeps sending its stripes, so one that no receiver hears is still down.
@@ -186,52 +120,31 @@ public final class Dispatcher {
         sender.avoided = false;
       }
     }
-    liveStake = cluster.stakeOf(id -> !senders[id].avoided);
-    for (Run run : runs) {
-      run.arrived = feedback.hasArrived(run.first, run.last);
+    deadlines.updateLiveStake();
+    long firstMissing = feedback.firstMissing();
+    boolean rolledBack = false;
+    for (AssignedRun run : runs) {
+      // Runs that have arrived are checked again only after receivers have lost one of them.
+      rolledBack |= run.arrived && run.first <= firstMissing && firstMissing <= run.last;
+      run.arrived = (run.arrived && !rolledBack) || feedback.hasArrived(run.first, run.last);
       if (run.owner.oldest == null && run.arrived) {
-        credit(run, nowNanos);
+        deadlines.credit(run, nowNanos);
       } else if (run.owner.oldest == null) {
         run.owner.oldest = run;
       }
     }
   }
 
-  private void credit(Run run, long nowNanos) {
-    if (!run.credited) {
-      run.credited = true;
-      newestArrivalNanos = Math.max(newestArrivalNanos, run.sinceNanos);
-      run.owner.paceNanos = Math.min(nowNanos, startNanos(run) + allowanceNanos(run, run.bytes, 0));
-    }
-    run.sinceNanos = nowNanos;
-  }
-
-  /**
-   * Returns when the owner should have started to send a run. A sender that holds up the link also
-   * delays new runs, so they must not restart its clock.
-   */
-  private static long startNanos(Run run) {
-    return run.owner.blocking ? run.owner.paceNanos : Math.max(run.owner.paceNanos, run.sinceNanos);
-  }
-
-  /** Returns how long a sender may take for some bytes, before the others are faster without it. */
-  private long allowanceNanos(Run run, long bytes, long unusedBytes) {
-    Sender sender = run.owner;
-    double others = Math.max(cluster.stake(self.id), liveStake - cluster.stake(sender.id));
-    double share = Math.max(1, (double) cluster.stake(self.id) / cluster.stake(sender.id));
-    double tolerance = share * liveStake / others / MIN_THROUGHPUT;
-    return paths.transferNanos(bytes, tolerance * (bytes + unusedBytes) / bytes, run.sinceNanos);
-  }
-
   private void reassignOverdueRuns(long nowNanos) {
+    long liveStake = deadlines.liveStake();
     // The median keeps one fast sender from taking over from all others.
     long median = quorum.reached(id -> firstOutstanding(senders[id]), liveStake - liveStake / 2);
     long own = paths.firstOutstanding();
     long timeoutNanos = Math.max(paths.timeoutNanos(), paths.oldestAgeNanos(nowNanos));
     long[] queuedBytes = new long[senders.length];
     long bytesBefore = 0;
-    for (Run run : runs) {
-      Sender owner = run.owner;
+    for (AssignedRun run : runs) {
+      SenderState owner = run.owner;
       // Near the end of the send window, the owner may have had no room to read the run.
       boolean readable = bytesBefore <= sendWindowBytes / 2 || run.first <= feedback.firstMissing();
       bytesBefore += run.bytes;
@@ -248,7 +161,7 @@ public final class Dispatcher {
         continue;
       }
       queuedBytes[owner.id] += run.bytes;
-      long deadline = deadlineOf(run, queuedBytes[owner.id], timeoutNanos);
+      long deadline = deadlines.deadlineOf(run, queuedBytes[owner.id], timeoutNanos);
       if (nowNanos - deadline > 0 && feedback.isLost(run.first, run.last, deadline)) {
         if (run.ownerKnows && owner != self) {
           owner.backoff.start(nowNanos);
@@ -262,35 +175,7 @@ public final class Dispatcher {
     }
   }
 
-  /**
-   * Returns when a run counts as lost. Its owner gets two timeouts, so that it can try a second
-   * path.
-   *
-   * @param queuedBytes the owner's bytes up to the end of this run that have not arrived
-   */
-  private long deadlineOf(Run run, long queuedBytes, long timeoutNanos) {
-    long allowedNanos = 2 * timeoutNanos;
-    boolean overtaken = newestArrivalNanos >= run.sinceNanos + timeoutNanos;
-    if (run.owner.active || !overtaken) {
-      // A run with few entries cannot use all paths.
-      long unusedBytes = (long) run.bytes * (receivers - 1) / (run.last - run.first + 1);
-      allowedNanos += allowanceNanos(run, queuedBytes, unusedBytes);
-    }
-    return Math.max(startNanos(run) + allowedNanos, run.sinceNanos + paths.rttNanos());
-  }
-
-  private void markBlockingSenders(boolean backlog, long nowNanos) {
-    for (Sender sender : senders) {
-      Run oldest = sender.oldest;
-      if (oldest != null) {
-        sender.paceNanos = startNanos(oldest);
-      }
-      sender.blocking =
-          backlog && oldest != null && nowNanos - oldest.sinceNanos > paths.rttNanos();
-    }
-  }
-
-  private static long firstOutstanding(Sender sender) {
+  private static long firstOutstanding(SenderState sender) {
     if (sender.avoided) {
       return 0;
     }
@@ -298,7 +183,7 @@ public final class Dispatcher {
   }
 
   /** Gives a run to the next sender in its succession that is not avoided. This one never is. */
-  private void passOn(Run run, long nowNanos) {
+  private void passOn(AssignedRun run, long nowNanos) {
     run.due = false;
     run.attempt++;
     run.ownerKnows = run.attempt == 0;

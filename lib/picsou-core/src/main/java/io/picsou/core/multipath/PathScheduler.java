@@ -143,7 +143,7 @@ public final class PathScheduler {
         return;
       }
       Frame all = log.piece(first, next.last());
-      long count = Math.max(1, path.window.pieceBytes() * all.count() / all.sizeBytes());
+      long count = Math.max(1, pieceBytes(path) * all.count() / all.sizeBytes());
       // A short remainder is not worth a message of its own.
       long last = 2L * all.count() < 3 * count ? all.last() : first + count - 1;
       unsent.pollFirstEntry();
@@ -154,6 +154,12 @@ public final class PathScheduler {
         transmit(all.slice(first, last), path, next.resend(), nowNanos);
       }
     }
+  }
+
+  /** Every piece is forwarded to all receivers, so a large cluster gets fewer, larger pieces. */
+  private long pieceBytes(Path path) {
+    int factor = Math.max(1, paths.length / PathWindow.PIECES_PER_WINDOW);
+    return Math.min(path.window.bytes(), factor * path.window.pieceBytes());
   }
 
   /** Returns a path with room, or null. If all back off, the one that failed first is used. */

@@ -66,7 +66,9 @@ final class PathWindow {
     // A delay that the smallest window does not remove belongs to the path (RFC 9002, section 5.2).
     minRttNanos = bytes <= MIN_BYTES ? sampleNanos : Math.min(minRttNanos, sampleNanos);
     double factor = (TARGET_ROUND_TRIPS * minRttNanos + marginNanos) / sampleNanos;
-    long fitting = Math.max(MIN_BYTES, (long) (flightBytes * Math.min(MAX_GROWTH, factor)));
+    // The first piece of a burst has little before it, so its delay says little about the capacity.
+    long loadBytes = factor < 1 ? Math.max(flightBytes, inFlightBytes) : flightBytes;
+    long fitting = Math.max(MIN_BYTES, (long) (loadBytes * Math.min(MAX_GROWTH, factor)));
     bytes = factor < 1 ? Math.min(bytes, fitting) : Math.max(bytes, fitting);
     return 1 / factor;
   }

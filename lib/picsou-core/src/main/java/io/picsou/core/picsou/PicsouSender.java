@@ -21,6 +21,8 @@ import io.picsou.core.quack.ProbeTimer;
 import io.picsou.core.quack.QuackTracker;
 import io.picsou.core.quack.ReceiverProgress;
 import io.picsou.core.quack.SlowReceiverThrottle;
+import io.picsou.core.schedule.Schedule;
+import io.picsou.core.schedule.StripeCutter;
 import io.picsou.core.schedule.Stripes;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -70,7 +72,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   // The following fields are replaced when the link is reconfigured or the sender resumes after a
   // gap.
   private ReceiverProgress[] receivers;
-  private Stripes stripes;
+  private StripeCutter cutter;
   private SentLog log;
   private QuackTracker quacks;
   private Feedback feedback;
@@ -100,7 +102,10 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
    */
   private void reset(long quacked, long after) {
     int senders = link.sending().size();
-    stripes = Stripes.of(stripeVersion, senders, options.stripe(), options.stripeBytes(), phi);
+    Stripes stripes = Stripes.of(senders, options.stripe(), options.stripeBytes(), phi);
+    Schedule schedule = new Schedule(link);
+    cutter =
+        new StripeCutter(stripeVersion, stripes, after, stripe -> schedule.sender(stripe) == self);
     log = new SentLog(options, after);
     backfill = new Backfill(log, gaps, options);
     receivers = new ReceiverProgress[link.receiving().size()];
@@ -211,9 +216,8 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
    */
   private void dispatch(Frame run) {
     vouching.onOffered(run, nowNanos);
-    run.cut(
-        stripes::stripe,
-        stripes::remainingInStripe,
+    cutter.cut(
+        run,
         (piece, stripe) -> {
           log.append(piece, nowNanos);
           dispatcher.onOffered(piece, stripe, nowNanos);

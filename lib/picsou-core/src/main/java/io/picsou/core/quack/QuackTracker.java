@@ -21,6 +21,7 @@ public final class QuackTracker {
   private final boolean fromMemory;
   private final boolean fromLists;
   private final Quorum quorum;
+  private final long totalStake;
   private long quacked;
   private long arrived;
 
@@ -50,6 +51,7 @@ public final class QuackTracker {
     this.receivers = receivers;
     this.log = log;
     this.quorum = new Quorum(cluster);
+    this.totalStake = cluster.totalStake();
     this.quacked = after;
     this.arrived = after;
   }
@@ -123,7 +125,13 @@ public final class QuackTracker {
 
   /** Whether a quorum shows all entries of a range. */
   boolean showsAll(long first, long last) {
-    return cluster.stakeOf(id -> receivers[id].ack().showsAll(first, last)) >= cluster.quackStake();
+    long needed = cluster.quackStake();
+    long remaining = totalStake;
+    for (int id = 0; needed > 0 && remaining >= needed; id++) {
+      remaining -= cluster.stake(id);
+      needed -= receivers[id].ack().showsAll(first, last) ? cluster.stake(id) : 0;
+    }
+    return needed <= 0;
   }
 
   /**

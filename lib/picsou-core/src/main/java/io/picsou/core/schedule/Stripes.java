@@ -13,20 +13,6 @@ public final class Stripes {
   /** The maximum total size of one stripe from every sender, unless single entries are larger. */
   private static final int MAX_ROUND_BYTES = 4 << 20;
 
-  /** From version 2 on, all small entries share stripes of at least this length. */
-  private static final int COMMON_LENGTH = 128;
-
-  /** The common length is sized for entries of this many bytes, if that makes it longer. */
-  private static final int TYPICAL_ENTRY_BYTES = 2 << 10;
-
-  /**
-   * Entries are small if a common stripe of them exceeds the limit in bytes by at most this factor.
-   */
-  private static final int MAX_OVERSIZE = 4;
-
-  /** Entries up to this size get stripes of the maximum length. */
-  private final long smallEntryBytes;
-
   private final int maxLengthLog;
   private final int bytesLog;
 
@@ -38,31 +24,19 @@ public final class Stripes {
    * @param stripeBytes the maximum size of a stripe of more than one entry
    */
   public Stripes(int maxEntries, int stripeBytes) {
-    this(maxEntries, stripeBytes, 0);
-  }
-
-  private Stripes(int maxEntries, int stripeBytes, int oversize) {
     this.maxLengthLog = floorLog(maxEntries);
     this.bytesLog = floorLog(stripeBytes);
-    this.smallEntryBytes = (long) oversize << bytesLog >> maxLengthLog;
   }
 
   /**
    * Applies the limits that depend on the number of senders. The φ-list must cover one stripe of
    * every sender, or the gaps of a dead sender would fill it. And a round of long stripes from many
    * senders would outlast the reordering window.
-   *
-   * @param version 1 gives each entry size its own stripe length, so that a log of mixed sizes
-   *     falls apart into very short runs; 2 gives all small entries the same length
    */
-  public static Stripes of(int version, int senders, int maxEntries, int stripeBytes, int phi) {
+  public static Stripes of(int senders, int maxEntries, int stripeBytes, int phi) {
     int entries = Math.max(1, Math.min(maxEntries, phi / senders));
     int bytes = Math.max(1, Math.min(stripeBytes, MAX_ROUND_BYTES / senders));
-    if (version == 1) {
-      return new Stripes(entries, bytes);
-    }
-    int common = Math.max(COMMON_LENGTH, bytes / TYPICAL_ENTRY_BYTES);
-    return new Stripes(Math.min(entries, common), bytes, MAX_OVERSIZE);
+    return new Stripes(entries, bytes);
   }
 
   /**
@@ -86,10 +60,17 @@ public final class Stripes {
     return length - ((sequence - 1) & (length - 1));
   }
 
-  private int lengthLog(int bytes) {
-    if (bytes <= smallEntryBytes) {
-      return maxLengthLog;
-    }
+  /** Returns the binary logarithm of the maximum number of entries in a stripe. */
+  int maxLengthLog() {
+    return maxLengthLog;
+  }
+
+  long maxBytes() {
+    return 1L << bytesLog;
+  }
+
+  /** Returns the binary logarithm of the stripe length for entries of the given size. */
+  int lengthLog(int bytes) {
     int sizeLog = Integer.SIZE - Integer.numberOfLeadingZeros(bytes - 1);
     return Math.max(0, Math.min(maxLengthLog, bytesLog - sizeLog));
   }

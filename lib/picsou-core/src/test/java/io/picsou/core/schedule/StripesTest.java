@@ -2,8 +2,6 @@ package io.picsou.core.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.core.protocol.LinkOptions;
-import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -75,26 +73,5 @@ class StripesTest {
       length++;
     }
     return length;
-  }
-
-  @Test
-  void smallEntriesShareOneLength() {
-    assertThat(lengths(2, 4, 24, 124, 1_800, 8_192, 10_000, 200_000))
-        .containsExactly(128, 128, 128, 128, 16, 1);
-    assertThat(lengths(2, 19, 124, 4_096, 10_000)).containsExactly(128, 128, 8);
-  }
-
-  @Test
-  void versionOneKeepsItsLengths() {
-    assertThat(lengths(1, 4, 24, 124, 1_800, 8_192, 10_000, 200_000))
-        .containsExactly(2_048, 2_048, 128, 32, 16, 1);
-    assertThat(lengths(1, 19, 124, 4_096, 10_000)).containsExactly(1_024, 32, 8);
-  }
-
-  private static long[] lengths(int version, int senders, int... sizes) {
-    LinkOptions options = LinkOptions.defaults();
-    Stripes ofLink =
-        Stripes.of(version, senders, options.stripe(), options.stripeBytes(), options.phi());
-    return IntStream.of(sizes).mapToLong(bytes -> ofLink.remainingInStripe(1, bytes)).toArray();
   }
 }

@@ -153,9 +153,8 @@ public final class LinkDefinition {
         defaults.stripeBytes(),
         atLeast(1),
         "Maximum bytes in one sender's stripe, rounded down to a power of two. The stripes of all senders"
-            + " together have at most 4 MiB, or one entry each. Small entries of all sizes share"
-            + " stripes of one entry per 2 KiB of this setting, and at least 128 entries, which can be"
-            + " four times as large. Raise it for more throughput with entries below 1 kB."
+            + " together have at most 4 MiB, or one entry each. A stripe of small entries has at least"
+            + " 128 of them, and can be four times as large."
             + BOTH_ENDS);
     group.add(
         LinkKeys.PHI,

@@ -1,0 +1,24 @@
+package io.picsou.core.multipath;
+
+/** What this sender has concluded about one sender of its cluster. */
+final class SenderState {
+  final int id;
+  final Backoff backoff = new Backoff();
+  boolean avoided;
+
+  /** Whether any receiver reported its data at the last check. */
+  boolean active;
+
+  /** When it would have delivered its last run at the slowest pace that is tolerated. */
+  long paceNanos = Long.MIN_VALUE;
+
+  /** Its oldest run that had not arrived at the last check, or null. */
+  AssignedRun oldest;
+
+  /** Whether it has been holding up the link since an earlier check. */
+  boolean blocking;
+
+  SenderState(int id) {
+    this.id = id;
+  }
+}
