@@ -25,11 +25,16 @@ record CopyStatus(String connector, Double ageSeconds) {
     Comparator<Double> order = isUnique ? Comparator.naturalOrder() : Comparator.reverseOrder();
     Double age =
         beans.stream()
-            .map(bean -> bean.metrics().get(METRIC) == null ? Double.NaN : bean.seconds(METRIC))
+            .map(CopyStatus::age)
             .min(order)
             .filter(seconds -> !seconds.isNaN())
             .orElse(null);
     return new CopyStatus(connector, age);
+  }
+
+  /** Returns the age in a bean, or NaN if it has none. */
+  static Double age(Bean bean) {
+    return bean.metrics().get(METRIC) == null ? Double.NaN : bean.seconds(METRIC);
   }
 
   String sentence() {

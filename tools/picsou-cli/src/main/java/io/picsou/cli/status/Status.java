@@ -153,6 +153,12 @@ record Status(List<ConnectorStatus> connectors, List<Bean> metrics, List<String>
     return connectors.stream().filter(ConnectorStatus::isEtcdSink).map(this::copy).toList();
   }
 
+  /** Like {@link #copies}, but a namesake without a heartbeat cannot hide an old copy. */
+  List<CopyStatus> copiesByKnownAges() {
+    List<Bean> known = metrics.stream().filter(bean -> !CopyStatus.age(bean).isNaN()).toList();
+    return new Status(connectors, known, unreachable).copies();
+  }
+
   CopyStatus copy(ConnectorStatus sink) {
     boolean isUnique =
         connectors.stream().filter(each -> each.name().equals(sink.name())).count() == 1;

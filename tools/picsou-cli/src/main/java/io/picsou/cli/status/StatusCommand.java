@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
       "0:everything keeps up",
       "1:something has failed, lags or does not answer",
       "2:invalid usage or configuration",
-      "3:nothing has failed, but --jmx does not cover all workers, or the age of a copy is unknown"
+      "3:nothing has failed, but --jmx does not cover all workers, or --max-age-seconds is given and cannot be checked"
     })
 public final class StatusCommand implements Callable<Integer> {
   private static final int EXIT_UNKNOWN = 3;
@@ -174,7 +174,9 @@ public final class StatusCommand implements Callable<Integer> {
     Status status = new Status(connectors, metrics, query.unreachable());
     double maxAge =
         maxAgeSeconds == null ? Math.max(maxSeconds, MIN_DEFAULT_AGE_SECONDS) : maxAgeSeconds;
-    Verdict verdict = Verdict.of(status, new Verdict.Limits(maxEntries, maxSeconds, maxAge));
+    boolean needsAge = maxAgeSeconds != null && maxAgeSeconds > 0;
+    Verdict verdict =
+        Verdict.of(status, new Verdict.Limits(maxEntries, maxSeconds, maxAge, needsAge));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(JsonMapper.builder().build().writeValueAsString(json(status, verdict)));

@@ -26,8 +26,14 @@ record Verdict(List<String> problems, List<String> unknown) {
    * @param entries the maximum lag in entries
    * @param seconds the maximum lag in seconds, and the maximum time since a task's last success
    * @param ageSeconds the maximum age of a copy, or 0 if its age does not matter
+   * @param needsAge whether a copy of unknown age makes the verdict unknown, unless the primary's
+   *     workers show its lag
    */
-  record Limits(long entries, double seconds, double ageSeconds) {}
+  record Limits(long entries, double seconds, double ageSeconds, boolean needsAge) {
+    Limits(long entries, double seconds, double ageSeconds) {
+      this(entries, seconds, ageSeconds, /* needsAge= */ false);
+    }
+  }
 
   static Verdict of(Status status, Limits limits) {
     List<String> problems = new ArrayList<>(status.unreachable());
@@ -56,7 +62,7 @@ record Verdict(List<String> problems, List<String> unknown) {
         .filter(bean -> bean.type().equals(WorkerJmx.STALL))
         .forEach(bean -> problems.add(stalled(bean)));
     status.metrics().forEach(bean -> addMissingPeers(status, bean, problems));
-    for (CopyStatus copy : status.copies()) {
+    for (CopyStatus copy : status.copiesByKnownAges()) {
       if (limits.ageSeconds() > 0
           && copy.ageSeconds() != null
           && copy.ageSeconds() > limits.ageSeconds()) {
@@ -148,13 +154,13 @@ record Verdict(List<String> problems, List<String> unknown) {
           task -> unseen.computeIfAbsent(task.worker(), w -> new TreeSet<>()).add(each.name()));
       if (hidden.isEmpty() && each.runs() && status.slowest(each) == null) {
         unknown.add(each.name() + " reports no metrics yet.");
-      } else if (limits.ageSeconds() > 0
+      } else if (limits.needsAge()
           && lacksHeartbeat(status, each)
           && !status.showsSourceOf(each)) {
         unknown.add(
             each.name()
                 + " has no usable heartbeat, so a slow link would go unnoticed. Name the primary's"
-                + " workers too, or add --max-age-seconds=0 to ignore the age.");
+                + " workers too, or leave out --max-age-seconds.");
       }
     }
     unseen.forEach(

@@ -197,7 +197,7 @@ class StatusTest {
   }
 
   @Test
-  void withoutHeartbeatsOnlyBothSitesTogetherShowThatTheCopyKeepsUp() {
+  void aMissingHeartbeatMattersOnlyIfTheAgeIsRequiredAndThePrimaryIsNotNamed() {
     List<Bean> beans =
         List.of(
             task("reader"),
@@ -208,14 +208,14 @@ class StatusTest {
             sink(0, 9, Map.of("CopyAgeSeconds", Double.NaN)));
     Status standby = new Status(List.of(RECEIVER, SINK), beans, List.of());
     Status both = new Status(List.of(READER, RECEIVER, SINK), beans, List.of());
-    Verdict.Limits limits = new Verdict.Limits(100, 60, 60);
+    Verdict.Limits limits = new Verdict.Limits(100, 60, 60, /* needsAge= */ true);
 
     assertThat(standby.copies()).containsExactly(new CopyStatus("sink", null));
     assertThat(Verdict.of(standby, limits).unknown())
         .singleElement()
         .asString()
         .contains("no usable heartbeat");
-    assertThat(Verdict.of(standby, new Verdict.Limits(100, 60, 0)).everythingKeepsUp()).isTrue();
+    assertThat(Verdict.of(standby, new Verdict.Limits(100, 60, 60)).everythingKeepsUp()).isTrue();
     assertThat(Verdict.of(both, limits).everythingKeepsUp()).isTrue();
   }
 
@@ -236,5 +236,10 @@ class StatusTest {
 
     assertThat(new Status(List.of(SINK, other), beans, List.of()).copies())
         .containsOnly(new CopyStatus("sink", 90.0));
+
+    Bean unknown = sink(0, 9, Map.of("CopyAgeSeconds", Double.NaN));
+    Status status = new Status(List.of(SINK, other), List.of(unknown, beans.get(1)), List.of());
+    assertThat(Verdict.of(status, new Verdict.Limits(100, 60, 60)).problems())
+        .contains("The copy of sink is older than 60 s.");
   }
 }
