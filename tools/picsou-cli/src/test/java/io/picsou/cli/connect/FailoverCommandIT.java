@@ -1,22 +1,27 @@
 package io.picsou.cli.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.picsou.cli.Picsou;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -27,112 +32,114 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FailoverCommandIT {
   @TempDir private Path directory;
+  private final Deque<AutoCloseable> started = new ArrayDeque<>();
   private EtcdCluster a;
   private EtcdCluster b;
+  private FakeConnectMirror mirror;
+  private MovingClients clients;
+  private Path pair;
   private Operator operator;
+
+  @BeforeEach
+  void start() throws Exception {
+    a = closeLater(EtcdCluster.start(directory.resolve("a"), 1));
+    b = closeLater(EtcdCluster.start(directory.resolve("b"), 1));
+    mirror = closeLater(new FakeConnectMirror());
+    clients = closeLater(new MovingClients());
+    pair =
+        Files.write(
+            directory.resolve("pair.properties"),
+            List.of(
+                "a.etcd.endpoints=" + a.endpoints(),
+                "a.workers=" + mirror.workers("a").address(),
+                "b.etcd.endpoints=" + b.startProxy(),
+                "b.workers=" + mirror.workers("b").address()));
+    operator = new Operator(pair, clients, Map.of("a", a, "b", b));
+  }
+
+  private <T extends AutoCloseable> T closeLater(T resource) {
+    started.push(resource);
+    return resource;
+  }
+
+  @AfterEach
+  void stop() {
+    assertAll(started.stream().<Executable>map(each -> each::close));
+  }
 
   @Test
   void clientsMoveAndNothingIsLostOrOld() throws Exception {
-    try (EtcdCluster first = EtcdCluster.start(directory.resolve("a"), 1);
-        EtcdCluster second = EtcdCluster.start(directory.resolve("b"), 1);
-        FakeConnectMirror mirror = new FakeConnectMirror();
-        MovingClients clients = new MovingClients()) {
-      a = first;
-      b = second;
-      describe(mirror);
-      operator =
-          new Operator(directory.resolve("pair.properties"), clients, Map.of("a", a, "b", b));
-      clients.writeTo(a);
-      refusesToReplaceKeysOfOthers();
-      assertThat(operator.connect(0, "start", "a", "b")).contains("b has all");
-      assertThat(operator.connect(0, "stop")).contains("Nothing is copied any more");
-      assertThat(operator.connect(0, "start", "a", "b")).contains("started", "b has all");
+    clients.writeTo(a);
+    refusesToReplaceKeysOfOthers();
+    assertThat(operator.connect(0, "start", "a", "b")).contains("b has all");
+    assertThat(operator.connect(0, "stop")).contains("Nothing is copied any more");
+    assertThat(operator.connect(0, "start", "a", "b")).contains("started", "b has all");
 
-      assertThat(operator.connect(1, "start", "b", "a")).contains("picsou connect failover");
-      assertThat(operator.connect(0, "failover", "b")).contains("verified: ", "a has all");
-      assertThat(operator.connect(0, "failover", "a", "--skip=verification"))
-          .doesNotContain("verified: ")
-          .contains("b has all");
-      assertThat(operator.connect(0, "failover", "a")).as("again").contains("b has all");
-      clients.assertNothingIsLostOrOld(a, b);
+    assertThat(operator.connect(1, "start", "b", "a")).contains("picsou connect failover");
+    assertThat(operator.connect(0, "failover", "b")).contains("verified: ", "a has all");
+    assertThat(operator.connect(0, "failover", "a", "--skip=verification"))
+        .doesNotContain("verified: ")
+        .contains("b has all");
+    assertThat(operator.connect(0, "failover", "a")).as("again").contains("b has all");
+    clients.assertNothingIsLostOrOld(a, b);
 
-      loseA(mirror);
-      clients.assertNothingIsLostOrOld(a, b);
-    }
+    loseA();
+    clients.assertNothingIsLostOrOld(a, b);
   }
 
   @Test
   void aSecondCommandLeavesTheNewConnectorsOfTheFirstAlone() throws Exception {
-    try (EtcdCluster first = EtcdCluster.start(directory.resolve("a"), 1);
-        EtcdCluster second = EtcdCluster.start(directory.resolve("b"), 1);
-        FakeConnectMirror mirror = new FakeConnectMirror();
-        MovingClients clients = new MovingClients()) {
-      a = first;
-      b = second;
-      describe(mirror);
-      Path pair = directory.resolve("pair.properties");
-      Operator rival = new Operator(pair, clients, Map.of());
-      List<String> outputs = new ArrayList<>();
-      StringWriter output =
-          new StringWriter() {
-            @Override
-            public void flush() {
-              if (outputs.isEmpty() && toString().contains("registered")) {
-                outputs.add(rival.connect(1, "start", "a", "b", "--give-up=1"));
-              }
+    List<String> outputs = new ArrayList<>();
+    StringWriter output =
+        new StringWriter() {
+          @Override
+          public void flush() {
+            if (outputs.isEmpty() && toString().contains("registered")) {
+              outputs.add(operator.connect(1, "start", "a", "b", "--give-up=1"));
             }
-          };
-      int exitCode =
-          Picsou.commandLine()
-              .setOut(new PrintWriter(output, true))
-              .execute("connect", "start", pair.toString(), "a", "b");
-      assertThat(exitCode).as("%s", output).isZero();
-      assertThat(outputs)
-          .singleElement()
-          .asString()
-          .contains("still changing")
-          .doesNotContain("removed");
-    }
+          }
+        };
+    int exitCode =
+        Picsou.commandLine()
+            .setOut(new PrintWriter(output, true))
+            .execute("connect", "start", pair.toString(), "a", "b");
+    assertThat(exitCode).as("%s", output).isZero();
+    assertThat(outputs)
+        .singleElement()
+        .asString()
+        .contains("still changing")
+        .doesNotContain("removed");
   }
 
   @Test
   void theSnapshotOfAWipedPrimaryIsNotDrained() throws Exception {
-    try (EtcdCluster first = EtcdCluster.start(directory.resolve("a"), 1);
-        EtcdCluster second = EtcdCluster.start(directory.resolve("b"), 1);
-        FakeConnectMirror mirror = new FakeConnectMirror();
-        MovingClients clients = new MovingClients()) {
-      a = first;
-      b = second;
-      describe(mirror);
-      operator = new Operator(directory.resolve("pair.properties"), clients, Map.of());
-      operator.connect(0, "start", "a", "b");
-      operator.connect(0, "stop");
-      a.wipe();
-      assertThat(operator.connect(0, "failover", "b", "--lost", "--dry-run"))
-          .contains("Would apply the entries");
+    operator.connect(0, "start", "a", "b");
+    operator.connect(0, "stop");
+    a.wipe();
+    assertThat(operator.connect(0, "failover", "b", "--lost", "--dry-run"))
+        .contains("Would apply the entries");
 
-      // A source without etcd.on.restore renumbers its log, and sends a snapshot.
-      long shift = SourceFact.RENUMBERED;
-      try (EtcdClient wiped = a.client(0)) {
-        wiped.put(
-            "picsou/applied/snapshot/a",
-            SnapshotMarker.first(shift, 1024, "00000000").value().toStringUtf8());
-      }
-      mirror.workers("b").reportOffset(shift + 2, shift);
-      mirror.workers("a").kill();
-      assertThat(operator.connect(1, "failover", "b", "--lost", "--give-up=1"))
-          .as("with only the primary's marker")
-          .contains("may delete its keys")
-          .doesNotContain("started");
-
-      a.kill(0);
-      mirror.workers("a").start();
-      mirror.workers("a").reportOffset(shift + 2, shift);
-      assertThat(operator.connect(1, "failover", "b", "--lost", "--give-up=1"))
-          .as("with only the source's offsets")
-          .contains("may delete its keys")
-          .doesNotContain("started");
+    // A source without etcd.on.restore renumbers its log, and sends a snapshot.
+    long shift = SourceFact.RENUMBERED;
+    try (EtcdClient wiped = a.client(0)) {
+      wiped.put(
+          "picsou/applied/snapshot/a",
+          SnapshotMarker.first(shift, 1024, "00000000").value().toStringUtf8());
     }
+    mirror.workers("b").reportOffset(shift + 2, shift);
+    mirror.workers("a").kill();
+    assertThat(operator.connect(1, "failover", "b", "--lost", "--give-up=1"))
+        .as("with only the primary's marker")
+        .contains("may delete its keys")
+        .doesNotContain("started");
+
+    a.kill(0);
+    mirror.workers("a").start();
+    mirror.workers("a").reportOffset(shift + 2, shift);
+    assertThat(operator.connect(1, "failover", "b", "--lost", "--give-up=1"))
+        .as("with only the source's offsets")
+        .contains("may delete its keys")
+        .doesNotContain("started");
   }
 
   private void refusesToReplaceKeysOfOthers() {
@@ -146,7 +153,7 @@ class FailoverCommandIT {
   /**
    * The cluster that clients write to dies with its workers, after a write that has not left it.
    */
-  private void loseA(FakeConnectMirror mirror) throws Exception {
+  private void loseA() throws Exception {
     assertThat(operator.connect(0, "stop")).contains("stopped a-to-b-etcd-sink");
     mirror.workers("a").kill();
     try (EtcdClient late = new EtcdClient(a.endpoint(0))) {
@@ -166,15 +173,5 @@ class FailoverCommandIT {
     mirror.workers("a").start();
     assertThat(operator.connect(1, "failover", "b")).contains("key late", "--replace");
     assertThat(operator.connect(0, "failover", "b", "--lost")).contains("a has all");
-  }
-
-  private void describe(FakeConnectMirror mirror) throws IOException {
-    Files.write(
-        directory.resolve("pair.properties"),
-        List.of(
-            "a.etcd.endpoints=" + a.endpoints(),
-            "a.workers=" + mirror.workers("a").address(),
-            "b.etcd.endpoints=" + b.startProxy(),
-            "b.workers=" + mirror.workers("b").address()));
   }
 }
