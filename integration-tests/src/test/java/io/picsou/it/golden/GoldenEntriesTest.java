@@ -84,6 +84,8 @@ class GoldenEntriesTest {
     for (StoredRecord record : records) {
       if (record.partition().equals(PrefixList.PARTITION)) {
         assertThat(PrefixList.parse(record.offset())).containsExactly(bytes("/shop/"));
+        assertThat(PrefixList.parseSettings(record.offset()).containsKey(bytes("/shop/")))
+            .isEqualTo(record.offset().containsKey("settings"));
         continue;
       }
       assertThat(record.partition()).isEqualTo(CaptureOffset.partition(bytes("/shop/")));

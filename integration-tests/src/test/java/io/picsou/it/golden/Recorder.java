@@ -246,12 +246,14 @@ public final class Recorder {
               cluster.endpoint(0),
               "etcd.include.prefixes",
               "/shop/",
+              "heartbeat.topic",
+              "heartbeats",
               "heartbeat.interval.ms",
-              "0");
+              "3600000");
       try (Tasks.Source source = new Tasks.Source(task, settings, null)) {
-        source.first(3);
+        source.first(4);
         etcd.txn(List.of(EtcdClient.putOp("/shop/d", "4"), EtcdClient.deleteOp("/shop/a")));
-        StoredRecord.write(output.resolve("capture.jsonl"), source.first(6));
+        StoredRecord.write(output.resolve("capture.jsonl"), source.first(7));
       }
     }
   }

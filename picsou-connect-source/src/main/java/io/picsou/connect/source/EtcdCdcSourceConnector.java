@@ -21,6 +21,7 @@ public final class EtcdCdcSourceConnector extends AbstractSourceConnector {
       Map<String, String> config, Map<String, ?> partition, Map<String, ?> offset) {
     if (PrefixList.PARTITION.equals(partition)) {
       PrefixList.parse(offset);
+      PrefixList.parseSettings(offset);
       return;
     }
     List<Map<String, String>> used =

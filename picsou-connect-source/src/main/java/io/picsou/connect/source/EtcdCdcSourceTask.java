@@ -57,7 +57,7 @@ public final class EtcdCdcSourceTask extends SourceTask {
     CaptureConfig config = CaptureConfig.of(props);
     pacer = new PollPacer(config.minPollInterval(), System::nanoTime);
     StartPlan plan = StartPlan.of(config, context.offsetStorageReader());
-    records = new ChangeRecords(config, plan, props.getOrDefault("name", ""));
+    records = new ChangeRecords(config, props.getOrDefault("name", ""));
     prefixList = new PrefixList(config, plan, records);
     witness = new BinaryDataWitness(config.unverifiedConverters());
     members = SharedMember.allOf(config.etcd());

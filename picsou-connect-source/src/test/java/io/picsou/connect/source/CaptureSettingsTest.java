@@ -22,6 +22,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens when the settings of a capture change after it has stored offsets. */
 class CaptureSettingsTest {
@@ -49,16 +50,23 @@ class CaptureSettingsTest {
 
   /** Stores the offsets of a task's first heartbeats, and returns where its first prefix began. */
   private Position run() {
+    return run(Integer.MAX_VALUE);
+  }
+
+  /** Stores only the first offsets of each poll, as after a crash. */
+  private Position run(int committed) {
     CaptureConfig config = CaptureConfig.of(settings);
     StartPlan plan = StartPlan.of(config, offsets);
-    ChangeRecords records = new ChangeRecords(config, plan, "capture");
+    ChangeRecords records = new ChangeRecords(config, "capture");
     PrefixList list = new PrefixList(config, plan, records);
     for (StartPlan.Start start : plan.starts()) {
       List<SourceRecord> polled = new ArrayList<>();
       ChangeBuffer.Batch batch = new ChangeBuffer.Batch(start.prefix(), List.of(), POSITION);
       records.add(batch, 0, polled);
       list.addTo(polled, batch, 0);
-      polled.forEach(each -> offsets.with(each.sourcePartition(), Map.copyOf(each.sourceOffset())));
+      polled.stream()
+          .limit(committed)
+          .forEach(each -> offsets.with(each.sourcePartition(), Map.copyOf(each.sourceOffset())));
     }
     return plan.starts().get(0).position();
   }
@@ -126,6 +134,53 @@ class CaptureSettingsTest {
     settings.put("snapshot.mode", "initial");
     assertThat(run()).isEqualTo(POSITION.withNewSnapshot());
     assertThat(run()).isEqualTo(POSITION);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aCrashDoesNotLoseASkippedSnapshot(int committed) {
+    settings.put("snapshot.mode", "no_data");
+    run();
+    settings.put("snapshot.mode", "initial");
+    run(committed);
+    assertThat(run()).isEqualTo(POSITION.withNewSnapshot());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "a/b/"})
+  void settingsMoveToTheListBecauseOlderTasksRejectThemElsewhere(String prefix) {
+    settings.put(INCLUDE, prefix);
+    settings.keySet().removeIf(name -> name.contains("exclude") || name.contains("converter"));
+    String text =
+        "key.converter=default key.format=string key.struct=false topic=changes"
+            + " value.converter=default value.format=string";
+    Map<String, String> partition = Map.of("prefix", prefix);
+    offsets.with(partition, Map.of("cluster_id", "1", "revision", 7L, "settings", text));
+    for (int i = 0; i < 2; i++) {
+      settings.put("topic", "other");
+      assertThatThrownBy(this::run).hasMessageContaining("topic has changed");
+      settings.put("topic", "changes");
+      assertThat(run()).isEqualTo(POSITION);
+      assertThat(offsets.offset(partition)).containsOnlyKeys("cluster_id", "revision");
+      assertThat(offsets.offset(PrefixList.PARTITION))
+          .isEqualTo(Map.of("prefixes", prefix, "revision", 7L, "settings", prefix + " " + text));
+    }
+  }
+
+  @Test
+  void withoutHeartbeatsOnlyARecordBeforeOneOfTheSameKeyCarriesTheList() {
+    settings.put("heartbeat.interval.ms", "0");
+    CaptureConfig config = CaptureConfig.of(settings);
+    Map<String, String> own = Map.of("prefix", "a/b/");
+    List<SourceRecord> polled = new ArrayList<>();
+    for (String key : List.of("a/b/1", "a/b/2", "a/b/2")) {
+      polled.add(new SourceRecord(own, Map.of("revision", 7L), "changes", null, key, null, null));
+    }
+    new PrefixList(config, StartPlan.of(config, offsets), new ChangeRecords(config, "capture"))
+        .addTo(polled, new ChangeBuffer.Batch(config.prefixes().get(0), List.of(), POSITION), 0);
+
+    assertThat(polled.stream().map(SourceRecord::sourcePartition).toList())
+        .isEqualTo(List.of(own, PrefixList.PARTITION, own));
   }
 
   @Test

@@ -10,7 +10,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.PutRequest;
+import io.picsou.connect.source.internal.capture.CaptureConfig;
 import io.picsou.connect.source.internal.capture.PrefixList;
+import io.picsou.connect.source.internal.capture.StartPlan;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.Etcdctl;
@@ -42,7 +44,7 @@ class EtcdCdcSourceTaskIT {
 
   private final Map<String, String> settings = new HashMap<>();
 
-  /** With a stored list, every record has the offset of its own prefix. */
+  /** Unless it is null, it is kept up to date, so that every record has its prefix's offset. */
   private Map<String, Object> prefixList = Map.of("prefixes", "app/");
 
   private EtcdCluster cluster;
@@ -76,6 +78,10 @@ class EtcdCdcSourceTaskIT {
       offsets.with(PrefixList.PARTITION, prefixList);
       if (last != null) {
         offsets.with(last.sourcePartition(), Map.copyOf(last.sourceOffset()));
+      }
+      if (prefixList != null) {
+        prefixList = PrefixList.content(StartPlan.of(CaptureConfig.of(settings), offsets));
+        offsets.with(PrefixList.PARTITION, prefixList);
       }
       task.initialize(offsets);
       task.start(settings);

@@ -13,7 +13,8 @@ import org.apache.kafka.connect.errors.ConnectException;
  * The source offset of one prefix. Its stored form is public, and docs/records.md describes it.
  *
  * @param tombstoneDue whether the last change is a deletion whose tombstone was not written yet
- * @param settings the text of its {@link Coverage}; null if a user or an earlier release wrote it
+ * @param settings the text of its {@link Coverage}, or null. Tasks read this field, but store
+ *     the coverage in the {@link PrefixList}
  */
 public record CaptureOffset(Position position, boolean tombstoneDue, String settings) {
   private static final String PREFIX = "prefix";
@@ -24,7 +25,7 @@ public record CaptureOffset(Position position, boolean tombstoneDue, String sett
   private static final String SNAPSHOT_KEY = "snapshot_key";
   private static final String LAST_CHANGE = "last_change";
   private static final String TOMBSTONE_DUE = "tombstone_due";
-  private static final String SETTINGS = "settings";
+  static final String SETTINGS = "settings";
 
   private static final List<String> FIELDS =
       List.of(
@@ -66,6 +67,11 @@ public record CaptureOffset(Position position, boolean tombstoneDue, String sett
       offset.put(SETTINGS, settings);
     }
     return offset;
+  }
+
+  /** Returns this offset with the given settings, unless it has its own. */
+  CaptureOffset orWith(String listed) {
+    return settings == null ? new CaptureOffset(position, tombstoneDue, listed) : this;
   }
 
   /** Returns null if the offset does not record what it covers. */

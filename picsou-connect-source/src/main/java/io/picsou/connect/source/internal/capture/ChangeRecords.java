@@ -5,9 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.rsm.etcd.internal.capture.Change;
 import io.picsou.rsm.etcd.internal.capture.Position;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -44,7 +42,6 @@ public final class ChangeRecords {
   private final DataFormat keys;
   private final DataFormat values;
   private final String version = PluginVersion.current();
-  private final Map<ByteString, String> settings = new HashMap<>();
   private final RecordLimit limit;
   private final Schema keySchema;
   private final Schema row;
@@ -52,14 +49,13 @@ public final class ChangeRecords {
   private final Schema heartbeat;
 
   /** Uses the connector's name in the field {@code source} of each record. */
-  public ChangeRecords(CaptureConfig config, StartPlan plan, String name) {
+  public ChangeRecords(CaptureConfig config, String name) {
     this.name = name;
     this.topic = config.topic();
     this.heartbeatTopic = config.heartbeatTopic();
     this.tombstones = config.tombstones();
     this.keys = config.format(DataFormat.KEY);
     this.values = config.format(DataFormat.VALUE);
-    plan.starts().forEach(start -> settings.put(start.prefix(), start.settings()));
     this.limit = new RecordLimit(config.worker());
     this.keySchema =
         config.hasStructKeys()
@@ -234,7 +230,7 @@ public final class ChangeRecords {
     Object plainKey = keys.convert(key, key);
     return new SourceRecord(
         CaptureOffset.partition(prefix),
-        new CaptureOffset(position, tombstoneDue, settings.get(prefix)).toMap(),
+        new CaptureOffset(position, tombstoneDue, null).toMap(),
         toTopic,
         keySchema,
         keySchema.type() == Schema.Type.STRUCT

@@ -3,15 +3,22 @@ package io.picsou.connect.source.internal.capture;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Keeps the list of a connector's prefixes in a source partition of its own. A task cannot
- * enumerate its offsets, so it could otherwise not find those of former prefixes. Not thread-safe.
+ * Keeps a connector's prefixes and their {@link Coverage} in a source partition of its own. A task
+ * cannot enumerate its offsets, so it could otherwise not find those of former prefixes. The offset
+ * of a prefix cannot hold its coverage, because 1.1.0 rejects unknown fields there. Not
+ * thread-safe.
  */
 public final class PrefixList {
   public static final Map<String, String> PARTITION = Map.of("list", "prefixes");
@@ -20,20 +27,69 @@ public final class PrefixList {
 
   private final CaptureConfig config;
   private final ChangeRecords records;
-  private final String prefixes;
+  private final Map<String, Object> content;
+
+  /**
+   * The offsets that have yet to be stored, by partition. The list comes last: it must not say that
+   * a prefix has a snapshot before the offset of that prefix does.
+   */
+  private final Map<Map<String, ?>, Map<String, ?>> due = new LinkedHashMap<>();
 
   /** Every offset has a revision, which users monitor. That of the list is the lowest of these. */
   private final Map<Map<String, ?>, Long> revisions = new HashMap<>();
 
-  private boolean stored;
+  private boolean outdated;
   private long storedRevision;
   private long refreshMillis;
 
   public PrefixList(CaptureConfig config, StartPlan plan, ChangeRecords records) {
     this.config = config;
     this.records = records;
-    this.prefixes = KeyList.join(plan.used());
-    this.stored = plan.listed().containsAll(plan.used());
+    this.content = content(plan);
+    this.outdated = !plan.isListed();
+    for (StartPlan.Start start : plan.starts()) {
+      if (!start.recorded() && start.position() != null && start.position().snapshot() != null) {
+        due.put(
+            CaptureOffset.partition(start.prefix()),
+            new CaptureOffset(start.position(), false, null).toMap());
+      }
+    }
+  }
+
+  /** Returns the list's offset for a plan, without a revision. */
+  public static Map<String, Object> content(StartPlan plan) {
+    Map<String, Set<String>> groups = new TreeMap<>();
+    plan.settings()
+        .forEach(
+            (prefix, text) ->
+                groups.computeIfAbsent(text, key -> new TreeSet<>()).add(KeyList.encode(prefix)));
+    String settings =
+        groups.entrySet().stream()
+            .map(each -> String.join(",", each.getValue()) + " " + each.getKey())
+            .collect(Collectors.joining("\n"));
+    return Map.of(PREFIXES, KeyList.join(plan.used()), CaptureOffset.SETTINGS, settings);
+  }
+
+  /**
+   * Returns the text of each prefix's coverage in the list's offset, which may be null.
+   *
+   * @throws ConnectException if the offset is invalid
+   */
+  public static Map<ByteString, String> parseSettings(Map<String, ?> offset) {
+    Object text = offset == null ? null : offset.get(CaptureOffset.SETTINGS);
+    Map<ByteString, String> settings = new HashMap<>();
+    try {
+      for (String line : Objects.toString(text, "").lines().toList()) {
+        String[] parts = line.split(" ", 2);
+        String coverage = Coverage.parse(parts.length < 2 ? "" : parts[1]).text();
+        for (String prefix : parts[0].split(",", -1)) {
+          settings.put(KeyList.decode(prefix), coverage);
+        }
+      }
+    } catch (IllegalArgumentException e) {
+      throw CaptureOffset.invalid(offset, e);
+    }
+    return settings;
   }
 
   /**
@@ -56,50 +112,55 @@ public final class PrefixList {
    * @param first the first batch of the poll
    */
   public void addTo(List<SourceRecord> polled, ChangeBuffer.Batch first, long nowMillis) {
-    if (prefixes.isEmpty()) {
-      return;
-    }
     polled.forEach(
         each ->
             revisions.put(
                 each.sourcePartition(), (Long) each.sourceOffset().get(CaptureOffset.REVISION)));
     long revision = Collections.min(revisions.values());
-    Map<String, ?> offset = Map.of(PREFIXES, prefixes, CaptureOffset.REVISION, revision);
+    boolean hasHeartbeats = config.heartbeatTopic() != null;
     boolean refresh =
         first.changes().isEmpty()
             || nowMillis - refreshMillis >= config.heartbeatInterval().toMillis();
-    if (config.heartbeatTopic() == null) {
-      stored = stored || replaceRedundantOffset(polled, offset);
-    } else if (!stored || (refresh && revision != storedRevision)) {
-      polled.add(
-          0, withOffset(records.heartbeat(first.prefix(), first.position(), nowMillis), offset));
-      stored = true;
+    if (outdated || (hasHeartbeats && refresh && revision != storedRevision)) {
+      Map<String, Object> offset = new HashMap<>(content);
+      offset.put(CaptureOffset.REVISION, revision);
+      due.put(PARTITION, offset);
+      outdated = false;
       storedRevision = revision;
       refreshMillis = nowMillis;
+    }
+    if (hasHeartbeats) {
+      // All heartbeats have the same key, so Kafka acknowledges them in this order.
+      for (int i = 0; !due.isEmpty(); i++) {
+        polled.add(
+            i, withDueOffset(records.heartbeat(first.prefix(), first.position(), nowMillis)));
+      }
+    } else if (!config.worker().hasTransformations()) {
+      replaceRedundantOffsets(polled);
     }
   }
 
   /**
-   * A record does not need its offset if the next one of the poll supersedes it. That does not hold
-   * with transformations, which may drop the next one.
+   * A record does not need its offset if the next one of the poll has the same key, and no
+   * transformation can drop that one. A record of another key could be acknowledged first, and the
+   * worker would then commit an offset after a record that may still be lost.
    */
-  private boolean replaceRedundantOffset(List<SourceRecord> polled, Map<String, ?> offset) {
-    if (config.worker().hasTransformations()) {
-      return false;
-    }
-    for (int i = 0; i + 1 < polled.size(); i++) {
-      if (polled.get(i).sourcePartition().equals(polled.get(i + 1).sourcePartition())) {
-        polled.set(i, withOffset(polled.get(i), offset));
-        return true;
+  private void replaceRedundantOffsets(List<SourceRecord> polled) {
+    for (int i = 0; i < polled.size() && !due.isEmpty(); i++) {
+      SourceRecord record = polled.get(i);
+      if (i + 1 < polled.size() && Objects.deepEquals(record.key(), polled.get(i + 1).key())) {
+        polled.set(i, withDueOffset(record));
+      } else {
+        due.remove(record.sourcePartition());
       }
     }
-    return false;
   }
 
-  private static SourceRecord withOffset(SourceRecord record, Map<String, ?> offset) {
+  private SourceRecord withDueOffset(SourceRecord record) {
+    Map<String, ?> partition = due.keySet().iterator().next();
     return new SourceRecord(
-        PARTITION,
-        offset,
+        partition,
+        due.remove(partition),
         record.topic(),
         record.keySchema(),
         record.key(),

@@ -17,10 +17,12 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
  * topic would become wrong. An offset without {@link Coverage} is taken to match the settings.
  *
  * @param starts one for each configured prefix
- * @param listed the prefixes in the stored {@link PrefixList}
+ * @param isListed whether the stored {@link PrefixList} is up to date
  * @param used the prefixes that are configured or have an offset, except for the empty one
+ * @param settings the text of each prefix's {@link Coverage} from now on, as far as it is known
  */
-public record StartPlan(List<Start> starts, Set<ByteString> listed, Set<ByteString> used) {
+public record StartPlan(
+    List<Start> starts, boolean isListed, Set<ByteString> used, Map<ByteString, String> settings) {
   /** The remedy that always gives an exact copy. */
   static final String START_OVER =
       "stop the connector, delete its offsets, and resume it with an empty topic";
@@ -30,7 +32,7 @@ public record StartPlan(List<Start> starts, Set<ByteString> listed, Set<ByteStri
    *
    * @param position null if it has no offset
    * @param settings the {@link Coverage} of its new offsets
-   * @param recorded whether its stored offset has that coverage already
+   * @param recorded whether it has an offset, and the list has that coverage already
    */
   public record Start(
       ByteString prefix,
@@ -46,8 +48,11 @@ public record StartPlan(List<Start> starts, Set<ByteString> listed, Set<ByteStri
    */
   public static StartPlan of(CaptureConfig config, OffsetStorageReader storage) {
     List<ByteString> prefixes = config.prefixes();
-    Set<ByteString> listed = PrefixList.parse(storage.offset(PrefixList.PARTITION));
+    Map<String, Object> list = storage.offset(PrefixList.PARTITION);
+    Set<ByteString> listed = PrefixList.parse(list);
+    Map<ByteString, String> recorded = PrefixList.parseSettings(list);
     Map<ByteString, CaptureOffset> stored = read(storage, prefixes, listed);
+    stored.replaceAll((prefix, offset) -> offset.orWith(recorded.get(prefix)));
     stored.forEach(
         (prefix, offset) -> {
           Coverage coverage = offset.coverage();
@@ -59,10 +64,15 @@ public record StartPlan(List<Start> starts, Set<ByteString> listed, Set<ByteStri
     Set<ByteString> used = new HashSet<>(prefixes);
     used.addAll(stored.keySet());
     used.remove(ByteString.EMPTY);
+    List<Start> starts =
+        prefixes.stream()
+            .map(each -> start(config, each, stored.get(each), recorded.get(each)))
+            .toList();
+    Map<ByteString, String> settings = new HashMap<>(recorded);
+    settings.keySet().retainAll(stored.keySet());
+    starts.forEach(each -> settings.put(each.prefix(), each.settings()));
     return new StartPlan(
-        prefixes.stream().map(each -> start(config, each, stored.get(each))).toList(),
-        listed,
-        used);
+        starts, listed.containsAll(used) && settings.equals(recorded), used, settings);
   }
 
   /** Reads the offsets of the listed prefixes, the configured ones, and all wider ones. */
@@ -124,7 +134,8 @@ public record StartPlan(List<Start> starts, Set<ByteString> listed, Set<ByteStri
     }
   }
 
-  private static Start start(CaptureConfig config, ByteString prefix, CaptureOffset offset) {
+  private static Start start(
+      CaptureConfig config, ByteString prefix, CaptureOffset offset, String recorded) {
     Coverage stored = offset == null ? null : offset.coverage();
     boolean skipped =
         config.mode() == SnapshotMode.NO_DATA && (stored == null || stored.snapshotSkipped());
@@ -142,7 +153,7 @@ public record StartPlan(List<Start> starts, Set<ByteString> listed, Set<ByteStri
       }
     }
     return new Start(
-        prefix, position, offset.tombstoneDue(), settings, settings.equals(offset.settings()));
+        prefix, position, offset.tombstoneDue(), settings, settings.equals(recorded));
   }
 
   private static void checkNoneLifted(ByteString prefix, String setting, List<ByteString> lifted) {
@@ -152,7 +163,7 @@ public record StartPlan(List<Start> starts, Set<ByteString> listed, Set<ByteStri
           "The topic would lack the changes that were left out",
           "If deleted keys may stay in the topic, it is enough to delete the offset of "
               + CaptureConfig.describe(prefix)
-              + ".");
+              + ". Without heartbeats, also remove the field settings from the offsets.");
     }
   }
 

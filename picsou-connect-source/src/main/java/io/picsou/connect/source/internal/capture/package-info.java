@@ -5,7 +5,7 @@
  * task's {@link ChangeBuffer}. {@link ChangeRecords} turns what the task takes from there into
  * records with Debezium's envelope, and with the source offsets that {@link CaptureOffset} defines.
  *
- * <p>Each offset records its {@link Coverage}, and {@link PrefixList} records which prefixes have
- * one. From both, {@link StartPlan} decides whether a task may resume with its settings.
+ * <p>{@link PrefixList} records which prefixes have an offset, and the {@link Coverage} of each.
+ * From that, {@link StartPlan} decides whether a task may resume with its settings.
  */
 package io.picsou.connect.source.internal.capture;
