@@ -42,7 +42,11 @@ public final class CopyAge implements AutoCloseable {
   /** Reads the time up to which the standby has all writes of its source, if that is known. */
   public static Optional<Instant> read(EtcdCaller standby, ByteString key)
       throws InterruptedException {
-    ByteString value = standby.get("reading the age of the copy", key, 0).getValue();
+    return parse(standby.get("reading the age of the copy", key, 0).getValue());
+  }
+
+  /** Returns the time in a value of that key, if it has one. */
+  public static Optional<Instant> parse(ByteString value) {
     return Optional.ofNullable(SourceFact.decode(value))
         .filter(millis -> millis > Heartbeat.OFF)
         .map(Instant::ofEpochMilli);
