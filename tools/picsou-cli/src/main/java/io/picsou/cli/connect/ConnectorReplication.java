@@ -258,21 +258,26 @@ final class ConnectorReplication implements Replication {
   /**
    * Fails if the pair file selects other keys than the standby has got from its link.
    *
-   * @param allowsFewer whether a part of those keys is acceptable
+   * @param sourceIsLost whether the source is lost. A part of those keys is then acceptable
    */
-  private void refuseOtherKeys(boolean allowsFewer) {
+  private void refuseOtherKeys(boolean sourceIsLost) {
     if (targetRecord == null
         || targetRecord.role() != RoleRecord.Role.STANDBY
         || targetRecord.upstream().link().isEmpty()) {
       return;
     }
     Scope copied = targetRecord.scope();
-    if (!copied.contains(link.keys()) || (!allowsFewer && !copied.isSameAs(link.keys()))) {
-      throw LinkUpdate.refusal(
-          link,
+    if (!copied.contains(link.keys()) || (!sourceIsLost && !copied.isSameAs(link.keys()))) {
+      String reason =
           "%s is a standby for %s, but %s and %s now select %s."
               .formatted(
-                  link.to().name(), copied, EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE, link.keys()));
+                  link.to().name(), copied, EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE, link.keys());
+      // A new copy from a lost side would overwrite the only data that is left.
+      throw sourceIsLost
+          ? RsmException.fatal(
+              "%s Nothing was changed. Undo that change in %s, and repeat this command."
+                  .formatted(reason, link.pair().file()))
+          : LinkUpdate.refusal(link, reason);
     }
   }
 

@@ -100,7 +100,7 @@ final class FailoverCommand implements Callable<Integer> {
     if (!lost && !there.isSameAs(back)) {
       throw new InvalidConfigurationException(
           List.of(
-              "%s replicates %s from %s, but %s from %s. Give both sides the same prefixes"
+              "%s replicates %s from %s, but %s from %s. Give both sides the prefixes of %3$s"
                   .formatted(forward.pair().file(), there, forward.from().name(), back, to)));
     }
   }

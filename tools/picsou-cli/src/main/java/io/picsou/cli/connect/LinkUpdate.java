@@ -189,7 +189,7 @@ final class LinkUpdate {
 
   static String newCopy(ConnectMirror link) {
     return "make a new copy with: picsou connect start %s %s %s --replace"
-        .formatted(link.pair().file(), link.from().name(), link.to().name());
+        .formatted(link.pair().argument(), link.from().name(), link.to().name());
   }
 
   /** Describes the link after a handover. */

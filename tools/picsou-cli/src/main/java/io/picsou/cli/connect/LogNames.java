@@ -100,7 +100,7 @@ final class LogNames {
       throw RsmException.fatal(
           ("%s needs a new copy, but another log of %s has the name %s too. To make that copy under"
                   + " a new name, run: picsou connect start %s %2$s %1$s --replace")
-              .formatted(mirror.to().name(), from, mirror.log(), mirror.pair().file()));
+              .formatted(mirror.to().name(), from, mirror.log(), mirror.pair().argument()));
     }
     starting = null;
   }

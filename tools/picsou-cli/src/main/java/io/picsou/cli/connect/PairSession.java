@@ -192,17 +192,17 @@ final class PairSession implements Operator, AutoCloseable {
 
   @Override
   public String replicateCommand(Site from, Site to) {
-    return "picsou connect start %s %s %s".formatted(pair.file(), from.name(), to.name());
+    return "picsou connect start %s %s %s".formatted(pair.argument(), from.name(), to.name());
   }
 
   @Override
   public String switchCommand(Site from, Site to) {
-    return "picsou connect failover %s %s".formatted(pair.file(), to.name());
+    return "picsou connect failover %s %s".formatted(pair.argument(), to.name());
   }
 
   @Override
   public String promoteLostCommand(Site site) {
-    return "picsou connect failover %s %s --lost".formatted(pair.file(), site.name());
+    return "picsou connect failover %s %s --lost".formatted(pair.argument(), site.name());
   }
 
   @Override

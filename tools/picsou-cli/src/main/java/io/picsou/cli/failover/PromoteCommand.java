@@ -18,10 +18,12 @@ import io.picsou.runner.InvalidConfigurationException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -131,12 +133,12 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
       for (Site range : ranges) {
         executors.add(executor(range, to, from, source));
       }
-      promote(executors, planned ? new Request.Switch() : new Request.PromoteLost(allowIncomplete));
-      if (!planned && !dryRun && ranges.stream().anyMatch(range -> !range.isMirror())) {
+      if (!planned && ranges.stream().anyMatch(range -> !range.isMirror())) {
         say(
-            "If the sink was stopped or had failed, its topic may hold entries that were not"
-                + " applied. picsou connect failover --lost applies those before it promotes.");
+            "If the sink was stopped or has failed, its topic may hold entries that this command"
+                + " does not apply. For a pair, use picsou connect failover --lost instead.");
       }
+      promote(executors, planned ? new Request.Switch() : new Request.PromoteLost(allowIncomplete));
       return ExitCode.OK;
     } catch (ConfigException e) {
       throw new InvalidConfigurationException(List.of(e.getMessage()));
@@ -154,6 +156,16 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     Scope wanted = Scope.of(prefixes, List.of());
     List<Site> ranges = new ArrayList<>(standbys.find(wanted));
     if (!logs.isEmpty()) {
+      List<String> found =
+          ranges.stream()
+              .filter(range -> !range.isMirror())
+              .map(range -> range.sinkKeys().log())
+              .toList();
+      if (!found.isEmpty() && Collections.disjoint(found, logs)) {
+        throw RsmException.fatal(
+            "%s is not a standby for --log %s. Its logs for %s are: %s"
+                .formatted(standby, String.join(", ", logs), wanted, String.join(", ", found)));
+      }
       ranges.removeIf(range -> range.isMirror() || !logs.contains(range.sinkKeys().log()));
     }
     if (ranges.isEmpty()) {
@@ -225,7 +237,11 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     String command = Operator.super.promoteLostCommand(site);
     return logs.isEmpty() || !site.name().equals(standby)
         ? command
-        : command + " --log " + String.join(" --log ", logs);
+        : command
+            + logs.stream()
+                .map(Operator::logOption)
+                .filter(option -> !command.contains(option))
+                .collect(Collectors.joining());
   }
 
   @Override

@@ -142,6 +142,18 @@ class FailoverCommandIT {
         .doesNotContain("started");
   }
 
+  @Test
+  void aRefusedPromotionDoesNotRecommendACopyFromTheLostSide() throws Exception {
+    String allKeys = Files.readString(pair);
+    Files.writeString(pair, allKeys + "etcd.include.prefixes=/x/");
+    operator.connect(0, "start", "a", "b");
+    Files.writeString(pair, allKeys);
+
+    assertThat(operator.connect(1, "failover", "b", "--lost"))
+        .contains("Undo that change")
+        .doesNotContain("--replace");
+  }
+
   private void refusesToReplaceKeysOfOthers() {
     try (EtcdClient client = new EtcdClient(b.endpoint(0))) {
       client.put("mine", "1");

@@ -5,6 +5,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.LeaderLease;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier;
+import io.picsou.rsm.etcd.internal.failover.Operator;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
@@ -284,7 +285,7 @@ public final class Mirror implements AutoCloseable {
                 reason,
                 to,
                 to,
-                settings.toPrefix().isEmpty() ? "" : " --prefix " + settings.toPrefix()));
+                settings.toPrefix().isEmpty() ? "" : " --prefix " + Operator.word(settings.toPrefix())));
   }
 
   /**

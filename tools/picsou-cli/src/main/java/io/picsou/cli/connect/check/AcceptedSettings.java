@@ -85,7 +85,7 @@ public record AcceptedSettings(
               side
                   + ": the workers have no exactly-once support. Records may repeat in the topics"
                   + " after a restart; the sinks skip them. To avoid that, set"
-                  + " exactly.once.source.support=enabled on the workers"));
+                  + " exactly.once.source.support to preparing on all workers, and then to enabled"));
     }
     if (dropped.contains(EtcdConfig.ON_RESTORE)) {
       findings.add(

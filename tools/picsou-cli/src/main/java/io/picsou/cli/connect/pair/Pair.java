@@ -3,6 +3,7 @@ package io.picsou.cli.connect.pair;
 import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.failover.Operator;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;
 import java.nio.file.Path;
@@ -44,6 +45,11 @@ public record Pair(
   /** Returns the {@code rsm.id} of the log that is read from a side. By default it is its name. */
   public String log(Side side) {
     return logs.getOrDefault(side.name(), side.name());
+  }
+
+  /** Returns the file's name for a command that a message recommends. */
+  public String argument() {
+    return Operator.word(file);
   }
 
   Pair withLog(Side side, String log) {

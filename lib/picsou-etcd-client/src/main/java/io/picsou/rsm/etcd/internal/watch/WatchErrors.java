@@ -26,7 +26,9 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
           + " this log and set "
           + EtcdConfig.ON_COMPACTION
           + "="
-          + SettingValues.SNAPSHOT;
+          + SettingValues.SNAPSHOT
+          + ", which a pair has already. A snapshot makes the target equal to the source, so promote"
+          + " the target instead if it has data that the source has lost";
 
   /** Recovers the status of a watch that etcd has cancelled, which etcd reports only as text. */
   public static Status cancelled(WatchResponse response) {
@@ -74,8 +76,10 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
             + EtcdConfig.ENDPOINTS
             + ", unless the cluster was replaced. In that case, picsou connect start shows how to keep"
             + " or overwrite the data of a pair's standby. To overwrite the target of connectors"
-            + " that you registered by hand, run etcdctl put picsou/applied/snapshot/NAME"
-            + " begin there, where NAME is the log's rsm.id, and start the task again."
+            + " that you registered by hand, run etcdctl put "
+            + config.appliedPrefix()
+            + "snapshot/NAME begin in the new source cluster, where NAME is the log's rsm.id, and"
+            + " start the task again."
             + RESUME_ADVICE,
         false);
   }
@@ -123,7 +127,8 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
           "%s=%d, but the cluster of etcd member %s is at revision %d only: set the revision of the"
                   .formatted(EtcdConfig.BASE_REVISION, revision, member, clusterRevision)
               + " snapshot that the target was started from, or 1 to replicate the whole"
-              + " history");
+              + " history. If the cluster was restored or wiped, or belongs to a pair, leave that"
+              + " setting alone, and see docs/restores.md");
     }
     return new HistoryUnavailableException(
         "the cluster went back to revision "

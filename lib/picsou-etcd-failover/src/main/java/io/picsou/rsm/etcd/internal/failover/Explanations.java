@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Connectors;
@@ -12,6 +13,7 @@ import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.keys.KeyText;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -277,14 +279,25 @@ record Explanations(Site source, Site target, Operator operator) {
     if (state.role() == null) {
       keep = operator.replicateCommand(target, source);
     } else if (state.checkpoint() != null && !state.hasOwnCheckpoint()) {
-      keep =
-          "picsou promote --lost "
-              + String.join(",", target.config().endpoints())
-              + Operator.prefixOptions(target);
+      keep = promoteOtherReplication(state.checkpoint().key());
     }
     return ("%s is not a standby of %s that this command manages. If %1$s has the data that you want"
             + " to keep, run: %s%nIf %2$s has it, run: %s")
         .formatted(targetName(), sourceName(), keep, operator.replicateCommand(source, target));
+  }
+
+  /** Recommends promoting the mirror or sink of a checkpoint, whose keys may not be the pair's. */
+  String promoteOtherReplication(ByteString checkpoint) {
+    String options;
+    if (checkpoint.startsWith(ReservedKeys.MIRRORS)) {
+      String prefix = checkpoint.substring(ReservedKeys.MIRRORS.size()).toStringUtf8();
+      options = prefix.isEmpty() ? "" : " --prefix " + Operator.word(prefix);
+    } else {
+      options = Operator.logOption(target.sinkKeys(checkpoint).log());
+    }
+    return ("picsou promote --lost %s%s%nIf etcd needs a login or certificates, add them as in"
+            + " docs/failover.md#logins-and-key-stores")
+        .formatted(String.join(",", target.config().endpoints()), options);
   }
 
   /** Formats the number of diverged keys, with examples. */

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.Set;
@@ -40,16 +41,33 @@ public interface Operator {
 
   /** Returns the command for a planned switch. */
   default String switchCommand(Site from, Site to) {
-    return "picsou promote %s --source %s%s".formatted(to.name(), from.name(), prefixOptions(to));
+    return "picsou promote %s --source %s%s".formatted(to.name(), from.name(), rangeOptions(to));
   }
 
   /** Returns the command that promotes a site whose source is lost. */
   default String promoteLostCommand(Site site) {
-    return "picsou promote --lost " + site.name() + prefixOptions(site);
+    return "picsou promote --lost " + site.name() + rangeOptions(site);
   }
 
-  /** Returns the options that keep a command from affecting other keys than the site's. */
-  static String prefixOptions(Site site) {
+  /** Returns the options that keep a promotion from affecting other keys than the site's. */
+  static String rangeOptions(Site site) {
+    String options = prefixOptions(site);
+    String applied = site.config().appliedPrefix();
+    if (!applied.equals(EtcdConfig.DEFAULT_APPLIED_PREFIX)) {
+      options += " --applied-prefix " + quoted(applied);
+    }
+    // --prefix would also select the mirrors and sinks that write the excluded keys.
+    return site.isMirror() || site.scope().exclude().isEmpty()
+        ? options
+        : options + logOption(site.sinkKeys().log());
+  }
+
+  /** Returns the option that selects the sink of a log. */
+  static String logOption(String log) {
+    return " --log " + quoted(log);
+  }
+
+  private static String prefixOptions(Site site) {
     Scope scope = site.isMirror() ? Scope.ofPrefix(site.root()) : site.scope();
     return scope.include().stream()
         .map(each -> " --prefix " + quoted(each))
@@ -57,6 +75,15 @@ public interface Operator {
   }
 
   private static String quoted(ByteString prefix) {
-    return "'" + prefix.toStringUtf8().replace("'", "'\\''") + "'";
+    return quoted(prefix.toStringUtf8());
+  }
+
+  private static String quoted(String text) {
+    return "'" + text.replace("'", "'\\''") + "'";
+  }
+
+  /** Returns text as one word of a shell command, in quotes if it needs them. */
+  static String word(String text) {
+    return text.matches("[\\w./-]+") ? text : quoted(text);
   }
 }

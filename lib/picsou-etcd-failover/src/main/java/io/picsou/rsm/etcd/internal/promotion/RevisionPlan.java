@@ -94,7 +94,7 @@ record RevisionPlan(
     return (isSkipped ? "--skip has " + Skip.REVISION : why)
         + ". Unless you restart them, clients that resume a watch miss events without an"
         + " error; with Kubernetes these are all controllers, schedulers, kubelets and kube-proxies."
-        + " To avoid the restarts, "
+        + " To avoid the restarts, do this before clients write here: "
         + gap.bumpAdvice();
   }
 }

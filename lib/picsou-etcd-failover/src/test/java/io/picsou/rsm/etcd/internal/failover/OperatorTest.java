@@ -2,7 +2,9 @@ package io.picsou.rsm.etcd.internal.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.List;
 import java.util.Map;
@@ -29,5 +31,36 @@ class OperatorTest {
   void aPromotionKeepsAllPrefixes() {
     assertThat(operator.promoteLostCommand(sink("b", "/x/", "it's")))
         .isEqualTo("picsou promote --lost b --prefix '/x/' --prefix 'it'\\''s'");
+  }
+
+  @Test
+  void aPromotionSparesTheReplicationOfExcludedKeys() {
+    EtcdConfig config =
+        EtcdConfig.of(
+            Map.of(EtcdConfig.ENDPOINTS, "localhost:2379", EtcdConfig.APPLIED_PREFIX, "own/"));
+    Scope scope = Scope.of(List.of("/x/"), List.of("/x/y/"));
+    Site site = Site.ofSink("b", null, config, List.of(), scope, "my log");
+    String options = " --prefix '/x/' --applied-prefix 'own/' --log 'my log'";
+
+    assertThat(operator.promoteLostCommand(site)).isEqualTo("picsou promote --lost b" + options);
+    assertThat(operator.switchCommand(sink("a"), site)).endsWith("--source a" + options);
+  }
+
+  @Test
+  void anotherReplicationIsSelectedByItsCheckpoint() {
+    Explanations pair = new Explanations(sink("a", "/x/y/"), sink("b", "/x/y/"), operator);
+    ByteString mirror = new MirrorKeys(ByteString.copyFromUtf8("/x/")).checkpoint();
+    ByteString sink = ByteString.copyFromUtf8("picsou/applied/c");
+
+    assertThat(pair.promoteOtherReplication(mirror).lines())
+        .contains("picsou promote --lost http://localhost:2379 --prefix /x/");
+    assertThat(pair.promoteOtherReplication(sink).lines())
+        .contains("picsou promote --lost http://localhost:2379 --log 'c'");
+  }
+
+  @Test
+  void aFileNameStaysOneWord() {
+    assertThat(Operator.word("etc/pair.properties")).isEqualTo("etc/pair.properties");
+    assertThat(Operator.word("my $pair")).isEqualTo("'my $pair'");
   }
 }

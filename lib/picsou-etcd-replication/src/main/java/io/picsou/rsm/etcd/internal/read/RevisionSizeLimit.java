@@ -85,12 +85,14 @@ public final class RevisionSizeLimit {
     } else if (isForwarded && payload > EntryCodec.MAX_ENTRY_BYTES) {
       throw RsmException.fatal(
           ("revision %d of etcd member %s changes more than the %d bytes that an entry can hold."
-                  + " Let a snapshot replace it with %s=snapshot, or leave its keys out with %s")
+                  + " Let a snapshot replace it with %s=snapshot and a record limit well above %d bytes,"
+                  + " or leave its keys out with %s")
               .formatted(
                   revision.revision(),
                   config.endpoints(),
                   EntryCodec.MAX_ENTRY_BYTES,
                   EtcdConfig.ON_COMPACTION,
+                  MIN_RECORD_BYTES,
                   EtcdConfig.EXCLUDE));
     }
   }

@@ -57,7 +57,8 @@ public final class StandbyMonitor {
     if (quotaWarning.isDue(quota > 0 && standby.getDbSizeInUse() > quota / 3, nowNanos)) {
       quotaWarning.warn.accept(
           ("the target's database uses %d MiB of its quota of %d MiB, and a promotion may need up"
-                  + " to twice as much again: check it with picsou promote STANDBY --lost --dry-run,"
+                  + " to twice as much again: check it with picsou promote STANDBY --lost --dry-run"
+                  + " or picsou connect failover PAIR_FILE STANDBY --lost --dry-run,"
                   + " or raise the target's --quota-backend-bytes")
               .formatted(standby.getDbSizeInUse() >> 20, quota >> 20));
     }

@@ -235,7 +235,8 @@ public final class SnapshotMarkerStore {
         ("Another log of this etcd cluster is already named %s%s, and it %s. Give this source"
                 + " another rsm.id, or, if it is a replica of that log, the same settings. If that"
                 + " log no longer exists, delete the keys %s and %s, and restart this task. Give it"
-                + " a new topic and a target without that log's checkpoint, or its sink may skip entries")
+                + " a new topic and a target without that log's checkpoint, or its sink may skip entries."
+                + " For a pair, run picsou connect start --replace instead, which chooses a free name")
             .formatted(
                 rsmId,
                 named ? " by connector " + owner.connector() : "",
