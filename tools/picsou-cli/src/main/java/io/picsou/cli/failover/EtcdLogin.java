@@ -52,7 +52,11 @@ public abstract class EtcdLogin {
         description = "Certificate authorities to trust for the source, or for the only cluster.")
     private String authorities;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate for it, in PEM format. For a key store, see docs/failover.md.")
+    @Option(
+        names = "--cert",
+        paramLabel = "FILE",
+        description =
+            "Client certificate for it, in PEM format. For a key store, see docs/failover.md.")
     private String certificate;
 
     @Option(names = "--key", paramLabel = "FILE", description = "Key of that certificate.")

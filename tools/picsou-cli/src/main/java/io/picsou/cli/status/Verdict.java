@@ -154,9 +154,7 @@ record Verdict(List<String> problems, List<String> unknown) {
           task -> unseen.computeIfAbsent(task.worker(), w -> new TreeSet<>()).add(each.name()));
       if (hidden.isEmpty() && each.runs() && status.slowest(each) == null) {
         unknown.add(each.name() + " reports no metrics yet.");
-      } else if (limits.needsAge()
-          && lacksHeartbeat(status, each)
-          && !status.showsSourceOf(each)) {
+      } else if (limits.needsAge() && lacksHeartbeat(status, each) && !status.showsSourceOf(each)) {
         unknown.add(
             each.name()
                 + " has no usable heartbeat, so a slow link would go unnoticed. Name the primary's"

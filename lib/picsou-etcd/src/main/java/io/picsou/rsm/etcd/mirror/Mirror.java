@@ -285,7 +285,9 @@ public final class Mirror implements AutoCloseable {
                 reason,
                 to,
                 to,
-                settings.toPrefix().isEmpty() ? "" : " --prefix " + Operator.word(settings.toPrefix())));
+                settings.toPrefix().isEmpty()
+                    ? ""
+                    : " --prefix " + Operator.word(settings.toPrefix())));
   }
 
   /**

@@ -13,8 +13,8 @@ import org.apache.kafka.connect.errors.ConnectException;
  * The source offset of one prefix. Its stored form is public, and docs/records.md describes it.
  *
  * @param tombstoneDue whether the last change is a deletion whose tombstone was not written yet
- * @param settings the text of its {@link Coverage}, or null. Tasks read this field, but store
- *     the coverage in the {@link PrefixList}
+ * @param settings the text of its {@link Coverage}, or null. Tasks read this field, but store the
+ *     coverage in the {@link PrefixList}
  */
 public record CaptureOffset(Position position, boolean tombstoneDue, String settings) {
   private static final String PREFIX = "prefix";

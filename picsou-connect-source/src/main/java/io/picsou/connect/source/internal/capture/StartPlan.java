@@ -152,8 +152,7 @@ public record StartPlan(
         position = position.withNewSnapshot();
       }
     }
-    return new Start(
-        prefix, position, offset.tombstoneDue(), settings, settings.equals(recorded));
+    return new Start(prefix, position, offset.tombstoneDue(), settings, settings.equals(recorded));
   }
 
   private static void checkNoneLifted(ByteString prefix, String setting, List<ByteString> lifted) {

@@ -23,7 +23,9 @@ public final class Liveness {
   private static final int CONNECT_MILLIS = 2_000;
   private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(15);
 
-  /** A checkpoint is observed for at least this long, which exceeds the default heartbeat interval. */
+  /**
+   * A checkpoint is observed for at least this long, which exceeds the default heartbeat interval.
+   */
   private static final Duration MIN_PERIOD = Duration.ofSeconds(7);
 
   private static final Duration MAX_PERIOD = Duration.ofMinutes(2);
