@@ -140,7 +140,7 @@ public final class Dispatcher {
     // The median keeps one fast sender from taking over from all others.
     long median = quorum.reached(id -> firstOutstanding(senders[id]), liveStake - liveStake / 2);
     long own = paths.firstOutstanding();
-    long timeoutNanos = Math.max(paths.timeoutNanos(), paths.oldestAgeNanos(nowNanos));
+    long timeoutNanos = paths.detectionNanos(nowNanos);
     long[] queuedBytes = new long[senders.length];
     long bytesBefore = 0;
     for (AssignedRun run : runs) {

@@ -64,6 +64,9 @@ public final class PathScheduler {
     /** The number of its last loss among those of all paths, or 0 if it has delivered since. */
     long lastLoss;
 
+    /** When its receiver last listed this sender. */
+    long activeAtNanos = Long.MIN_VALUE;
+
     Path(int receiver, long initialRttNanos) {
       this.receiver = receiver;
       this.window = new PathWindow(initialRttNanos);
@@ -98,6 +101,11 @@ public final class PathScheduler {
   private long deliveredBytes;
   private long losses;
   private boolean busy;
+
+  /** When a path last lost a piece, and how long that piece had been in flight. */
+  private long lostAtNanos = Long.MIN_VALUE;
+
+  private long lostAgeNanos;
 
   /** When the newest piece that has arrived was sent (RFC 8985, section 6.2). */
   private long newestArrivalNanos = Long.MIN_VALUE;
@@ -269,6 +277,11 @@ public final class PathScheduler {
   /** Updates the timeout, and moves the pieces of each path that has lost one back to the queue. */
   void detectLosses(long nowNanos) {
     busy = feedback.isBusy(nowNanos);
+    for (Path path : paths) {
+      if (feedback.isActive(self, path.receiver, nowNanos)) {
+        path.activeAtNanos = nowNanos;
+      }
+    }
     rttNanos = quorumRtt(nowNanos);
     if (deliveredBytes > 0) {
       double elapsed = Math.min(1, (double) (nowNanos - checkedAtNanos) / PEAK_DECAY_NANOS);
@@ -278,7 +291,9 @@ public final class PathScheduler {
     for (Path path : paths) {
       path.window.endBurst();
       if (hasLostPiece(path, nowNanos)) {
-        path.window.onLoss(Math.min(age(path, nowNanos), INITIAL_RTT_WINDOWS * reorderNanos));
+        lostAtNanos = nowNanos;
+        lostAgeNanos = age(path, nowNanos);
+        path.window.onLoss(Math.min(lostAgeNanos, INITIAL_RTT_WINDOWS * reorderNanos));
         path.pieces.forEach(
             piece -> add(piece.first(), piece.last(), path.receiver, /* resend= */ true));
         path.pieces.clear();
@@ -332,8 +347,8 @@ public final class PathScheduler {
 
   /** An overdue piece is not just queued if its path is quiet, and later pieces have arrived. */
   private boolean mayBeQueued(Path path, long dueNanos, long nowNanos) {
-    return busy
-        && (newestArrivalNanos < dueNanos || feedback.isActive(self, path.receiver, nowNanos));
+    boolean active = path.activeAtNanos >= nowNanos - timeoutNanos() && !isSilent(path, nowNanos);
+    return busy && (newestArrivalNanos < dueNanos || active);
   }
 
   private long age(Path path, long nowNanos) {
@@ -347,6 +362,15 @@ public final class PathScheduler {
   public long timeoutNanos() {
     long nanos = reorderNanos + TOLERANCE * Math.max(rttNanos, peakRttNanos);
     return busy ? nanos : Math.min(maxTimeoutNanos, nanos);
+  }
+
+  /**
+   * Returns how long another sender may need to give up a path. It has the same receivers, so it
+   * needs as long as this sender is waiting, or has just waited.
+   */
+  long detectionNanos(long nowNanos) {
+    long waitedNanos = lostAtNanos > nowNanos - timeoutNanos() ? lostAgeNanos : 0;
+    return Math.max(timeoutNanos(), Math.max(waitedNanos, oldestAgeNanos(nowNanos)));
   }
 
   /**

@@ -29,6 +29,9 @@ public final class Backfill {
   /** The maximum size of a chunk. Chunks are smaller if the receive window requires it. */
   static final int MAX_CHUNK_BYTES = 4 << 20;
 
+  /** The first chunk for a receiver that has the entries, whose digests may only be late. */
+  static final int TRIAL_CHUNK_BYTES = 8 << 10;
+
   /** A chunk should take about this long to arrive. */
   static final long CHUNK_NANOS = 1_000_000_000;
 
@@ -123,7 +126,8 @@ public final class Backfill {
     boolean coversAll = round > senders && !line.isBusy();
     long end = coversAll ? log.offered() : Math.min(arrived, log.offered());
     if ((continues || isResponsible) && held < end) {
-      receiver.entries.sizeNextChunk(delivered, line.limitBytes(), nowNanos);
+      long minBytes = receiver.ack().shows(held + 1) ? TRIAL_CHUNK_BYTES : line.limitBytes();
+      receiver.entries.sizeNextChunk(delivered, minBytes, nowNanos);
       receiver.entries.send(held + 1, end, nowNanos);
     }
     return false;
@@ -259,7 +263,7 @@ public final class Backfill {
 
     /**
      * A chunk has the size that arrives in about a second, so that it leaves room on a slow line.
-     * It is at least as large as the limit for new entries, or the receiver could never catch up.
+     * Missing entries get at least the limit for new ones, or the receiver could never catch up.
      *
      * @param delivered whether the previous chunk has just been acknowledged
      */

@@ -44,9 +44,9 @@ class PicsouLinkTest {
   }
 
   @Property(tries = 60, seed = "1")
-  void resendsNothingForSendersThatStartLate(
+  void resendsNothingForSendersThatStartWithinTwoTimeouts(
       @ForAll long seed, @ForAll @IntRange(min = 2, max = 6) int senders) {
-    ScriptedLink link = link(seed, senders, 4, options(4, 256));
+    ScriptedLink link = link(seed, senders, 4, withTimeout(options(4, 256), 175));
     Random random = new Random(seed);
     link.commit(3_000);
     link.startReceivers();
@@ -124,10 +124,9 @@ class PicsouLinkTest {
     assertDelivered(link, 3_500);
   }
 
-  /** A sender that keeps pausing for half of the time is late, and its share is not lost. */
   @Property(tries = 5, seed = "1")
-  void waitsForASenderThatPauses(@ForAll long seed) {
-    ScriptedLink link = link(seed, 4, 4, options(4, 256, 1 << 20));
+  void waitsForASenderThatPausesForLessThanTwoTimeouts(@ForAll long seed) {
+    ScriptedLink link = link(seed, 4, 4, withTimeout(options(4, 256, 1 << 20), 150));
     link.startAll();
     link.commit(1_000);
     assertThat(link.run(60 * SECOND, link::complete)).as(link::toString).isTrue();
@@ -136,6 +135,17 @@ class PicsouLinkTest {
 
     // Its share is 4,000 entries. This network reorders messages, so a few of them can look lost.
     assertThat(link.resentByLiving()).as(link::toString).isLessThan(80);
+    assertThat(link.run(60 * SECOND, link::complete)).as(link::toString).isTrue();
+  }
+
+  @Property(tries = 5, seed = "1")
+  void senderThatPausesForLongerCostsAtMostItsShare(@ForAll long seed) {
+    ScriptedLink link = link(seed, 4, 4, options(4, 256, 1 << 20));
+    link.startAll();
+
+    pauseAgainAndAgain(link, 40);
+
+    assertThat(link.resentByLiving()).as(link::toString).isBetween(1L, 4_080L);
     assertThat(link.run(60 * SECOND, link::complete)).as(link::toString).isTrue();
   }
 
@@ -213,7 +223,13 @@ class PicsouLinkTest {
 
     for (int i = 0; i < 20; i++) {
       link.commit(1_600);
-      assertThat(link.run(shortest, link::complete)).as(link::toString).isTrue();
+      long end = link.durable(0) + 1_600;
+      link.run(shortest, () -> false);
+      assertThat(new long[] {link.durable(0), link.durable(2), link.durable(3)})
+          .as(link::toString)
+          .containsOnly(end);
+      // Acknowledgments are delayed at this low rate.
+      assertThat(link.run(SECOND, link::complete)).as(link::toString).isTrue();
     }
   }
 
@@ -326,5 +342,19 @@ class PicsouLinkTest {
         Duration.ofMillis(2),
         Duration.ofMillis(20),
         Duration.ofSeconds(5));
+  }
+
+  private static LinkOptions withTimeout(LinkOptions options, long millis) {
+    return new LinkOptions(
+        options.stripe(),
+        options.stripeBytes(),
+        options.phi(),
+        options.acks(),
+        options.sendWindowBytes(),
+        options.receiveWindowBytes(),
+        options.retentionBytes(),
+        options.ackInterval(),
+        Duration.ofMillis(millis),
+        options.maxReorderWindow());
   }
 }
