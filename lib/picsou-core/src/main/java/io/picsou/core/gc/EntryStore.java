@@ -94,8 +94,12 @@ public final class EntryStore {
    * reserved for the missing entries before them, or a lagging receiver could never catch up.
    */
   private long capacityFor(Frame part) {
-    boolean withinWindow = part.last() - arrived() <= windowBytes / entryBytes;
-    return withinWindow ? windowBytes : windowBytes / 2;
+    return fitsWindow(part.last() - arrived()) ? windowBytes : windowBytes / 2;
+  }
+
+  /** Returns whether this many entries of the current size fit into an empty receive window. */
+  public boolean fitsWindow(long entries) {
+    return entries <= windowBytes / entryBytes;
   }
 
   /** Adds a range, and merges it with all ranges that touch or overlap it. */

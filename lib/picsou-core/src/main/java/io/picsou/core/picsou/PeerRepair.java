@@ -11,6 +11,7 @@ import io.picsou.core.quack.Backfill;
 import io.picsou.core.quack.Quorum;
 import io.picsou.core.quack.ReceiverProgress;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
@@ -18,9 +19,10 @@ import java.util.stream.IntStream;
  * and 7).
  *
  * <p>An entry is fetched once it has been known to exist for a while. It is known to exist if a
- * later entry has arrived, or if peers or senders with a stake of r + 1 report it. The next request
- * follows immediately after a response, so that a lagging receiver catches up. The same peer is
- * asked until a request stays unanswered.
+ * later entry has arrived, or if peers or senders with a stake of r + 1 report it. A peer must have
+ * had the first missing entry for as long, because until then its forwarded copy may be in flight.
+ * The next request follows immediately after a response, so that a lagging receiver catches up. The
+ * same peer is asked until a request stays unanswered.
  */
 final class PeerRepair {
   /** The initial delay before a missing entry is fetched, because it may still be in flight. */
@@ -53,8 +55,14 @@ final class PeerRepair {
   private final long[] watermarks;
   private final Quorum senderQuorum;
 
+  /** The peers that lacked more than a receive window when their last acknowledgment arrived. */
+  private final BitSet farBehind = new BitSet();
+
   /** Records since when each sequence number has been known to exist. */
   private final ProgressTimeline highestTimeline = new ProgressTimeline(FETCH_DELAY_NANOS / 8);
+
+  /** Records since when a peer could have forwarded each entry. */
+  private final ProgressTimeline availableTimeline = new ProgressTimeline(FETCH_DELAY_NANOS / 8);
 
   private final AdaptiveTimeout fetchDelay =
       new AdaptiveTimeout(FETCH_DELAY_NANOS, MAX_FETCH_DELAY_NANOS);
@@ -94,6 +102,7 @@ final class PeerRepair {
 
   void onPeerAck(int peer, Ack ack, long nowNanos) {
     peers[peer].onAck(ack, nowNanos);
+    farBehind.set(peer, !store.fitsWindow(store.held() - ack.held()));
   }
 
   void onWatermark(int sender, long claimed) {
@@ -119,11 +128,13 @@ final class PeerRepair {
   }
 
   /**
-   * Returns whether new entries should be forwarded to a peer. A silent peer that lacks entries
-   * that are no longer retained here needs a backfill first.
+   * Returns whether new entries should be forwarded to a peer. A peer that lacks entries that are
+   * no longer retained here needs a backfill first. While it is silent or more than a window
+   * behind, new entries would only take bandwidth from that backfill.
    */
   boolean isReachable(int peer, long nowNanos) {
-    return !peers[peer].isSilent(nowNanos) || peers[peer].ack().durable() >= store.retainedAfter();
+    return peers[peer].ack().durable() >= store.retainedAfter()
+        || (!peers[peer].isSilent(nowNanos) && !farBehind.get(peer));
   }
 
   /** Returns whether all peers have recently reported that they lack an entry. */
@@ -183,6 +194,7 @@ final class PeerRepair {
       peer.expectAck(store.held(), nowNanos);
     }
     highestTimeline.record(highest(), nowNanos);
+    availableTimeline.record(available(), nowNanos);
     fetchDelay.decay(nowNanos);
     long arrived = store.arrived();
     // Entries are arriving, so the rest of the response should follow soon.
@@ -191,7 +203,9 @@ final class PeerRepair {
       retryAtNanos = Math.min(retryAtNanos, nowNanos + fetchDelay.nanos());
     }
     long overdue = highestTimeline.valueAt(fetchDelay.nanos(), nowNanos);
-    if (arrived < overdue && (arrived >= requestedUpTo || nowNanos - retryAtNanos >= 0)) {
+    long available = availableTimeline.valueAt(fetchDelay.nanos(), nowNanos);
+    if (arrived < Math.min(overdue, available)
+        && (arrived >= requestedUpTo || nowNanos - retryAtNanos >= 0)) {
       retryAtNanos = nowNanos + TIMEOUT_NANOS;
       if (arrived < requestedUpTo) {
         rotation++;
@@ -201,12 +215,25 @@ final class PeerRepair {
     }
   }
 
+  /** Returns up to which entry peers can fill the first gaps of this receiver. */
+  private long available() {
+    long next = store.arrived() + 1;
+    long available = quacked;
+    for (int peer = 0; peer < peers.length; peer++) {
+      if (ack(peer).shows(next)) {
+        available = Math.max(available, Math.max(next, ack(peer).held()));
+      }
+    }
+    return Math.min(available, highest());
+  }
+
   /** Returns when {@link #run} is due next. */
   long deadlineNanos(long nowNanos) {
-    if (highest() <= store.arrived()) {
+    if (available() <= store.arrived()) {
       return Long.MAX_VALUE;
     }
-    long since = highestTimeline.sinceNanos(store.arrived() + 1);
+    long next = store.arrived() + 1;
+    long since = Math.max(highestTimeline.sinceNanos(next), availableTimeline.sinceNanos(next));
     long due = (since == ProgressTimeline.NEVER ? nowNanos : since) + fetchDelay.nanos();
     return store.arrived() < requestedUpTo && due - nowNanos <= 0 ? retryAtNanos : due;
   }

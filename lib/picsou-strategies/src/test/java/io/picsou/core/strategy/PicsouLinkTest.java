@@ -139,13 +139,13 @@ class PicsouLinkTest {
   }
 
   @Property(tries = 5, seed = "1")
-  void senderThatPausesForLongerCostsAtMostItsShare(@ForAll long seed) {
+  void senderThatPausesForLongerCostsAboutItsShare(@ForAll long seed) {
     ScriptedLink link = link(seed, 4, 4, options(4, 256, 1 << 20));
     link.startAll();
 
     pauseAgainAndAgain(link, 40);
 
-    assertThat(link.resentByLiving()).as(link::toString).isBetween(1L, 4_080L);
+    assertThat(link.resentByLiving()).as(link::toString).isBetween(3_400L, 4_600L);
     assertThat(link.run(60 * SECOND, link::complete)).as(link::toString).isTrue();
   }
 

@@ -100,10 +100,9 @@ class ExperimentRunTest {
             Testbed.published().withNic(NIC_BITS));
     // The receivers drift apart at first, so the warm-up is long.
     ExperimentResult result = new ExperimentRun(skewed, 20, 10).run(done -> {});
-    double share = stake / (stake + REPLICAS - 1.0);
-    double limit = NIC_RATE / (share * (REPLICAS - 1));
-    assertThat(result.entriesPerSecond()).isBetween(0.9 * limit, 1.02 * limit);
-    assertThat((double) result.traffic().dropped()).isLessThan(0.1 * 10 * limit);
+    // Pieces take any path with room, so the largest receiver need not forward them all.
+    assertThat(result.entriesPerSecond()).isGreaterThan(0.9 * NIC_RATE);
+    assertThat(result.traffic().dropped()).isZero();
   }
 
   @Test
@@ -152,19 +151,31 @@ class ExperimentRunTest {
   }
 
   private static void assertComesBack(LinkOptions options, long seed) throws Exception {
-    ExperimentRun run = slowWithoutFaults(options, 10_000, 10);
+    ExperimentRun run = slowWithoutFaults(options, new Load(10_000, 0), 10);
     stallRandomly(run, new Random(seed), 20);
     ExperimentResult result = run.run(done -> {});
     assertThat(result.entriesPerSecond()).as("seed " + seed).isGreaterThan(HELD_UP * 1_250);
   }
 
+  /** The link does not wait for a minority of receivers, so catching up needs spare capacity. */
   @Test
   void aReceiverCatchesUpAfterALongStall() throws Exception {
-    ExperimentRun run = slowWithoutFaults(10_000, 10);
-    run.stall(1, 6_000_000_000L, 12_500_000_000L);
-    ExperimentResult result = run.run(done -> {});
-    assertThat(result.entriesPerSecond()).isGreaterThan(HELD_UP * 1_250);
+    ExperimentResult result = afterLongStall(new Load(10_000, 800));
+    assertThat(result.entriesPerSecond()).isCloseTo(800, within(20.0));
     assertThat(result.traffic().copies()).isLessThan(1.05);
+  }
+
+  @Test
+  void aBackfillAdvancesWithoutSlowingASaturatedLink() throws Exception {
+    ExperimentResult result = afterLongStall(new Load(10_000, 0));
+    assertThat(result.quacksPerSecond()).isGreaterThan(HELD_UP * 1_250);
+    assertThat(result.entriesPerSecond()).as("the slowest receiver").isGreaterThan(0.5 * 1_250);
+  }
+
+  private static ExperimentResult afterLongStall(Load load) throws InterruptedException {
+    ExperimentRun run = slowWithoutFaults(LinkOptions.defaults(), load, 10);
+    run.stall(1, 6_000_000_000L, 12_500_000_000L);
+    return run.run(done -> {});
   }
 
   /**
@@ -185,7 +196,8 @@ class ExperimentRunTest {
   void deadPathsAreDetectedAfterASlowStart() throws Exception {
     long[][] starts = {{1, 0, 1_000}, {3, 1_250, 3_250}, {3, 1_500, 3_000}};
     for (long[] start : starts) {
-      ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.PICSOU, Fault.CRASHED), 8, 2);
+      // The link continues during the stall, so the warm-up includes a backfill.
+      ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.PICSOU, Fault.CRASHED), 20, 10);
       run.stall((int) start[0], start[1] * 1_000_000, start[2] * 1_000_000);
       assertThat(run.run(done -> {}).entriesPerSecond())
           .as("receiver %d stands still", start[0])
@@ -201,14 +213,13 @@ class ExperimentRunTest {
 
   /** Uses NICs with 12.5 MB/s, and measures after 30 seconds. */
   private static ExperimentRun slowWithoutFaults(int bytes, int seconds) {
-    return slowWithoutFaults(LinkOptions.defaults(), bytes, seconds);
+    return slowWithoutFaults(LinkOptions.defaults(), new Load(bytes, 0), seconds);
   }
 
-  private static ExperimentRun slowWithoutFaults(LinkOptions options, int bytes, int seconds) {
+  private static ExperimentRun slowWithoutFaults(LinkOptions options, Load load, int seconds) {
     Thresholds crashes = Thresholds.crash(REPLICAS);
     Link link = new Link("link", cluster("A", 1, crashes), cluster("B", 1, crashes));
     Testbed testbed = Testbed.published().withNic(100_000_000);
-    Load load = new Load(bytes, 0);
     return new ExperimentRun(
         new Experiment(Strategy.PICSOU, link, options, load, Fault.NONE, testbed), 30, seconds);
   }
