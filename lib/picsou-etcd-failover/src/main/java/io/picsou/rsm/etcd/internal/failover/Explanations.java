@@ -36,7 +36,7 @@ record Explanations(Site source, Site target, Operator operator) {
    *
    * @param outage the message for a cluster that is unreachable
    */
-  String refusal(Plan plan, Observation observed, String outage) {
+  String refusal(Plan plan, Observation observed, String outage) throws InterruptedException {
     String connectors =
         observed.forward().problem().isEmpty()
             ? observed.reverse().problem()
@@ -270,7 +270,7 @@ record Explanations(Site source, Site target, Operator operator) {
             operator.replicateCommand(source, target));
   }
 
-  private String notAStandby(Observation observed) {
+  private String notAStandby(Observation observed) throws InterruptedException {
     if (source == null) {
       return targetName() + " is not a standby: it has no checkpoint and no role record.";
     }
@@ -279,22 +279,31 @@ record Explanations(Site source, Site target, Operator operator) {
     if (state.role() == null) {
       keep = operator.replicateCommand(target, source);
     } else if (state.checkpoint() != null && !state.hasOwnCheckpoint()) {
-      keep = promoteOtherReplication(state.checkpoint().key());
+      ByteString key = state.checkpoint().key();
+      Standbys ranges =
+          new Standbys(target.name(), target.etcd(), target.config(), target.addresses());
+      keep = promoteOtherReplication(key, ranges.isAssumed(key));
     }
     return ("%s is not a standby of %s that this command manages. If %1$s has the data that you want"
             + " to keep, run: %s%nIf %2$s has it, run: %s")
         .formatted(targetName(), sourceName(), keep, operator.replicateCommand(source, target));
   }
 
-  /** Recommends promoting the mirror or sink of a checkpoint, whose keys may not be the pair's. */
-  String promoteOtherReplication(ByteString checkpoint) {
+  /**
+   * Recommends promoting the mirror or sink of a checkpoint, whose keys may not be the pair's.
+   *
+   * @param isAssumed whether no record names its keys, so that only --prefix limits the promotion
+   */
+  String promoteOtherReplication(ByteString checkpoint, boolean isAssumed) {
     String options;
     if (checkpoint.startsWith(ReservedKeys.MIRRORS)) {
       String prefix = checkpoint.substring(ReservedKeys.MIRRORS.size()).toStringUtf8();
       options = prefix.isEmpty() ? "" : " --prefix " + Operator.word(prefix);
     } else {
-      options = Operator.logOption(target.sinkKeys(checkpoint).log());
+      options = isAssumed ? Operator.prefixOptions(target) : "";
+      options += Operator.logOption(target.sinkKeys(checkpoint).log());
     }
+    options += Operator.appliedPrefixOption(target);
     return ("picsou promote --lost %s%s%nIf etcd needs a login or certificates, add them as in"
             + " docs/failover.md#logins-and-key-stores")
         .formatted(String.join(",", target.config().endpoints()), options);

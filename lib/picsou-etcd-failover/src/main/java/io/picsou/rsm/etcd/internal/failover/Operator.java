@@ -51,11 +51,7 @@ public interface Operator {
 
   /** Returns the options that keep a promotion from affecting other keys than the site's. */
   static String rangeOptions(Site site) {
-    String options = prefixOptions(site);
-    String applied = site.config().appliedPrefix();
-    if (!applied.equals(EtcdConfig.DEFAULT_APPLIED_PREFIX)) {
-      options += " --applied-prefix " + quoted(applied);
-    }
+    String options = prefixOptions(site) + appliedPrefixOption(site);
     // --prefix would also select the mirrors and sinks that write the excluded keys.
     return site.isMirror() || site.scope().exclude().isEmpty()
         ? options
@@ -67,7 +63,16 @@ public interface Operator {
     return " --log " + quoted(log);
   }
 
-  private static String prefixOptions(Site site) {
+  /** Returns the option that locates the site's checkpoints, unless the default does. */
+  static String appliedPrefixOption(Site site) {
+    String applied = site.config().appliedPrefix();
+    return applied.equals(EtcdConfig.DEFAULT_APPLIED_PREFIX)
+        ? ""
+        : " --applied-prefix " + quoted(applied);
+  }
+
+  /** Returns the options that select the site's prefixes. */
+  static String prefixOptions(Site site) {
     Scope scope = site.isMirror() ? Scope.ofPrefix(site.root()) : site.scope();
     return scope.include().stream()
         .map(each -> " --prefix " + quoted(each))

@@ -73,7 +73,11 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
 
   /** Returns whether the keys of a range are only assumed, because its sink has no role record. */
   public boolean isAssumed(Site range) throws InterruptedException {
-    return !range.isMirror() && !records().containsKey(range.checkpointKey());
+    return isAssumed(range.checkpointKey());
+  }
+
+  boolean isAssumed(ByteString checkpoint) throws InterruptedException {
+    return !checkpoint.startsWith(ReservedKeys.MIRRORS) && !records().containsKey(checkpoint);
   }
 
   /** Reads the role records, by the key of their checkpoints. */

@@ -44,6 +44,10 @@ class OperatorTest {
 
     assertThat(operator.promoteLostCommand(site)).isEqualTo("picsou promote --lost b" + options);
     assertThat(operator.switchCommand(sink("a"), site)).endsWith("--source a" + options);
+    assertThat(
+            new Explanations(sink("a"), site, operator)
+                .promoteOtherReplication(ByteString.copyFromUtf8("own/c"), /* isAssumed= */ true))
+        .contains(" --prefix '/x/' --log 'c' --applied-prefix 'own/'");
   }
 
   @Test
@@ -52,9 +56,9 @@ class OperatorTest {
     ByteString mirror = new MirrorKeys(ByteString.copyFromUtf8("/x/")).checkpoint();
     ByteString sink = ByteString.copyFromUtf8("picsou/applied/c");
 
-    assertThat(pair.promoteOtherReplication(mirror).lines())
+    assertThat(pair.promoteOtherReplication(mirror, false).lines())
         .contains("picsou promote --lost http://localhost:2379 --prefix /x/");
-    assertThat(pair.promoteOtherReplication(sink).lines())
+    assertThat(pair.promoteOtherReplication(sink, false).lines())
         .contains("picsou promote --lost http://localhost:2379 --log 'c'");
   }
 
