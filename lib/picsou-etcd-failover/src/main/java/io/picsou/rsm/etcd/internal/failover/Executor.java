@@ -46,7 +46,7 @@ public final class Executor {
       Operator operator,
       RescueFile rescue,
       Duration timeout) {
-    this.observer = new Observer(source, target, replication);
+    this.observer = new Observer(source, target, replication, operator);
     this.context =
         new Context(
             source,

@@ -35,7 +35,16 @@ public final class Liveness {
 
   private static final long POLL_MILLIS = 1_000;
 
-  private Liveness() {}
+  private record Progress(ByteString checkpoint, long position, Optional<Instant> heartbeat) {}
+
+  private final Operator operator;
+
+  /** The state that did not advance during the last wait, or null. It needs no second wait. */
+  private Progress stalled;
+
+  Liveness(Operator operator) {
+    this.operator = operator;
+  }
 
   /** Returns whether any of the addresses, each {@code HOST:PORT}, accepts a connection. */
   public static boolean acceptsConnections(List<String> addresses) {
@@ -53,7 +62,7 @@ public final class Liveness {
   }
 
   /** Returns whether the source of a standby is known to be still replicating to it. */
-  static boolean isReplicatedTo(Site standby, Checkpoint checkpoint) throws InterruptedException {
+  boolean isReplicatedTo(Site standby, Checkpoint checkpoint) throws InterruptedException {
     if (checkpoint.origin() != null && !hasActiveMirror(standby, checkpoint)) {
       return false;
     }
@@ -66,11 +75,14 @@ public final class Liveness {
         && acceptsConnections(checkpoint.origin().addresses())) {
       return true; // Without heartbeats, an idle source gives no other sign.
     }
-    Duration period = MIN_PERIOD;
-    if (heartbeat.isPresent()) {
-      Instant last = heartbeat.get();
-      period = period(heartbeatBefore(standby, stored).orElse(last), last, Instant.now());
+    Progress progress = new Progress(checkpoint.key(), checkpoint.position(), heartbeat);
+    if (progress.equals(stalled)) {
+      return false;
     }
+    Duration period = heartbeat.isEmpty() ? MIN_PERIOD : period(standby, stored, heartbeat.get());
+    operator.say(
+        "Waiting up to %d s to see whether %s still receives from its source."
+            .formatted(period.toSeconds(), standby.name()));
     long deadline = System.nanoTime() + period.toNanos();
     while (System.nanoTime() - deadline < 0) {
       Thread.sleep(POLL_MILLIS);
@@ -83,6 +95,7 @@ public final class Liveness {
         return true;
       }
     }
+    stalled = progress;
     return false;
   }
 
@@ -90,21 +103,28 @@ public final class Liveness {
    * Returns how long to wait for the next heartbeat. A standby does not record their interval, so
    * the last two stand for it.
    */
-  static Duration period(Instant previous, Instant last, Instant now) {
-    Duration age = Comparators.max(Duration.ZERO, Duration.between(last, now));
-    Duration untilNext = Duration.between(previous, last).minus(age).plus(HEARTBEAT_DELAY);
-    return Comparators.max(MIN_PERIOD, Comparators.min(untilNext, MAX_PERIOD));
-  }
-
-  private static Optional<Instant> heartbeatBefore(Site standby, KeyValue last)
+  private static Duration period(Site standby, KeyValue stored, Instant last)
       throws InterruptedException {
     try {
-      long revision = last.getModRevision() - 1;
-      return CopyAge.parse(
-          standby.etcd().get("reading an earlier heartbeat", last.getKey(), revision).getValue());
+      long revision = stored.getModRevision() - 1;
+      KeyValue earlier = standby.etcd().get("reading a heartbeat", stored.getKey(), revision);
+      Instant previous = CopyAge.parse(earlier.getValue()).orElse(last);
+      return periodForInterval(Duration.between(previous, last));
     } catch (HistoryUnavailableException e) {
-      return Optional.empty();
+      return periodForUnknownInterval(Duration.between(last, Instant.now()));
     }
+  }
+
+  /** Covers a whole interval, because a heartbeat's age includes replication delay and skew. */
+  static Duration periodForInterval(Duration interval) {
+    return interval.compareTo(MIN_PERIOD) < 0
+        ? MIN_PERIOD
+        : Comparators.min(interval.plus(HEARTBEAT_DELAY), MAX_PERIOD);
+  }
+
+  /** Assumes the longest interval, but does not delay the switch from a source lost long ago. */
+  static Duration periodForUnknownInterval(Duration age) {
+    return Comparators.max(MIN_PERIOD, Comparators.min(MAX_PERIOD.minus(age), MAX_PERIOD));
   }
 
   private static boolean hasActiveMirror(Site standby, Checkpoint checkpoint)

@@ -19,6 +19,7 @@ final class Observer {
   private final Replication replication;
   private final RoleStore sourceStore;
   private final RoleStore targetStore;
+  private final Liveness liveness;
 
   /** A lost source is asked only once, because each request to it delays the promotion. */
   private boolean sourceIsDown;
@@ -27,7 +28,8 @@ final class Observer {
   private Observation last;
 
   /** The source is null if the command does not name it. */
-  Observer(Site source, Site target, Replication replication) {
+  Observer(Site source, Site target, Replication replication, Operator operator) {
+    this.liveness = new Liveness(operator);
     this.source = source;
     this.target = target;
     this.replication = replication;
@@ -52,7 +54,7 @@ final class Observer {
         request instanceof Request.Switch
             && to.checkpoint() != null
             && from.followsOtherThan(to)
-            && Liveness.isReplicatedTo(source, from.checkpoint());
+            && liveness.isReplicatedTo(source, from.checkpoint());
     last =
         new Observation(
             from,

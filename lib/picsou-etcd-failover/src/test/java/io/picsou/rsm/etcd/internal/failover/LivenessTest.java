@@ -2,16 +2,20 @@ package io.picsou.rsm.etcd.internal.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Instant;
+import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LivenessTest {
   @ParameterizedTest
-  @CsvSource({"5, 2, 7", "30, 10, 23", "30, 600, 7", "30, -600, 33", "3600, 0, 120", "0, 0, 7"})
-  void aStandbyIsObservedUntilItsNextHeartbeatIsOverdue(long interval, long age, long seconds) {
-    Instant last = Instant.parse("2026-01-31T12:00:00Z");
-    assertThat(Liveness.period(last.minusSeconds(interval), last, last.plusSeconds(age)))
-        .hasSeconds(seconds);
+  @CsvSource({"0, 7", "5, 7", "6, 7", "7, 10", "30, 33", "3600, 120"})
+  void aStandbyIsObservedForAWholeInterval(long interval, long seconds) {
+    assertThat(Liveness.periodForInterval(Duration.ofSeconds(interval))).hasSeconds(seconds);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-600, 120", "10, 110", "600, 7"})
+  void afterACompactionTheLongestIntervalIsAssumed(long age, long seconds) {
+    assertThat(Liveness.periodForUnknownInterval(Duration.ofSeconds(age))).hasSeconds(seconds);
   }
 }
