@@ -168,7 +168,7 @@ class CaptureSettingsTest {
   }
 
   @Test
-  void withoutHeartbeatsOnlyARecordBeforeOneOfTheSameKeyCarriesTheList() {
+  void withoutHeartbeatsEveryRecordKeepsItsOffset() {
     settings.put("heartbeat.interval.ms", "0");
     CaptureConfig config = CaptureConfig.of(settings);
     Map<String, String> own = Map.of("prefix", "a/b/");
@@ -180,7 +180,7 @@ class CaptureSettingsTest {
         .addTo(polled, new ChangeBuffer.Batch(config.prefixes().get(0), List.of(), POSITION), 0);
 
     assertThat(polled.stream().map(SourceRecord::sourcePartition).toList())
-        .isEqualTo(List.of(own, PrefixList.PARTITION, own));
+        .isEqualTo(List.of(own, own, own));
   }
 
   @Test

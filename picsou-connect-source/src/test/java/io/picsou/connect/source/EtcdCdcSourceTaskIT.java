@@ -269,17 +269,13 @@ class EtcdCdcSourceTaskIT {
   }
 
   @Test
-  void aWiderPrefixIsRefusedWithoutHeartbeatsToo() {
+  void aNarrowerPrefixIsRefusedWithoutHeartbeatsToo() {
     prefixList = null;
     client.put("app/a", "1");
     SourceRecord first = read(null, 1).get(0);
-    client.delete("app/a");
-    List<SourceRecord> deletion = read(first, 2);
-    assertThat(deletion.get(0).sourcePartition()).isEqualTo(PrefixList.PARTITION);
-    prefixList = Map.copyOf(deletion.get(0).sourceOffset());
 
-    settings.put("etcd.include.prefixes", "a");
-    assertThatThrownBy(() -> read(deletion.get(1), 1))
+    settings.put("etcd.include.prefixes", "app/a");
+    assertThatThrownBy(() -> read(first, 1))
         .hasMessageContaining("etcd.include.prefixes has changed");
   }
 

@@ -13,16 +13,19 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a connector's prefixes and their {@link Coverage} in a source partition of its own. A task
  * cannot enumerate its offsets, so it could otherwise not find those of former prefixes. The offset
- * of a prefix cannot hold its coverage, because 1.1.0 rejects unknown fields there. Not
- * thread-safe.
+ * of a prefix cannot hold its coverage, because 1.1.0 rejects unknown fields there. Only
+ * heartbeats carry the list, because a change event needs its own offset. Not thread-safe.
  */
 public final class PrefixList {
   public static final Map<String, String> PARTITION = Map.of("list", "prefixes");
 
+  private static final Logger LOG = LoggerFactory.getLogger(PrefixList.class);
   private static final String PREFIXES = "prefixes";
 
   private final CaptureConfig config;
@@ -47,6 +50,13 @@ public final class PrefixList {
     this.records = records;
     this.content = content(plan);
     this.outdated = !plan.isListed();
+    if (config.heartbeatTopic() == null) {
+      LOG.warn(
+          "Without heartbeats, this capture does not record its settings, so a change that corrupts"
+              + " its topic can go unnoticed. Set {}, and keep {} above 0.",
+          CaptureConfig.HEARTBEAT_TOPIC,
+          CaptureConfig.HEARTBEAT_INTERVAL);
+    }
     for (StartPlan.Start start : plan.starts()) {
       if (!start.recorded() && start.position() != null && start.position().snapshot() != null) {
         due.put(
@@ -112,16 +122,18 @@ public final class PrefixList {
    * @param first the first batch of the poll
    */
   public void addTo(List<SourceRecord> polled, ChangeBuffer.Batch first, long nowMillis) {
+    if (config.heartbeatTopic() == null) {
+      return;
+    }
     polled.forEach(
         each ->
             revisions.put(
                 each.sourcePartition(), (Long) each.sourceOffset().get(CaptureOffset.REVISION)));
     long revision = Collections.min(revisions.values());
-    boolean hasHeartbeats = config.heartbeatTopic() != null;
     boolean refresh =
         first.changes().isEmpty()
             || nowMillis - refreshMillis >= config.heartbeatInterval().toMillis();
-    if (outdated || (hasHeartbeats && refresh && revision != storedRevision)) {
+    if (outdated || (refresh && revision != storedRevision)) {
       Map<String, Object> offset = new HashMap<>(content);
       offset.put(CaptureOffset.REVISION, revision);
       due.put(PARTITION, offset);
@@ -129,30 +141,9 @@ public final class PrefixList {
       storedRevision = revision;
       refreshMillis = nowMillis;
     }
-    if (hasHeartbeats) {
-      // All heartbeats have the same key, so Kafka acknowledges them in this order.
-      for (int i = 0; !due.isEmpty(); i++) {
-        polled.add(
-            i, withDueOffset(records.heartbeat(first.prefix(), first.position(), nowMillis)));
-      }
-    } else if (!config.worker().hasTransformations()) {
-      replaceRedundantOffsets(polled);
-    }
-  }
-
-  /**
-   * A record does not need its offset if the next one of the poll has the same key, and no
-   * transformation can drop that one. A record of another key could be acknowledged first, and the
-   * worker would then commit an offset after a record that may still be lost.
-   */
-  private void replaceRedundantOffsets(List<SourceRecord> polled) {
-    for (int i = 0; i < polled.size() && !due.isEmpty(); i++) {
-      SourceRecord record = polled.get(i);
-      if (i + 1 < polled.size() && Objects.deepEquals(record.key(), polled.get(i + 1).key())) {
-        polled.set(i, withDueOffset(record));
-      } else {
-        due.remove(record.sourcePartition());
-      }
+    // All heartbeats have the same key. Within a partition, Kafka acknowledges them in this order.
+    for (int i = 0; !due.isEmpty(); i++) {
+      polled.add(i, withDueOffset(records.heartbeat(first.prefix(), first.position(), nowMillis)));
     }
   }
 
