@@ -22,6 +22,11 @@ final class StatusText {
   void print(Status status, Verdict verdict) {
     status.copies().forEach(copy -> out.println(printable(copy.sentence())));
     out.println(headline(verdict));
+    for (CopyStatus copy : status.copies()) {
+      if (verdict.everythingKeepsUp() && copy.ageSeconds() == null) {
+        out.println("The age of the copy of " + printable(copy.connector()) + " was not checked.");
+      }
+    }
     Stream.of(verdict.problems(), verdict.unknown())
         .flatMap(List::stream)
         .forEach(sentence -> out.println("* " + printable(sentence)));

@@ -169,11 +169,9 @@ record Verdict(List<String> problems, List<String> unknown) {
     return unknown;
   }
 
-  /** Workers of older releases have no such metric, and are judged by their lag alone. */
   private static boolean lacksHeartbeat(Status status, ConnectorStatus connector) {
-    Bean bean = status.slowest(connector);
-    return bean != null
-        && bean.metrics().containsKey(CopyStatus.METRIC)
+    return connector.isEtcdSink()
+        && status.slowest(connector) != null
         && status.copy(connector).ageSeconds() == null;
   }
 

@@ -197,6 +197,20 @@ class StatusTest {
   }
 
   @Test
+  void theAgeOfAnOlderSinksCopyIsNotTakenAsChecked() {
+    Status status =
+        new Status(List.of(SINK), List.of(task("sink"), sink(0, 9, Map.of())), List.of());
+    StringWriter text = new StringWriter();
+    new StatusText(new PrintWriter(text))
+        .print(status, Verdict.of(status, new Verdict.Limits(100, 60, 60)));
+
+    assertThat(text.toString().lines())
+        .containsSequence("Everything keeps up.", "The age of the copy of sink was not checked.");
+    assertThat(Verdict.of(status, new Verdict.Limits(100, 60, 60, /* needsAge= */ true)).unknown())
+        .anyMatch(sentence -> sentence.contains("no usable heartbeat"));
+  }
+
+  @Test
   void aMissingHeartbeatMattersOnlyIfTheAgeIsRequiredAndThePrimaryIsNotNamed() {
     List<Bean> beans =
         List.of(
