@@ -201,7 +201,7 @@ class ExperimentRunTest {
       run.stall((int) start[0], start[1] * 1_000_000, start[2] * 1_000_000);
       assertThat(run.run(done -> {}).entriesPerSecond())
           .as("receiver %d stands still", start[0])
-          .isGreaterThan(0.9 * NIC_RATE);
+          .isGreaterThan(FaultCostTest.MIN_UTILIZATION * NIC_RATE);
     }
   }
 
