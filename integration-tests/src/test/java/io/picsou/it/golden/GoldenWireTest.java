@@ -58,6 +58,18 @@ class GoldenWireTest {
     }
   }
 
+  static List<Path> compactBatches() throws IOException {
+    return Golden.filesNamed("compact.batch");
+  }
+
+  @ParameterizedTest
+  @MethodSource("compactBatches")
+  void compactFramesAreRestored(Path file) throws IOException {
+    try (BatchDecompressor decompressor = new BatchDecompressor(1 << 20, true)) {
+      assertHasTheSamples(decompressor.expand(batch(file)));
+    }
+  }
+
   private static void assertHasTheSamples(Wire.Batch batch) {
     BatchCodec.Decoded decoded = BatchCodec.decode(batch);
 

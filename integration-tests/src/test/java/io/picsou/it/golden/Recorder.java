@@ -120,6 +120,10 @@ public final class Recorder {
       Wire.Batch batch = compressor.compress(messages(), 0);
       Files.write(output.resolve("compressed.batch"), batch.toByteArray());
     }
+    try (BatchCompressor compressor = new BatchCompressor(new CompressionPolicy(0), true)) {
+      Wire.Batch batch = compressor.compress(messages(), 0);
+      Files.write(output.resolve("compact.batch"), batch.toByteArray());
+    }
   }
 
   private static Wire.Batch messages() {

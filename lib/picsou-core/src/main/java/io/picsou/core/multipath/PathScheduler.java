@@ -33,6 +33,9 @@ public final class PathScheduler {
   /** The time constant with which a high round-trip time is forgotten. */
   static final long PEAK_DECAY_NANOS = 10_000_000_000L;
 
+  /** From this many receivers on, pieces are twice as large. */
+  static final int LARGE_CLUSTER = 8;
+
   /** Sends a piece to a receiver. */
   public interface Output {
     void send(Frame piece, int receiver, boolean resend);
@@ -166,8 +169,7 @@ public final class PathScheduler {
 
   /** Every piece is forwarded to all receivers, so a large cluster gets fewer, larger pieces. */
   private long pieceBytes(Path path) {
-    int factor = Math.max(1, paths.length / PathWindow.PIECES_PER_WINDOW);
-    return Math.min(path.window.bytes(), factor * path.window.pieceBytes());
+    return path.window.pieceBytes() * (paths.length >= LARGE_CLUSTER ? 2 : 1);
   }
 
   /** Returns a path with room, or null. If all back off, the one that failed first is used. */

@@ -295,8 +295,8 @@ public final class PicsouReceiver extends AbstractReceiver {
 
   private void answerFetch(int peer, Message.Fetch fetch, long nowNanos) {
     Ack mine = recentAck(nowNanos);
-    store
-        .parts(fetch.first(), fetch.last(), FETCH_BYTES)
+    store.parts(fetch.first(), fetch.last(), FETCH_BYTES).stream()
+        .filter(vouching::mayRelay)
         .forEach(part -> forward(peer, part, mine));
   }
 

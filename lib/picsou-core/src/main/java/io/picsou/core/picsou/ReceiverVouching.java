@@ -249,6 +249,18 @@ final class ReceiverVouching {
         && peers.stakeOf(suspects::containsKey) < peers.honestStake();
   }
 
+  /**
+   * Returns whether stored entries may be passed on to a peer. Passing on a suspect's forgery would
+   * make this receiver a suspect too.
+   */
+  boolean mayRelay(Frame part) {
+    if (suspects.isEmpty() || part.last() <= tally.upTo()) {
+      return true;
+    }
+    Peer origin = store.origin(part.first(), part.last());
+    return origin != null && origin.side() == Side.SENDING;
+  }
+
   private void drop(long first, long last) {
     store.drop(first, last);
     tally.onDropped(first, last);
