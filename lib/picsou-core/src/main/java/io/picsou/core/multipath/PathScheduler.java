@@ -5,7 +5,7 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.gc.SentLog;
 import io.picsou.core.protocol.LinkOptions;
-import io.picsou.core.protocol.internal.SenderStatus;
+import io.picsou.core.protocol.internal.PathStatus;
 import io.picsou.core.quack.AckPacer;
 import io.picsou.core.quack.Quorum;
 import io.picsou.core.quack.ReceiverProgress;
@@ -428,14 +428,14 @@ public final class PathScheduler {
     return Arrays.stream(paths).mapToLong(path -> path.window.bytes()).sum();
   }
 
-  public List<SenderStatus.Path> status(long nowNanos) {
+  public List<PathStatus> status(long nowNanos) {
     return Arrays.stream(paths)
         .map(path -> status(path.window, isAvoided(path, nowNanos)))
         .toList();
   }
 
-  private static SenderStatus.Path status(PathWindow window, boolean avoided) {
-    return new SenderStatus.Path(
+  private static PathStatus status(PathWindow window, boolean avoided) {
+    return new PathStatus(
         window.isMeasured() ? window.rttNanos() : 0,
         window.bytes(),
         window.inFlightBytes(),

@@ -15,6 +15,7 @@ import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.internal.PathStatus;
 import io.picsou.core.protocol.internal.SenderStatus;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -53,7 +54,7 @@ class SenderRecoveryTest {
     waitLong();
 
     assertThat(sent.size()).isBetween(1, 1_000);
-    for (SenderStatus.Path path : status().paths()) {
+    for (PathStatus path : status().paths()) {
       // The last piece may exceed the window.
       assertThat(path.inFlightBytes()).isBetween(path.windowBytes() / 2, 2 * path.windowBytes());
       assertThat(path.roundTripNanos()).isZero();
@@ -63,7 +64,7 @@ class SenderRecoveryTest {
     delivering = true;
     waitUntil(() -> sender.quacked() == 2_000, 0, 1, 2);
     assertThat(sent).hasSize(2_000).noneMatch(Sent::resend);
-    for (SenderStatus.Path path : status().paths()) {
+    for (PathStatus path : status().paths()) {
       assertThat(path.inFlightBytes()).isZero();
       assertThat(path.roundTripNanos()).isPositive();
     }
@@ -80,18 +81,18 @@ class SenderRecoveryTest {
     // A stalled receiver gets a backfill, but its complaints alone cause no resend.
     assertThat(sender.counters().entriesResent()).isZero();
     sent.clear();
-    assertThat(status().paths()).noneMatch(SenderStatus.Path::avoided);
+    assertThat(status().paths()).noneMatch(PathStatus::avoided);
 
     waitUntil(() -> sender.counters().entriesResent() > 0, 1, 2);
     assertThat(sender.counters().entriesResent()).isEqualTo(1);
     assertThat(sent).isNotEmpty().noneMatch(each -> each.receiver() == 0);
-    assertThat(status().paths().stream().map(SenderStatus.Path::avoided).toList())
+    assertThat(status().paths().stream().map(PathStatus::avoided).toList())
         .containsExactly(true, false, false, false);
 
     delivering = true;
     waitLong(0, 1, 2, 3);
     assertThat(sender.quacked()).isEqualTo(1);
-    assertThat(status().paths()).noneMatch(SenderStatus.Path::avoided);
+    assertThat(status().paths()).noneMatch(PathStatus::avoided);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.picsou.transport.endpoint;
 
 import io.picsou.core.protocol.internal.MultipathSender;
+import io.picsou.core.protocol.internal.PathStatus;
 import io.picsou.core.protocol.internal.SenderStatus;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +39,7 @@ final class PathMonitor {
     this.status =
         new SenderStatus(
             MultipathSender.STRIPE_VERSION,
-            Collections.nCopies(receivers, new SenderStatus.Path(0, 0, 0, false)),
+            Collections.nCopies(receivers, new PathStatus(0, 0, 0, false)),
             List.of());
   }
 
@@ -71,7 +72,7 @@ final class PathMonitor {
   }
 
   private static List<Integer> avoidedPaths(SenderStatus sample) {
-    List<SenderStatus.Path> paths = sample.paths();
+    List<PathStatus> paths = sample.paths();
     return IntStream.range(0, paths.size()).filter(id -> paths.get(id).avoided()).boxed().toList();
   }
 
@@ -81,7 +82,7 @@ final class PathMonitor {
   }
 
   PathMetrics pathMetrics(int receiver) {
-    SenderStatus.Path path = status.paths().get(receiver);
+    PathStatus path = status.paths().get(receiver);
     return new PathMetrics(
         TimeUnit.NANOSECONDS.toMicros(path.roundTripNanos()),
         path.windowBytes(),

@@ -3,14 +3,15 @@ package io.picsou.transport.endpoint;
 import static io.picsou.transport.endpoint.PathMonitor.MIN_INTERVAL_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.core.protocol.internal.PathStatus;
 import io.picsou.core.protocol.internal.SenderStatus;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PathMonitorTest {
-  private static final SenderStatus.Path USED = new SenderStatus.Path(60_000_000, 900, 700, false);
-  private static final SenderStatus.Path AVOIDED = new SenderStatus.Path(0, 200, 0, true);
+  private static final PathStatus USED = new PathStatus(60_000_000, 900, 700, false);
+  private static final PathStatus AVOIDED = new PathStatus(0, 200, 0, true);
 
   private final List<String> log = new ArrayList<>();
   private SenderStatus status = new SenderStatus(1, List.of(USED, AVOIDED), List.of(2));
@@ -29,7 +30,7 @@ class PathMonitorTest {
 
   @Test
   void wakesAnIdleLinkOnlyForASkippedSample() {
-    SenderStatus.Path idle = new SenderStatus.Path(60_000_000, 900, 0, false);
+    PathStatus idle = new PathStatus(60_000_000, 900, 0, false);
     status = new SenderStatus(2, List.of(idle, idle), List.of());
 
     assertThat(monitor.sample(0)).isEqualTo(Long.MAX_VALUE);

@@ -9,14 +9,5 @@ import java.util.List;
  * @param paths its paths, indexed by receiver
  * @param avoidedSenders the senders whose stripes it shares with the others, in ascending order
  */
-public record SenderStatus(int stripeVersion, List<Path> paths, List<Integer> avoidedSenders) {
-  /**
-   * The path to one receiver.
-   *
-   * @param roundTripNanos the smoothed time from sending entries on this path until a quorum has
-   *     acknowledged their arrival, or 0 before the first sample
-   * @param windowBytes the congestion window, before compression
-   * @param avoided whether the receiver is silent, or the path is in backoff after a loss
-   */
-  public record Path(long roundTripNanos, long windowBytes, long inFlightBytes, boolean avoided) {}
-}
+public record SenderStatus(
+    int stripeVersion, List<PathStatus> paths, List<Integer> avoidedSenders) {}
