@@ -8,10 +8,10 @@ test: install            ## unit tests, and the main paths with real etcd, Kafka
 	scripts/run-tests.sh test
 
 # It starts from scratch, because the compiler checks only the files that it compiles.
-check:                   ## formatting, static analysis and ShellCheck, without tests
+check:                   ## formatting, static analysis, Javadoc and ShellCheck, without tests
 	scripts/check-shell.sh
 	$(MVN) -q clean
-	$(MVN) -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -T2 -Pchecks,sbom -DskipTests verify
+	$(MVN) -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -T2 -Pchecks,sbom,release -DskipTests verify
 
 test-ci:                 ## the slow tests that CI runs: Testcontainers, the upgrade and Compose; needs root
 	scripts/install-engine.sh
