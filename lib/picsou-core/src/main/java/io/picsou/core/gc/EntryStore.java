@@ -52,6 +52,11 @@ public final class EntryStore {
   private long retainedBytes;
   private int entryBytes = EntryCodec.OVERHEAD_BYTES;
 
+  /** The size and number of recently stored entries. Both are halved when they exceed a window. */
+  private long recentBytes;
+
+  private long recentEntries;
+
   public EntryStore(long windowBytes, long retentionBytes, long delivered) {
     this.windowBytes = windowBytes;
     this.retentionBytes = retentionBytes;
@@ -84,6 +89,12 @@ public final class EntryStore {
     waiting.put(part.first(), part);
     origins.put(part.first(), from);
     entryBytes = part.sizeBytes() / part.count();
+    if (recentBytes > windowBytes) {
+      recentBytes /= 2;
+      recentEntries /= 2;
+    }
+    recentBytes += part.sizeBytes();
+    recentEntries += part.count();
     waitingBytes += part.sizeBytes();
     addRange(part.first(), part.last());
     return true;
@@ -94,12 +105,14 @@ public final class EntryStore {
    * reserved for the missing entries before them, or a lagging receiver could never catch up.
    */
   private long capacityFor(Frame part) {
-    return fitsWindow(part.last() - arrived()) ? windowBytes : windowBytes / 2;
+    return part.last() - arrived() <= windowBytes / entryBytes ? windowBytes : windowBytes / 2;
   }
 
-  /** Returns whether this many entries of the current size fit into an empty receive window. */
+  /**
+   * Returns whether this many entries of the recent average size fit into an empty receive window.
+   */
   public boolean fitsWindow(long entries) {
-    return entries <= windowBytes / entryBytes;
+    return (double) entries * recentBytes <= (double) windowBytes * recentEntries;
   }
 
   /** Adds a range, and merges it with all ranges that touch or overlap it. */

@@ -45,6 +45,15 @@ class EntryStoreTest {
     assertThat(add(ENTRIES + 1)).isFalse();
   }
 
+  /** Otherwise a peer that lags by a few small entries would get no more forwarded ones. */
+  @Test
+  void oneLargeEntryDoesNotMakeASmallLagExceedTheWindow() {
+    LongStream.rangeClosed(1, 20).forEach(this::add);
+    assertThat(store.add(Frame.of(List.of(Entry.of(21, new byte[10 * ENTRY]))), null)).isTrue();
+    assertThat(store.fitsWindow(21)).isTrue();
+    assertThat(store.fitsWindow(ENTRIES)).isFalse();
+  }
+
   @Test
   void theNextEntryAlwaysFits() {
     for (int sequence = 2; sequence <= ENTRIES + 1; sequence++) {
