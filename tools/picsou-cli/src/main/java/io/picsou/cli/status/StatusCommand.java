@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
       "0:everything keeps up",
       "1:something has failed, lags or does not answer",
       "2:invalid usage or configuration",
-      "3:nothing has failed, but --jmx does not cover all workers, or --max-age-seconds is given and cannot be checked"
+      "3:nothing has failed, but --jmx does not cover all workers, or --max-age-seconds is given and neither the age nor the lag behind the primary is known"
     })
 public final class StatusCommand implements Callable<Integer> {
   private static final int EXIT_UNKNOWN = 3;
