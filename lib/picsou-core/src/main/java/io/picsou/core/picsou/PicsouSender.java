@@ -24,6 +24,7 @@ import io.picsou.core.quack.SlowReceiverThrottle;
 import io.picsou.core.schedule.Schedule;
 import io.picsou.core.schedule.StripeCutter;
 import io.picsou.core.schedule.Stripes;
+import io.picsou.core.vouch.VouchBuilder;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -246,8 +247,12 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     } else if (message instanceof Message.Acknowledge acknowledge) {
       onAck(peer, acknowledge);
     } else if (message instanceof Message.Doubt request) {
-      backfill.onVouchRequest(
-          receivers[peer.replica()], request.first(), request.last(), line, nowNanos);
+      ReceiverProgress receiver = receivers[peer.replica()];
+      if (VouchBuilder.locatesForgery(request)) {
+        backfill.sendDigests(receiver, request.first(), request.last(), nowNanos);
+      } else {
+        backfill.onVouchRequest(receiver, request.first(), request.last(), line, nowNanos);
+      }
     } else {
       return false;
     }

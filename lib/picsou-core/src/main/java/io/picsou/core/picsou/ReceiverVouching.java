@@ -225,7 +225,10 @@ final class ReceiverVouching {
   private void onForged(long first, long last) {
     Peer from = store.origin(first, last);
     if (from == null && first < last) {
-      sendRequest(Side.SENDING, new Message.Doubt(first, last), true);
+      // Senders answer a request for less than a full run even on a congested line.
+      long middle = first + (last - first) / 2;
+      sendRequest(Side.SENDING, new Message.Doubt(first, middle), true);
+      sendRequest(Side.SENDING, new Message.Doubt(middle + 1, last), true);
       return;
     }
     drop(first, last);

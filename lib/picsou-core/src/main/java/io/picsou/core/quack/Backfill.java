@@ -186,6 +186,11 @@ public final class Backfill {
     if (line.queueNanos() > CONGESTED_NANOS && (!overdue || receiver.digests.isRecent(nowNanos))) {
       return;
     }
+    sendDigests(receiver, first, last, nowNanos);
+  }
+
+  /** Sends the digests of a range, whether or not the line is congested. */
+  public void sendDigests(ReceiverProgress receiver, long first, long last, long nowNanos) {
     boolean available = first >= 1 && first <= log.offered() && !gaps.isUnavailable(first);
     if (available && !receiver.digests.isThrottled(nowNanos)) {
       receiver.digests.send(first, Math.min(last, log.offered()), nowNanos);

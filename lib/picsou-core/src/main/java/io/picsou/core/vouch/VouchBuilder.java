@@ -78,6 +78,14 @@ public final class VouchBuilder {
         request.last() - request.first() < MAX_RUN_ENTRIES ? ENTRIES : RUNS, run -> true, out);
   }
 
+  /**
+   * Returns whether a request is for less than a full run. Its receiver is then looking for a
+   * forged entry, and needs digests that no sender sends without a request.
+   */
+  public static boolean locatesForgery(Message.Doubt request) {
+    return request.last() - request.first() < MAX_RUN_ENTRIES - 1;
+  }
+
   /** Adds the next entries of the log. */
   public void add(Frame entries) {
     if (next != entries.first()) {

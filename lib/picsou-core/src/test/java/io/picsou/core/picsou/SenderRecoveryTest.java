@@ -152,6 +152,31 @@ class SenderRecoveryTest {
     waitUntil(() -> status().stripeVersion() == STRIPE_VERSION, 0, 1, 2);
   }
 
+  @Test
+  void aCongestedLineDoesNotDelayTheSearchForAForgery() {
+    start(Fixtures.link(1, 3), LinkOptions.defaults());
+    active.set(0);
+    assertThat(offer(256, 1_000)).isTrue();
+    long congestedAtNanos = nowNanos + 1_000_000_000;
+    waitUntil(() -> nowNanos >= congestedAtNanos, 0, 1, 2);
+
+    assertThat(requestDigests(256)).isZero();
+    assertThat(requestDigests(128)).isEqualTo(128);
+  }
+
+  /** Asks about the first entries, and returns the number of digests in the answer. */
+  private int requestDigests(int entries) {
+    Message request = new Message.Doubt(1, entries);
+    sender.handle(new Envelope(Peer.receiver(0), Epochs.of(link), request), nowNanos);
+    int digests = 0;
+    for (Envelope out = sender.poll(); out != null; out = sender.poll()) {
+      if (out.message() instanceof Message.Vouch vouch) {
+        digests += vouch.runs().size();
+      }
+    }
+    return digests;
+  }
+
   /** Returns the scheduled sender among three, if every entry is a stripe. */
   private static int owner(int entry) {
     return (entry - 1) % 3;
