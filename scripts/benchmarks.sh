@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about half an hour
+# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about 45 minutes
 # on two CPUs. Each one writes its rounds to docs/results/NAME.json, and its command and tables to NAME.txt. A failed
 # measurement changes no file. Run `make charts` afterwards.
 #
@@ -38,14 +38,14 @@ define kafka-random "$kafka --bytes 1800 --set batch.bytes=32768"
 define loopback-100b "$loopback --bytes 100 --warmup 4"
 define loopback-10kb "$loopback --bytes 10000 --warmup 4"
 define loopback-1mb "$loopback --bytes 1000000 --warmup 3"
-define replicas-19 "$compare --strategies PICSOU,ATA --bytes 100 --replicas 19 --warmup 3 --seconds 5"
+define replicas-19 "$compare --strategies PICSOU,ATA --bytes 100 --replicas 19 --warmup 5 --seconds 5"
 define byzantine "$compare --strategies PICSOU,ATA --bytes 10000 --thresholds byzantine --warmup 3 --seconds 5"
 define nic "$nic --strategies PICSOU,ATA"
 define nic-crash "$compare --bytes 10000 --nic-mbit 100 --warmup 2 --seconds 15 --strategies PICSOU,ATA --crash"
 for behavior in ack-inf ack-zero ack-delay; do
-  define "nic-$behavior" "$nic --strategies PICSOU --byzantine $behavior"
+  define "nic-$behavior" "$nic --strategies PICSOU,ATA --byzantine $behavior"
 done
-define etcd-regions "$compare --strategies PICSOU,ATA --source etcd --replicas 3 --bytes 50000 --load 45 --pair-mbit 4 --rtt-ms 60 --warmup 2"
+define etcd-regions "$compare --strategies PICSOU,ATA --source etcd --replicas 3 --bytes 50000 --load 45 --pair-mbit 4 --rtt-ms 60 --warmup 15"
 
 [ $# -gt 0 ] || set -- "${names[@]}"
 for name in "$@"; do
