@@ -1,5 +1,6 @@
 package org.example.ledger;
 
+import io.picsou.rsm.RsmException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 
 /** Operates the groups with {@code Admin DIRECTORY STEP...}. README.md lists the steps. */
 public final class Admin {
@@ -56,11 +58,19 @@ public final class Admin {
     System.out.println("Group a has committed " + transfers + " transfers.");
   }
 
+  /** Transfers the leadership. Another member can win the election, so this tries five times. */
   void lead(String member) {
-    try (GroupClient group = client(member)) {
-      group.call(raft -> raft.admin().transferLeadership(RaftPeerId.valueOf(member), 20_000));
+    for (int attempt = 1; ; attempt++) {
+      try (GroupClient group = client(member)) {
+        group.call(raft -> raft.admin().transferLeadership(RaftPeerId.valueOf(member), 20_000));
+        System.out.println(member + " is the leader of its group.");
+        return;
+      } catch (RsmException e) {
+        if (attempt == 5 || !(e.getCause() instanceof TransferLeadershipException)) {
+          throw e;
+        }
+      }
     }
-    System.out.println(member + " is the leader of its group.");
   }
 
   /** Makes every member take a snapshot, and so purge its log. */
