@@ -41,7 +41,7 @@ define loopback-1mb "$loopback --bytes 1000000 --warmup 3"
 define replicas-19 "$compare --strategies PICSOU,ATA --bytes 100 --replicas 19 --warmup 5 --seconds 5"
 define byzantine "$compare --strategies PICSOU,ATA --bytes 10000 --thresholds byzantine --warmup 3 --seconds 5"
 define nic "$nic --strategies PICSOU,ATA"
-define nic-crash "$compare --bytes 10000 --nic-mbit 100 --warmup 2 --seconds 15 --strategies PICSOU,ATA --crash"
+define nic-crash 'compare --rounds 3 --no-ceiling --bytes 10000 --nic-mbit 100 --warmup 10 --seconds 15 --strategies PICSOU,ATA --crash'
 for behavior in ack-inf ack-zero ack-delay; do
   define "nic-$behavior" "$nic --strategies PICSOU,ATA --byzantine $behavior"
 done
