@@ -198,6 +198,17 @@ class CaptureSettingsTest {
   }
 
   @Test
+  void anOffsetWithoutSettingsDoesNotPreventANarrowerPrefix() {
+    offsets.with(
+        CaptureOffset.partition(ByteString.copyFromUtf8("a/")),
+        Map.of("cluster_id", "1", "revision", 7L));
+    settings.put(INCLUDE, "a/b/");
+
+    assertThat(run()).isNull();
+    assertThat(run()).isEqualTo(POSITION);
+  }
+
+  @Test
   void noKeyIsEverCapturedUnderTwoPrefixes() {
     List<String> choices = List.of("", "a", "a/", "a/é", "a/è", "a/é/1", "b %", "b %/", "c");
     for (int seed = 0; seed < 30; seed++) {

@@ -269,14 +269,16 @@ class EtcdCdcSourceTaskIT {
   }
 
   @Test
-  void aNarrowerPrefixIsRefusedWithoutHeartbeatsToo() {
+  void withoutHeartbeatsANarrowerPrefixStartsWithASnapshotInANewTopic() {
     prefixList = null;
     client.put("app/a", "1");
     SourceRecord first = read(null, 1).get(0);
 
     settings.put("etcd.include.prefixes", "app/a");
-    assertThatThrownBy(() -> read(first, 1))
-        .hasMessageContaining("etcd.include.prefixes has changed");
+    settings.put("topic", "narrower");
+    List<SourceRecord> snapshot = read(first, 1);
+    assertThat(text(snapshot)).containsExactly("r app/a");
+    assertThat(snapshot.get(0).topic()).isEqualTo("narrower");
   }
 
   @Test

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides from the stored offsets where each prefix starts, and refuses settings with which the
@@ -23,6 +25,8 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
  */
 public record StartPlan(
     List<Start> starts, boolean isListed, Set<ByteString> used, Map<ByteString, String> settings) {
+  private static final Logger LOG = LoggerFactory.getLogger(StartPlan.class);
+
   /** The remedy that always gives an exact copy. */
   static final String START_OVER =
       "stop the connector, delete its offsets, and resume it with an empty topic";
@@ -113,24 +117,35 @@ public record StartPlan(
     }
   }
 
-  /** Refuses a configured prefix if some of its keys were last captured under another one. */
+  /**
+   * Refuses a configured prefix if some of its keys were last captured to the same topic under
+   * another one. An offset without coverage may belong to another topic, so it only causes a
+   * warning.
+   */
   private static void checkOverlap(
       ByteString other, CaptureOffset ofOther, ByteString prefix, CaptureOffset own) {
     if (other.equals(prefix) || !(other.startsWith(prefix) || prefix.startsWith(other))) {
       return;
     }
-    // Earlier releases left the offsets of former prefixes behind. Those have no coverage.
-    if (own == null || ofOther.settings() != null) {
+    String change =
+        "%s has changed from %s to %s"
+            .formatted(
+                EtcdConfig.INCLUDE, CaptureConfig.describe(other), CaptureConfig.describe(prefix));
+    if (ofOther.settings() != null) {
       throw refusal(
-          "%s has changed from %s to %s"
-              .formatted(
-                  EtcdConfig.INCLUDE,
-                  CaptureConfig.describe(other),
-                  CaptureConfig.describe(prefix)),
+          change,
           "The keys that both have in common would miss deletions or repeat changes",
           "To keep the topic, add prefixes that do not overlap, or leave keys out with "
               + EtcdConfig.EXCLUDE
               + ".");
+    }
+    if (own == null) {
+      LOG.warn(
+          "{}, which starts without an offset. Unless the topic is new, keys that were deleted"
+              + " after revision {} may stay in it. To get an exact copy, {}.",
+          change,
+          ofOther.position().completed(),
+          START_OVER);
     }
   }
 
