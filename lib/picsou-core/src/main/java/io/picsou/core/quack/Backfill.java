@@ -280,7 +280,8 @@ public final class Backfill {
 
     /**
      * Sends the first chunk of a range from memory. If it is no longer in memory, this requests it
-     * from history, unless such a request is already pending.
+     * from history, unless such a request is already pending. An adjacent range extends that
+     * request.
      *
      * @return the number of bytes that were sent immediately
      */
@@ -309,6 +310,8 @@ public final class Backfill {
         from = first;
         to = last;
         historyBytes = 0;
+      } else if (first == to + 1) {
+        to = last;
       }
     }
 

@@ -161,6 +161,19 @@ class BackfillTest {
     assertThat(sent).containsExactly("1:10", "1:11", "1:12", "0:40");
   }
 
+  /** A receiver that looks for a forged entry asks about the two halves of its run at once. */
+  @Test
+  void anAdjacentRequestExtendsThePendingOne() {
+    startBehind(FIRST - 1);
+    want(receiver, 10, 11);
+    want(receiver, 12, 13);
+    while (backfill.historyWanted() != 0) {
+      read();
+    }
+
+    assertThat(sent).containsExactly("0:10", "0:11", "0:12", "0:13");
+  }
+
   @Test
   void oneReadServesAllWaitingReceivers() {
     startBehind(FIRST - 1);
