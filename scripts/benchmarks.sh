@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about 45 minutes
+# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about 75 minutes
 # on two CPUs. Each one writes its rounds to docs/results/NAME.json, and its command and tables to NAME.txt. A failed
 # measurement changes no file. Run `make charts` afterwards.
 #
@@ -24,10 +24,10 @@ line='--line-mbit 4 --rtt-ms 60'
 all='--systems PICSOU,MIRRORMAKER,MIRRORMAKER_UNORDERED'
 compare='compare --rounds 1 --no-ceiling'
 kafka="$compare --strategies PICSOU,KAFKA --replicas 3 $links --warmup 2 --seconds 20"
-loopback="$compare --strategies PICSOU,ATA,KAFKA --seconds 5 --set topic.retention.bytes=536870912"
+loopback="$compare --strategies PICSOU,ATA,KAFKA --warmup 15 --set topic.retention.bytes=536870912"
 nic="$compare --bytes 10000 --nic-mbit 100 --warmup 2 --seconds 5"
 
-define etcd 'connect --etcd --members 3 --loads 100,0 --seconds 5 --warm-up 6 --rounds 3'
+define etcd 'connect --etcd --members 3 --loads 100,0 --seconds 10 --warm-up 24 --rounds 3'
 define sites-history-links "connect $all --source history $links --rounds 3"
 define sites-history-line "connect --source history $line --rounds 1"
 define sites-random-links "connect $all --bytes 1800 $links --warm-up 0 --rounds 1"
@@ -35,11 +35,11 @@ define sites-random-line "connect --bytes 1800 $line --warm-up 0 --rounds 1"
 define steady "connect --source history --load 100 --entries 1500 $line --rounds 1"
 define kafka-history "$kafka --source history"
 define kafka-random "$kafka --bytes 1800 --set batch.bytes=32768"
-define loopback-100b "$loopback --bytes 100 --warmup 4"
-define loopback-10kb "$loopback --bytes 10000 --warmup 4"
-define loopback-1mb "$loopback --bytes 1000000 --warmup 3"
-define replicas-19 "$compare --strategies PICSOU,ATA --bytes 100 --replicas 19 --warmup 5 --seconds 5"
-define byzantine "$compare --strategies PICSOU,ATA --bytes 10000 --thresholds byzantine --warmup 3 --seconds 5"
+define loopback-100b "$loopback --bytes 100"
+define loopback-10kb "$loopback --bytes 10000"
+define loopback-1mb "$loopback --bytes 1000000"
+define replicas-19 "$compare --strategies PICSOU,ATA --bytes 100 --replicas 19 --warmup 15"
+define byzantine "$compare --strategies PICSOU,ATA --bytes 10000 --thresholds byzantine --warmup 15"
 define nic "$nic --strategies PICSOU,ATA"
 define nic-crash 'compare --rounds 3 --no-ceiling --bytes 10000 --nic-mbit 100 --warmup 10 --seconds 15 --strategies PICSOU,ATA --crash'
 for behavior in ack-inf ack-zero ack-delay; do
