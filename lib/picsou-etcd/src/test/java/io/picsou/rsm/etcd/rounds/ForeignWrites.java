@@ -57,12 +57,14 @@ final class ForeignWrites {
   }
 
   /** Returns whether the source has changed one of these keys after its foreign write. */
-  boolean changedLaterAtSource(SourceStates source, Set<String> some) {
-    return some.stream().anyMatch(key -> source.changedSince(keys.get(key), key));
+  boolean changedLaterAtSource(SourceStates source, Set<String> some, boolean restoreChangesAll) {
+    return some.stream()
+        .anyMatch(key -> source.changedSince(keys.get(key), key, restoreChangesAll));
   }
 
   /** Whether the source ever had one of these keys. */
   boolean everWrittenAtSource(SourceStates source) {
-    return keys.keySet().stream().anyMatch(key -> source.changedSince(0, key));
+    return keys.keySet().stream()
+        .anyMatch(key -> source.changedSince(0, key, /* restoreChangesAll= */ true));
   }
 }

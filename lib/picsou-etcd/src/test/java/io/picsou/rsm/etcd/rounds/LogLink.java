@@ -30,6 +30,9 @@ final class LogLink extends Link {
   private final Map<Long, Integer> hashes = new ConcurrentHashMap<>();
   private volatile AssertionError disagreement;
 
+  /** How often the source had been restored when the last snapshot started. */
+  private volatile int restoresBeforeSnapshot;
+
   LogLink(String log, Site from, Site to, Range range) {
     super(from, to, range);
     this.log = log;
@@ -63,6 +66,9 @@ final class LogLink extends Link {
       }
       if (SnapshotChunk.isChunk(each.payload())) {
         boolean last = SnapshotChunk.decode(each.payload()).isLast();
+        if (each.isStart()) {
+          restoresBeforeSnapshot = from.restores();
+        }
         if (last || each.isStart()) {
           snapshots.put(each.sequence(), !last);
         }
@@ -97,7 +103,11 @@ final class LogLink extends Link {
 
   @Override
   boolean hasConflict(TargetCheck check) {
-    return check.foreignWrites().changedLaterAtSource(check.source(), check.conflictingKeys());
+    // If the backup has all that the log has read, the log continues without a snapshot.
+    boolean restoreChangesAll = restoresBeforeSnapshot == from.restores();
+    return check
+        .foreignWrites()
+        .changedLaterAtSource(check.source(), check.conflictingKeys(), restoreChangesAll);
   }
 
   @Override

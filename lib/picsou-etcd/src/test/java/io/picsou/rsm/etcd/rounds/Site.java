@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A cluster with its clients and its recorded history. */
 final class Site implements AutoCloseable {
@@ -18,7 +19,7 @@ final class Site implements AutoCloseable {
   private final Access access;
   private final List<DelayingProxy> delayedPaths = new ArrayList<>();
   private long compacted;
-  private volatile boolean restored;
+  private final AtomicInteger restores = new AtomicInteger();
   private long operatorMillis;
 
   Site(String name, Access access, Path directory, int members, Random random, String... flags) {
@@ -107,7 +108,7 @@ final class Site implements AutoCloseable {
   void restore(Site from, boolean sameId) {
     recordHistory();
     clients.close();
-    restored = true;
+    restores.incrementAndGet();
     cluster.restore(from.backup, sameId);
     compacted = 0;
     clients.call(
@@ -119,7 +120,11 @@ final class Site implements AutoCloseable {
 
   /** Returns whether the cluster may have reused revision numbers. */
   boolean wasRestored() {
-    return restored;
+    return restores() > 0;
+  }
+
+  int restores() {
+    return restores.get();
   }
 
   /** Pauses or resumes all members. */

@@ -56,9 +56,11 @@ final class SourceStates {
   }
 
   /** Returns whether a key was changed after the first {@code count} states. */
-  boolean changedSince(int count, String key) {
+  boolean changedSince(int count, String key, boolean restoreChangesAll) {
     for (int i = count; i < history.size(); i++) {
-      if (history.get(i).restored() || history.get(i).changes().containsKey(key)) {
+      if (history.get(i).restored()
+          ? restoreChangesAll
+          : history.get(i).changes().containsKey(key)) {
         return true;
       }
     }
