@@ -57,7 +57,7 @@ final class MirrorRoles implements Replication {
     this.verifier = new CopyVerifier(from, to);
   }
 
-  private static Site site(MirrorEnd end, ClusterClient cluster, ByteString prefix) {
+  static Site site(MirrorEnd end, ClusterClient cluster, ByteString prefix) {
     String name = end.settings().get(EtcdConfig.ENDPOINTS);
     return Site.ofMirror(name, cluster, end.config(), end.addresses(), prefix);
   }

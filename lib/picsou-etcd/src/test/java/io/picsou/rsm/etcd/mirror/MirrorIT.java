@@ -4,14 +4,24 @@ import static io.picsou.rsm.etcd.EtcdClient.deleteOp;
 import static io.picsou.rsm.etcd.EtcdClient.putOp;
 import static io.picsou.rsm.etcd.mirror.TwoClusters.data;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.failover.RescueFile;
+import io.picsou.rsm.etcd.internal.failover.Site;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.planner.Request.Consent;
+import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
+import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -197,6 +207,44 @@ class MirrorIT {
     both.source.put("two/new", "1");
     both.awaitEqual("two/");
     mirrors.get(1).close();
+  }
+
+  @Test
+  void theCopyOfAFasterInstanceIsNotTakenForForeignWrites() throws Exception {
+    fill("race/", 10);
+    MirrorSettings settings = both.below("race/");
+    Replication overtaken =
+        new Replication() {
+          @Override
+          public void checkPlan(Request request, List<Step> steps) {
+            if (steps.size() == 1 && steps.get(0) instanceof Step.Seed) {
+              assertThatCode(() -> MirrorRun.sync(settings)).doesNotThrowAnyException();
+              both.source.put("race/0", "newer");
+            }
+          }
+
+          @Override
+          public List<RequestOp> resetCheckpointOperations(long savedRevision) {
+            throw new IllegalStateException("interrupted before the copy");
+          }
+        };
+    MirrorContext context = new MirrorContext(() -> false, line -> {});
+    ByteString prefix = settings.range().prefix();
+    Path rescue = directory.resolve("race");
+    try (ClusterClient source = new ClusterClient(settings.source(), context, prefix);
+        ClusterClient target = new ClusterClient(settings.target(), context, prefix)) {
+      Site from = MirrorRoles.site(settings.source(), source, prefix);
+      Site to = MirrorRoles.site(settings.target(), target, prefix);
+      Executor slower =
+          new Executor(from, to, overtaken, context::log, new RescueFile(rescue), Duration.ZERO);
+      Request.Replicate start = new Request.Replicate(Consent.NONE, Trigger.START, 0);
+      // The first run writes the source's role record, so that no conflict there reveals the race.
+      assertThatThrownBy(() -> slower.run(start)).hasMessage("interrupted before the copy");
+      slower.run(start);
+    }
+
+    assertThat(data(both.target, "race/")).hasSize(10);
+    assertThat(rescue).doesNotExist();
   }
 
   @Test

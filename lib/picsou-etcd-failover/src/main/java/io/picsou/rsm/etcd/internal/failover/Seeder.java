@@ -44,6 +44,10 @@ record Seeder(
       throws InterruptedException {
     fenceOtherWriters(step.record());
     Contents contents = targetStore.read(source);
+    if (!contents.records().stream().allMatch(targetStore::hasObserved)) {
+      // Another command may have begun a copy, whose keys would look like diverged writes.
+      return Outcome.STALE;
+    }
     long savedRevision = contents.state().revision();
     Checkpoint checkpoint = contents.state().checkpoint();
     saveOverwrittenKeys(
