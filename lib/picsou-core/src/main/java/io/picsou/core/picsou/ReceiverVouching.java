@@ -67,6 +67,12 @@ final class ReceiverVouching {
   /** Peers that have forwarded forged entries, with the time until which they are ignored. */
   private final Map<Integer, Long> suspects = new HashMap<>();
 
+  /**
+   * The ends of the forged ranges that senders were asked about since the last drop or timeout. The
+   * tally reports a range whenever its run grows, and senders throttle repeated requests.
+   */
+  private final Set<Long> searches = new HashSet<>();
+
   private long nowNanos;
 
   /** The last vouched entry while the next one is stored but lacks vouchers, or {@link #NONE}. */
@@ -115,6 +121,7 @@ final class ReceiverVouching {
     store.setVouchedUpTo(tally == null ? Long.MAX_VALUE : held);
     forgers = new BitSet();
     suspects.clear();
+    searches.clear();
     stalledAt = NONE;
     answeredUpTo = NONE;
     requestDelay =
@@ -225,10 +232,12 @@ final class ReceiverVouching {
   private void onForged(long first, long last) {
     Peer from = store.origin(first, last);
     if (from == null && first < last) {
-      // Senders answer a request for less than a full run even on a congested line.
-      long middle = first + (last - first) / 2;
-      sendRequest(Side.SENDING, new Message.Doubt(first, middle), true);
-      sendRequest(Side.SENDING, new Message.Doubt(middle + 1, last), true);
+      if (searches.add(last)) {
+        // Senders answer a request for less than a full run even on a congested line.
+        long middle = first + (last - first) / 2;
+        sendRequest(Side.SENDING, new Message.Doubt(first, middle), true);
+        sendRequest(Side.SENDING, new Message.Doubt(middle + 1, last), true);
+      }
       return;
     }
     drop(first, last);
@@ -267,6 +276,7 @@ final class ReceiverVouching {
   private void drop(long first, long last) {
     store.drop(first, last);
     tally.onDropped(first, last);
+    searches.clear();
     // The requests so far were justified, so they must not increase the request delay.
     attempts = 0;
     output.onStoreChanged();
@@ -299,6 +309,7 @@ final class ReceiverVouching {
     }
     requestDelay.decay(nowNanos);
     if (nowNanos - requestAtNanos >= 0) {
+      searches.clear();
       request(upTo + 1);
       requestAtNanos = nowNanos + backoffNanos();
       attempts++;
