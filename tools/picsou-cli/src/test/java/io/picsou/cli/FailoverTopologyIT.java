@@ -293,7 +293,12 @@ class FailoverTopologyIT {
     try (EtcdCluster clusterC = EtcdCluster.start(directory.resolve("c"), 1);
         PicsouProcess service = PicsouProcess.start(directory, List.of("mirror", a, b))) {
       String c = clusterC.endpoints();
-      service.awaitThat("the copy", () -> clientB.content("/").size() == 2);
+      // Until the first heartbeat, any listener at the primary's address counts as the primary.
+      service.awaitThat(
+          "a heartbeat",
+          () ->
+              clientB.content("picsou/").keySet().stream()
+                  .anyMatch(key -> key.endsWith("/source/time")));
       mirror(0, b, c);
       assertThat(picsou(1, "promote", c, "--source", b)).contains("still replicating");
       clusterA.kill(0);
