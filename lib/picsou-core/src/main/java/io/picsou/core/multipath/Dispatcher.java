@@ -58,7 +58,7 @@ public final class Dispatcher {
     Arrays.setAll(senders, SenderState::new);
     this.self = senders[self];
     this.quorum = new Quorum(link.sending());
-    this.deadlines = new RunDeadlines(link, self, senders, paths);
+    this.deadlines = new RunDeadlines(link, self, senders, paths.estimator());
   }
 
   /** Assigns the next run of the log, and sends it if this sender owns it. */
@@ -81,7 +81,7 @@ public final class Dispatcher {
   public void onAck(int receiver, boolean backlog, long nowNanos) {
     paths.onAck(receiver, nowNanos);
     while (!runs.isEmpty() && runs.peek().last <= feedback.quacked()) {
-      deadlines.credit(runs.poll(), nowNanos);
+      credit(runs.poll(), nowNanos);
     }
     unchecked = true;
     tick(backlog, nowNanos);
@@ -98,7 +98,9 @@ public final class Dispatcher {
       unchecked = false;
       nextCheckNanos =
           nowNanos
-              + Math.max(paths.reorderNanos() / CHECKS_PER_WINDOW, runs.size() * NANOS_PER_RUN);
+              + Math.max(
+                  paths.estimator().reorderNanos() / CHECKS_PER_WINDOW,
+                  runs.size() * NANOS_PER_RUN);
       paths.detectLosses(nowNanos);
       updateSenders(nowNanos);
       reassignOverdueRuns(nowNanos);
@@ -128,11 +130,19 @@ public final class Dispatcher {
       rolledBack |= run.arrived && run.first <= firstMissing && firstMissing <= run.last;
       run.arrived = (run.arrived && !rolledBack) || feedback.hasArrived(run.first, run.last);
       if (run.owner.oldest == null && run.arrived) {
-        deadlines.credit(run, nowNanos);
+        credit(run, nowNanos);
       } else if (run.owner.oldest == null) {
         run.owner.oldest = run;
       }
     }
+  }
+
+  private void credit(AssignedRun run, long nowNanos) {
+    if (!run.credited) {
+      run.credited = true;
+      deadlines.credit(run, nowNanos);
+    }
+    run.sinceNanos = nowNanos;
   }
 
   private void reassignOverdueRuns(long nowNanos) {
@@ -140,7 +150,7 @@ public final class Dispatcher {
     // The median keeps one fast sender from taking over from all others.
     long median = quorum.reached(id -> firstOutstanding(senders[id]), liveStake - liveStake / 2);
     long own = paths.firstOutstanding();
-    long timeoutNanos = paths.detectionNanos(nowNanos);
+    long timeoutNanos = paths.estimator().detectionNanos(paths.oldestAgeNanos(nowNanos), nowNanos);
     long[] queuedBytes = new long[senders.length];
     long bytesBefore = 0;
     for (AssignedRun run : runs) {
@@ -168,7 +178,7 @@ public final class Dispatcher {
           owner.avoided = true;
         }
         run.losses++;
-        owner.blocking = false;
+        deadlines.onMissed(owner);
         queuedBytes[owner.id] -= run.bytes;
         passOn(run, nowNanos);
       }

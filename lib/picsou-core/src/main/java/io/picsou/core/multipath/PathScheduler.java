@@ -24,15 +24,6 @@ public final class PathScheduler {
   /** A path may be this many times slower than this sender's other paths. */
   static final int TOLERANCE = 2;
 
-  /** The round-trip time that is assumed before the first sample, in reordering windows. */
-  static final int INITIAL_RTT_WINDOWS = 10;
-
-  /** The lowest rate that is worth waiting for, in bytes per nanosecond: 16 kB/s. */
-  static final double MIN_RATE = 16e-6;
-
-  /** The time constant with which a high round-trip time is forgotten. */
-  static final long PEAK_DECAY_NANOS = 10_000_000_000L;
-
   /** From this many receivers on, pieces are twice as large. */
   static final int LARGE_CLUSTER = 8;
 
@@ -79,8 +70,7 @@ public final class PathScheduler {
   private final Cluster cluster;
   private final Quorum quorum;
   private final int self;
-  private final long reorderNanos;
-  private final long maxTimeoutNanos;
+  private final DeliveryEstimator estimator;
   private final long ackRoundNanos;
   private final long maxAckDelayNanos;
   private final SentLog log;
@@ -89,26 +79,7 @@ public final class PathScheduler {
   private final Path[] paths;
   private final TreeMap<Long, Unsent> unsent = new TreeMap<>();
 
-  /** The round-trip time that all paths achieve, except for a stake of u. */
-  private long rttNanos;
-
-  /** Its decaying maximum, because pauses of overloaded machines recur. */
-  private long peakRttNanos;
-
-  private long checkedAtNanos;
-
-  /** The bytes per nanosecond that this sender has been able to bring to a quorum. */
-  private double rate = MIN_RATE;
-
-  private long rateAtNanos = Long.MIN_VALUE;
-  private long deliveredBytes;
   private long losses;
-  private boolean busy;
-
-  /** When a path last lost a piece, and how long that piece had been in flight. */
-  private long lostAtNanos = Long.MIN_VALUE;
-
-  private long lostAgeNanos;
 
   /** When the newest piece that has arrived was sent (RFC 8985, section 6.2). */
   private long newestArrivalNanos = Long.MIN_VALUE;
@@ -122,15 +93,14 @@ public final class PathScheduler {
     this.cluster = link.receiving();
     this.quorum = new Quorum(cluster);
     this.self = self;
-    this.reorderNanos = Math.max(options.minReorderWindow().toNanos(), TOLERANCE * ackRoundNanos);
-    this.maxTimeoutNanos = options.maxReorderWindow().toNanos();
+    long reorderNanos = Math.max(options.minReorderWindow().toNanos(), 2 * ackRoundNanos);
+    this.estimator = new DeliveryEstimator(reorderNanos, options.maxReorderWindow().toNanos());
     this.maxAckDelayNanos = AckPacer.maxDelayNanos(options);
     this.log = log;
     this.feedback = feedback;
     this.output = output;
-    this.rttNanos = INITIAL_RTT_WINDOWS * reorderNanos;
     this.paths = new Path[cluster.size()];
-    Arrays.setAll(paths, id -> new Path(id, rttNanos));
+    Arrays.setAll(paths, id -> new Path(id, estimator.initialRttNanos()));
   }
 
   /** Queues entries of one run of the log, with the receiver that they prefer. */
@@ -213,7 +183,7 @@ public final class PathScheduler {
             frame.sizeBytes(),
             nowNanos,
             path.window.inFlightBytes(),
-            deliveredBytes,
+            estimator.deliveredBytes(),
             resend));
     output.send(frame, path.receiver, resend);
   }
@@ -221,7 +191,8 @@ public final class PathScheduler {
   /** Takes the pieces that have arrived out of their windows, after a receiver's acknowledgment. */
   void onAck(int receiver, long nowNanos) {
     // Time for which the receiver may have delayed the acknowledgment is not queueing.
-    long expectedNanos = Math.min(maxAckDelayNanos, (long) (AckPacer.BYTES_PER_ACK / rate));
+    long expectedNanos =
+        Math.min(maxAckDelayNanos, (long) (AckPacer.BYTES_PER_ACK / estimator.rate()));
     long ackDelayNanos =
         Math.min(
             Math.max(ackRoundNanos, expectedNanos), feedback.receiver(receiver).ackIntervalNanos());
@@ -239,7 +210,7 @@ public final class PathScheduler {
         if (!heard) {
           path.window.collapse();
         } else if (!piece.resend() || ageNanos >= path.window.minRttNanos()) {
-          onArrived(path, piece, reorderNanos / 4 + 2 * ackDelayNanos, nowNanos);
+          onArrived(path, piece, estimator.reorderNanos() / 4 + 2 * ackDelayNanos, nowNanos);
         } else {
           path.lastLoss = 0;
         }
@@ -262,40 +233,26 @@ public final class PathScheduler {
     path.window.onRttSample(rttSample, (double) piece.bytes() / piece.flightBytes());
     path.lastLoss = 0;
     newestArrivalNanos = Math.max(newestArrivalNanos, piece.sentAtNanos());
-    deliveredBytes += piece.bytes();
     double lateness = path.window.resize(piece.flightBytes(), sampleNanos, marginNanos);
-    double achieved =
-        (double) (deliveredBytes - piece.deliveredBytes())
-            / Math.max(sampleNanos, rttNanos / TOLERANCE);
-    rateAtNanos = nowNanos;
-    // A sender that has little to send learns nothing from a low rate (RFC 9002, section 7.8).
-    if (lateness > TOLERANCE) {
-      rate = Math.max(MIN_RATE, achieved);
-    } else if (achieved > rate || (lateness > 1 && isFull())) {
-      rate = Math.max(MIN_RATE, rate + PathWindow.GAIN * (achieved - rate));
-    }
+    estimator.onDelivered(
+        piece.bytes(), piece.deliveredBytes(), sampleNanos, lateness, isFull(), nowNanos);
   }
 
   /** Updates the timeout, and moves the pieces of each path that has lost one back to the queue. */
   void detectLosses(long nowNanos) {
-    busy = feedback.isBusy(nowNanos);
+    estimator.setBusy(feedback.isBusy(nowNanos));
     for (Path path : paths) {
       if (feedback.isActive(self, path.receiver, nowNanos)) {
         path.activeAtNanos = nowNanos;
       }
     }
-    rttNanos = quorumRtt(nowNanos);
-    if (deliveredBytes > 0) {
-      double elapsed = Math.min(1, (double) (nowNanos - checkedAtNanos) / PEAK_DECAY_NANOS);
-      peakRttNanos = Math.max(rttNanos, (long) (peakRttNanos * (1 - elapsed)));
-    }
-    checkedAtNanos = nowNanos;
+    estimator.onRtt(quorumRtt(nowNanos), nowNanos);
     for (Path path : paths) {
       path.window.endBurst();
       if (hasLostPiece(path, nowNanos)) {
-        lostAtNanos = nowNanos;
-        lostAgeNanos = age(path, nowNanos);
-        path.window.onLoss(Math.min(lostAgeNanos, INITIAL_RTT_WINDOWS * reorderNanos));
+        long ageNanos = age(path, nowNanos);
+        estimator.onLoss(ageNanos, nowNanos);
+        path.window.onLoss(Math.min(ageNanos, estimator.initialRttNanos()));
         path.pieces.forEach(
             piece -> add(piece.first(), piece.last(), path.receiver, /* resend= */ true));
         path.pieces.clear();
@@ -305,14 +262,7 @@ public final class PathScheduler {
     }
   }
 
-  /**
-   * Pieces in flight count with their age. If a shared line slows down, they all age together, the
-   * timeout grows with them, and none is lost.
-   */
   private long quorumRtt(long nowNanos) {
-    // Without recent samples, a delay that has long ended would keep the timeout high.
-    boolean stale = rateAtNanos < nowNanos - PEAK_DECAY_NANOS;
-    long limitNanos = stale ? INITIAL_RTT_WINDOWS * reorderNanos : Long.MAX_VALUE;
     long[] rtts = new long[paths.length];
     for (Path path : paths) {
       boolean queued =
@@ -321,15 +271,13 @@ public final class PathScheduler {
                   path,
                   path.pieces.peek().sentAtNanos() + TOLERANCE * path.window.rttNanos(),
                   nowNanos);
-      long plausibleNanos =
-          queued ? Math.min(Backoff.MAX_NANOS, (long) (path.window.inFlightBytes() / MIN_RATE)) : 0;
+      long queuedBytes = queued ? path.window.inFlightBytes() : 0;
       rtts[path.receiver] =
-          Math.max(
-              Math.min(limitNanos, path.window.rttNanos()),
-              Math.min(age(path, nowNanos), plausibleNanos));
+          estimator.pathRttNanos(
+              path.window.rttNanos(), age(path, nowNanos), queuedBytes, nowNanos);
     }
     // Faulty receivers cannot raise this, because it leaves out the slowest stake of u.
-    return Math.min(Backoff.MAX_NANOS, quorum.reached(id -> rtts[id], cluster.quackStake()));
+    return quorum.reached(id -> rtts[id], cluster.quackStake());
   }
 
   private boolean hasLostPiece(Path path, long nowNanos) {
@@ -338,7 +286,8 @@ public final class PathScheduler {
       queuedBytes += piece.bytes();
       long deadline = piece.sentAtNanos() + timeoutNanos();
       if (mayBeQueued(path, deadline, nowNanos)) {
-        deadline += transferNanos(queuedBytes, TOLERANCE * paths.length, piece.sentAtNanos());
+        deadline +=
+            estimator.transferNanos(queuedBytes, TOLERANCE * paths.length, piece.sentAtNanos());
       }
       if (nowNanos - deadline > 0 && feedback.isLost(piece.first(), piece.last(), deadline)) {
         return true;
@@ -350,7 +299,7 @@ public final class PathScheduler {
   /** An overdue piece is not just queued if its path is quiet, and later pieces have arrived. */
   private boolean mayBeQueued(Path path, long dueNanos, long nowNanos) {
     boolean active = path.activeAtNanos >= nowNanos - timeoutNanos() && !isSilent(path, nowNanos);
-    return busy && (newestArrivalNanos < dueNanos || active);
+    return estimator.isBusy() && (newestArrivalNanos < dueNanos || active);
   }
 
   private long age(Path path, long nowNanos) {
@@ -360,39 +309,13 @@ public final class PathScheduler {
         : nowNanos - oldest.sentAtNanos();
   }
 
-  /** Returns how long a small piece may take (RFC 9002, section 6.1.2). */
+  /** Returns how long a small piece may take. */
   public long timeoutNanos() {
-    long nanos = reorderNanos + TOLERANCE * Math.max(rttNanos, peakRttNanos);
-    return busy ? nanos : Math.min(maxTimeoutNanos, nanos);
+    return estimator.timeoutNanos();
   }
 
-  /**
-   * Returns how long another sender may need to give up a path. It has the same receivers, so it
-   * needs as long as this sender is waiting, or has just waited.
-   */
-  long detectionNanos(long nowNanos) {
-    long waitedNanos = lostAtNanos > nowNanos - timeoutNanos() ? lostAgeNanos : 0;
-    return Math.max(timeoutNanos(), Math.max(waitedNanos, oldestAgeNanos(nowNanos)));
-  }
-
-  /**
-   * Returns the time that is allowed for some bytes, or 0 while no data is arriving. A rate from
-   * before the transfer says nothing, because the line may have slowed down (RFC 7661).
-   *
-   * @param factor how many times longer than on all of this sender's paths the transfer may take
-   */
-  long transferNanos(long bytes, double factor, long sinceNanos) {
-    boolean current = rateAtNanos > sinceNanos - rttNanos;
-    double limit = Math.max((double) Backoff.MAX_NANOS, TOLERANCE * bytes / MIN_RATE);
-    return busy ? (long) Math.min(limit, factor * bytes / (current ? rate : MIN_RATE)) : 0;
-  }
-
-  long reorderNanos() {
-    return reorderNanos;
-  }
-
-  long rttNanos() {
-    return rttNanos;
+  DeliveryEstimator estimator() {
+    return estimator;
   }
 
   /** Returns whether entries are waiting for room in a window. */

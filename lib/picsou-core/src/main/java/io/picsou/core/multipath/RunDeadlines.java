@@ -5,7 +5,8 @@ import io.picsou.core.cluster.Link;
 
 /**
  * Computes when a run is overdue (docs/protocol.md, section 6, rule 3). Its owner must keep the
- * pace below which the link would be faster without that sender. Not thread-safe.
+ * pace below which the link would be faster without that sender. Only this class changes a sender's
+ * pace, and it never changes a run. Not thread-safe.
  */
 final class RunDeadlines {
   /**
@@ -17,16 +18,16 @@ final class RunDeadlines {
   private final int receivers;
   private final int self;
   private final SenderState[] senders;
-  private final PathScheduler paths;
+  private final DeliveryEstimator estimator;
   private long newestArrivalNanos = Long.MIN_VALUE;
   private long liveStake;
 
-  RunDeadlines(Link link, int self, SenderState[] senders, PathScheduler paths) {
+  RunDeadlines(Link link, int self, SenderState[] senders, DeliveryEstimator estimator) {
     this.cluster = link.sending();
     this.receivers = link.receiving().size();
     this.self = self;
     this.senders = senders;
-    this.paths = paths;
+    this.estimator = estimator;
     this.liveStake = cluster.totalStake();
   }
 
@@ -41,12 +42,13 @@ final class RunDeadlines {
 
   /** Counts a run that has arrived towards its owner's pace. */
   void credit(AssignedRun run, long nowNanos) {
-    if (!run.credited) {
-      run.credited = true;
-      newestArrivalNanos = Math.max(newestArrivalNanos, run.sinceNanos);
-      run.owner.paceNanos = Math.min(nowNanos, startNanos(run) + allowanceNanos(run, run.bytes, 0));
-    }
-    run.sinceNanos = nowNanos;
+    newestArrivalNanos = Math.max(newestArrivalNanos, run.sinceNanos);
+    run.owner.paceNanos = Math.min(nowNanos, startNanos(run) + allowanceNanos(run, run.bytes, 0));
+  }
+
+  /** Restarts the clock of a sender whose run is passed on. */
+  void onMissed(SenderState owner) {
+    owner.blocking = false;
   }
 
   /**
@@ -63,7 +65,8 @@ final class RunDeadlines {
     double others = Math.max(cluster.stake(self), liveStake - cluster.stake(sender.id));
     double share = Math.max(1, (double) cluster.stake(self) / cluster.stake(sender.id));
     double tolerance = share * liveStake / others / MIN_THROUGHPUT;
-    return paths.transferNanos(bytes, tolerance * (bytes + unusedBytes) / bytes, run.sinceNanos);
+    return estimator.transferNanos(
+        bytes, tolerance * (bytes + unusedBytes) / bytes, run.sinceNanos);
   }
 
   /**
@@ -80,7 +83,7 @@ final class RunDeadlines {
       long unusedBytes = (long) run.bytes * (receivers - 1) / (run.last - run.first + 1);
       allowedNanos += allowanceNanos(run, queuedBytes, unusedBytes);
     }
-    return Math.max(startNanos(run) + allowedNanos, run.sinceNanos + paths.rttNanos());
+    return Math.max(startNanos(run) + allowedNanos, run.sinceNanos + estimator.rttNanos());
   }
 
   /** Records which senders hold up the link. Without a backlog, none does. */
@@ -91,7 +94,7 @@ final class RunDeadlines {
         sender.paceNanos = startNanos(oldest);
       }
       sender.blocking =
-          backlog && oldest != null && nowNanos - oldest.sinceNanos > paths.rttNanos();
+          backlog && oldest != null && nowNanos - oldest.sinceNanos > estimator.rttNanos();
     }
   }
 }

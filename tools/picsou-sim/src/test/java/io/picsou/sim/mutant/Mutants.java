@@ -36,7 +36,12 @@ final class Mutants {
               "reassignOverdueRuns",
               Nothing.class,
               100),
-          core("no timeout", PATHS, "timeoutNanos|transferNanos", Zero.class, 100),
+          core(
+              "no timeout",
+              "multipath.DeliveryEstimator",
+              "timeoutNanos|transferNanos",
+              Zero.class,
+              100),
           core("no epoch check", "protocol.Epochs", "equals", True.class, 100),
           core("restart one too early", "strategy.Strategy", "receiver", OneEarlier.class, 100),
           core("GC before the QUACK", GC + "SentLog", "release", DropAll.class, 100),
