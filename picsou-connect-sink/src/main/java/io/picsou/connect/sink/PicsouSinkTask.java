@@ -163,7 +163,8 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
 
   /** Offers the queued frames until the send window is full. */
   private void drain(Sender current) throws InterruptedException {
-    long deadline = nanoTime.getAsLong() + offerWait.toNanos();
+    // The window may stay full until the replay has ended, so waiting would only slow that down.
+    long deadline = nanoTime.getAsLong() + (replay.isActive() ? 0 : offerWait.toNanos());
     Frame frame = log.peek();
     while (frame != null) {
       long left = Math.max(0, deadline - nanoTime.getAsLong());

@@ -38,6 +38,26 @@ class HistoryReplayTest {
   }
 
   @Test
+  void aLongReplayYieldsToNewEntries() {
+    worker.append(1, 1000);
+    start();
+    worker.rounds(2);
+    sender.requestHistory(1, 10);
+    worker.rounds(4);
+    worker.batch = 10;
+    sender.requestHistory(11, 900);
+
+    for (long head = 1001; head <= 1030; head++) {
+      worker.append(head, head);
+      now.addAndGet(HistoryReplay.MAX_INTERRUPTION.toNanos());
+      worker.round();
+      assertThat(sender.offered).isGreaterThan(head - 5);
+    }
+
+    assertThat(sender.replayed).hasSizeBetween(100, 899).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
   void findsEntriesThatArePacked() {
     worker.pack = 7;
     worker.append(1, 1000);

@@ -178,6 +178,8 @@ class RunCommandTest {
   void helpNamesEverySubcommand() {
     StringWriter out = new StringWriter();
     assertThat(Picsou.commandLine().setOut(new PrintWriter(out, true)).execute("--help")).isZero();
-    assertThat(out.toString()).contains("run");
+    assertThat(Picsou.commandLine().getSubcommands().keySet())
+        .contains("run", "connect", "mirror")
+        .allSatisfy(name -> assertThat(out.toString()).containsPattern("(?m)^ +" + name + " "));
   }
 }

@@ -18,6 +18,7 @@ import io.picsou.sim.net.Network;
 import io.picsou.sim.node.CommittedLog;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.node.NodeContext;
+import io.picsou.sim.node.Observer;
 import io.picsou.sim.node.Observers;
 import io.picsou.sim.node.SenderNode;
 import io.picsou.sim.scenario.Profile;
@@ -25,6 +26,7 @@ import io.picsou.sim.scenario.Scenario;
 import io.picsou.sim.scenario.Workload;
 import java.util.ArrayList;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /**
  * Runs one history in virtual time. The replicas run the real protocol classes over the network
@@ -91,6 +93,7 @@ public final class Simulation {
     this.impairments =
         new Impairments(events, new Random(~scenario.seed()), network, this::arriving);
     observers.add(recorder);
+    observers.add(new Handshakes());
     createNodes(
         new NodeContext(events, log, this::send, observers, scenario.setup().nodeOptions()));
     this.checkers = new Checkers(history, observers);
@@ -99,6 +102,13 @@ public final class Simulation {
   /** Runs a history to its end, or to the first violation. */
   public static Outcome run(Scenario scenario) {
     return new Simulation(scenario).run();
+  }
+
+  /** Runs a history, to which the caller first adds events of its own, such as measurements. */
+  static Outcome run(Scenario scenario, Consumer<History> prepare) {
+    Simulation simulation = new Simulation(scenario);
+    prepare.accept(simulation.history);
+    return simulation.run();
   }
 
   private Outcome run() {
@@ -229,5 +239,17 @@ public final class Simulation {
       }
     }
     return stack.length == 0 ? "an unknown location" : stack[0].toString();
+  }
+
+  /** Reports a receiver's start to the senders, as their transport does when it connects. */
+  private final class Handshakes implements Observer {
+    @Override
+    public void started(Node<?> node) {
+      if (node.peer().side() == Side.RECEIVING) {
+        history.senders().stream()
+            .filter(Node::up)
+            .forEach(sender -> sender.protocol().greeted(node.peer(), /* vouches= */ true));
+      }
+    }
   }
 }

@@ -105,7 +105,7 @@ public final class EntryStore {
    * reserved for the missing entries before them, or a lagging receiver could never catch up.
    */
   private long capacityFor(Frame part) {
-    return part.last() - arrived() <= windowBytes / entryBytes ? windowBytes : windowBytes / 2;
+    return fitsWindow(part.last() - delivered) ? windowBytes : windowBytes / 2;
   }
 
   /**

@@ -32,6 +32,7 @@ public final class SentLog {
 
   private long unquackedBytes;
   private long retainedBytes;
+  private long reservedBytes;
 
   /**
    * @param after the sequence number after which this log starts
@@ -64,6 +65,25 @@ public final class SentLog {
     offered = frame.last();
     offeredBytes += frame.sizeBytes();
     unquackedBytes += frame.sizeBytes();
+  }
+
+  /** Discards all entries, and continues after a later sequence number. */
+  public void skipTo(long after) {
+    release(offered, Long.MAX_VALUE, run -> {});
+    offered = after;
+    released = after;
+  }
+
+  /**
+   * Sets how much of the retention buffer is in use for other entries, from the next release on.
+   */
+  public void reserve(long bytes) {
+    reservedBytes = bytes;
+  }
+
+  /** Returns the size of the runs that are not QUACKed. */
+  public long unquackedBytes() {
+    return unquackedBytes;
   }
 
   public long offered() {
@@ -134,7 +154,7 @@ public final class SentLog {
     while (retainedBytes > 0) {
       Frame oldest = runs.firstEntry().getValue().frame();
       if (oldest.last() > quacked
-          || (oldest.last() > neededAfter && retainedBytes <= retentionBytes)) {
+          || (oldest.last() > neededAfter && retainedBytes + reservedBytes <= retentionBytes)) {
         return;
       }
       runs.pollFirstEntry();

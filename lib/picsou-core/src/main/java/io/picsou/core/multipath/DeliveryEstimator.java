@@ -23,8 +23,15 @@ final class DeliveryEstimator {
   /** The time constant with which a high round-trip time is forgotten. */
   static final long PEAK_DECAY_NANOS = 10_000_000_000L;
 
+  /** The transport merges queued entries into messages of about this size. */
+  static final int BATCH_BYTES = 256 << 10;
+
+  /** From this round-trip time on, a line counts as having long queues. */
+  static final long LONG_QUEUE_NANOS = 500_000_000;
+
   private final long reorderNanos;
   private final long maxTimeoutNanos;
+  private final DeliveryEstimator newEntries;
 
   /** The round-trip time that all paths achieve, except for a stake of u. */
   private long rttNanos;
@@ -35,11 +42,15 @@ final class DeliveryEstimator {
   private long rttAtNanos;
 
   /** The bytes per nanosecond that this sender has been able to deliver. */
-  private double rate = MIN_RATE;
+  private double rate;
 
   private long rateAtNanos = Long.MIN_VALUE;
   private long deliveredBytes;
   private boolean busy;
+  private boolean heldUp;
+
+  /** When the newest piece that gave a sample of the rate was sent. */
+  private long sampleSentAtNanos = Long.MIN_VALUE;
 
   /** When a path last lost a piece, and how long that piece had been in flight. */
   private long lostAtNanos = Long.MIN_VALUE;
@@ -48,11 +59,14 @@ final class DeliveryEstimator {
 
   /**
    * @param maxTimeoutNanos the longest timeout while no data is arriving
+   * @param newEntries for a catch-up, the estimator of new entries on the same line; otherwise null
    */
-  DeliveryEstimator(long reorderNanos, long maxTimeoutNanos) {
+  DeliveryEstimator(long reorderNanos, long maxTimeoutNanos, DeliveryEstimator newEntries) {
+    this.newEntries = newEntries;
     this.reorderNanos = reorderNanos;
     this.maxTimeoutNanos = maxTimeoutNanos;
     this.rttNanos = initialRttNanos();
+    this.rate = newEntries == null ? MIN_RATE : newEntries.rate;
   }
 
   /**
@@ -73,6 +87,7 @@ final class DeliveryEstimator {
     double achieved =
         (double) (deliveredBytes - deliveredBefore) / Math.max(tookNanos, rttNanos / 2);
     rateAtNanos = nowNanos;
+    sampleSentAtNanos = Math.max(sampleSentAtNanos, nowNanos - tookNanos);
     // A sender that has little to send learns nothing from a low rate (RFC 9002, section 7.8).
     if (lateness > SLOWDOWN_LATENESS) {
       rate = Math.max(MIN_RATE, achieved);
@@ -83,7 +98,9 @@ final class DeliveryEstimator {
 
   /** Records the current round-trip time of the paths. */
   void onRtt(long nanos, long nowNanos) {
-    rttNanos = Math.min(Backoff.MAX_NANOS, nanos);
+    // A catch-up may use too few paths to notice the queues that it shares with new entries.
+    boolean shared = newEntries != null && newEntries.isRateCurrent(nowNanos);
+    rttNanos = Math.min(Backoff.MAX_NANOS, shared ? Math.max(nanos, newEntries.rttNanos) : nanos);
     if (deliveredBytes > 0) {
       double elapsed = Math.min(1, (double) (nowNanos - rttAtNanos) / PEAK_DECAY_NANOS);
       peakRttNanos = Math.max(rttNanos, (long) (peakRttNanos * (1 - elapsed)));
@@ -130,9 +147,44 @@ final class DeliveryEstimator {
    * @param factor how many times longer than on all of this sender's paths the transfer may take
    */
   long transferNanos(long bytes, double factor, long sinceNanos) {
-    boolean current = rateAtNanos > sinceNanos - rttNanos;
+    return allowedNanos(bytes, factor, isRateCurrent(sinceNanos));
+  }
+
+  /**
+   * Like {@link #transferNanos}, for a transfer of which data keeps arriving. Only a piece that was
+   * sent later can show that the line has not slowed down. Entries arrive with the rest of their
+   * message, which the timeout does not cover on such a line, or on one with long queues.
+   *
+   * @param flightBytes all bytes in flight, including those that were sent later
+   */
+  long activeTransferNanos(long bytes, long flightBytes, double factor, long sinceNanos) {
+    // A sender that is held up can send no later piece.
+    boolean known = heldUp ? isRateCurrent(sinceNanos) : isRateConfirmed(sinceNanos);
+    boolean covered = known && peakRttNanos < LONG_QUEUE_NANOS;
+    return allowedNanos(
+        covered ? bytes : Math.max(bytes, Math.min(BATCH_BYTES, flightBytes)), factor, known);
+  }
+
+  private long allowedNanos(long bytes, double factor, boolean rateKnown) {
     double limit = Math.max((double) Backoff.MAX_NANOS, bytes / GIVE_UP_RATE);
-    return busy ? (long) Math.min(limit, factor * bytes / (current ? rate : MIN_RATE)) : 0;
+    return busy ? (long) Math.min(limit, factor * bytes / (rateKnown ? rate : MIN_RATE)) : 0;
+  }
+
+  private boolean isRateCurrent(long sinceNanos) {
+    return rateAtNanos > sinceNanos - rttNanos || isRateConfirmed(sinceNanos);
+  }
+
+  /** A stalled catch-up gets no samples, but new entries can show that the line is moving. */
+  private boolean isRateConfirmed(long sinceNanos) {
+    return sampleSentAtNanos > sinceNanos + rttNanos
+        || (newEntries != null && newEntries.isRateConfirmed(sinceNanos));
+  }
+
+  /**
+   * Records whether the send window keeps this sender from sending, although its paths have room.
+   */
+  void setHeldUp(boolean heldUp) {
+    this.heldUp = heldUp;
   }
 
   /**

@@ -41,29 +41,28 @@ public final class Dispatcher {
   /** Whether an acknowledgment has arrived since the last check. */
   private boolean unchecked;
 
-  public Dispatcher(
-      Link link,
-      int self,
-      int stripeVersion,
-      long sendWindowBytes,
-      Feedback feedback,
-      PathScheduler paths) {
+  /**
+   * @param graceNanos extra time for the other senders, if they may get the entries later than this
+   *     one
+   */
+  public Dispatcher(SenderSetup setup, long graceNanos, Feedback feedback, PathScheduler paths) {
+    Link link = setup.link();
     this.receivers = link.receiving().size();
     this.schedule = new Schedule(link);
-    this.stripeVersion = stripeVersion;
-    this.sendWindowBytes = sendWindowBytes;
+    this.stripeVersion = setup.stripeVersion();
+    this.sendWindowBytes = setup.options().sendWindowBytes();
     this.feedback = feedback;
     this.paths = paths;
     this.senders = new SenderState[link.sending().size()];
     Arrays.setAll(senders, SenderState::new);
-    this.self = senders[self];
+    this.self = senders[setup.self()];
     this.quorum = new Quorum(link.sending());
-    this.deadlines = new RunDeadlines(link, self, senders, paths.estimator());
+    this.deadlines = new RunDeadlines(link, self.id, senders, paths.estimator(), graceNanos);
   }
 
   /** Assigns the next run of the log, and sends it if this sender owns it. */
   public void onOffered(Frame frame, long stripe, long nowNanos) {
-    if (frame.last() > feedback.quacked()) {
+    if (frame.last() > feedback.durable()) {
       AssignedRun run = new AssignedRun(frame, stripe);
       runs.add(run);
       passOn(run, nowNanos);
@@ -80,7 +79,7 @@ public final class Dispatcher {
    */
   public void onAck(int receiver, boolean backlog, long nowNanos) {
     paths.onAck(receiver, nowNanos);
-    while (!runs.isEmpty() && runs.peek().last <= feedback.quacked()) {
+    while (!runs.isEmpty() && runs.peek().last <= feedback.durable()) {
       credit(runs.poll(), nowNanos);
     }
     unchecked = true;
@@ -101,12 +100,26 @@ public final class Dispatcher {
               + Math.max(
                   paths.estimator().reorderNanos() / CHECKS_PER_WINDOW,
                   runs.size() * NANOS_PER_RUN);
+      paths.estimator().setHeldUp(backlog && !paths.isFull());
       paths.detectLosses(nowNanos);
       updateSenders(nowNanos);
       reassignOverdueRuns(nowNanos);
       deadlines.markBlockingSenders(backlog, nowNanos);
     }
     paths.send(nowNanos);
+  }
+
+  /**
+   * Avoids the senders that another dispatcher has found to be down, until a receiver lists them.
+   */
+  void avoidDeadSendersOf(Dispatcher other) {
+    for (SenderState sender : other.senders) {
+      senders[sender.id].avoided |= sender.avoided && !sender.active;
+    }
+  }
+
+  PathScheduler paths() {
+    return paths;
   }
 
   public List<Integer> avoidedSenders() {
@@ -116,6 +129,7 @@ public final class Dispatcher {
   private void updateSenders(long nowNanos) {
     for (SenderState sender : senders) {
       sender.oldest = null;
+      sender.missingBytes = 0;
       sender.active = feedback.isActive(sender.id, nowNanos);
       // An avoided sender keeps sending its stripes, so one that no receiver hears is still down.
       if (sender.avoided && !sender.backoff.isRunning(nowNanos) && sender.active) {
@@ -129,6 +143,7 @@ public final class Dispatcher {
       // Runs that have arrived are checked again only after receivers have lost one of them.
       rolledBack |= run.arrived && run.first <= firstMissing && firstMissing <= run.last;
       run.arrived = (run.arrived && !rolledBack) || feedback.hasArrived(run.first, run.last);
+      run.owner.missingBytes += run.arrived ? 0 : run.bytes;
       if (run.owner.oldest == null && run.arrived) {
         credit(run, nowNanos);
       } else if (run.owner.oldest == null) {
@@ -163,6 +178,9 @@ public final class Dispatcher {
       } else if (owner.avoided) {
         passOn(run, nowNanos);
         continue;
+      } else if (owner == self && run.last < own) {
+        resendIfLostAgain(run, nowNanos);
+        continue;
       }
       // An active owner may be busy with older runs that it has inherited since.
       run.due = owner.active ? run.last < own && run.first <= median : run.last < own || run.due;
@@ -173,7 +191,7 @@ public final class Dispatcher {
       queuedBytes[owner.id] += run.bytes;
       long deadline = deadlines.deadlineOf(run, queuedBytes[owner.id], timeoutNanos);
       if (nowNanos - deadline > 0 && feedback.isLost(run.first, run.last, deadline)) {
-        if (run.ownerKnows && owner != self) {
+        if (run.ownerKnows) {
           owner.backoff.start(nowNanos);
           owner.avoided = true;
         }
@@ -182,6 +200,18 @@ public final class Dispatcher {
         queuedBytes[owner.id] -= run.bytes;
         passOn(run, nowNanos);
       }
+    }
+  }
+
+  /**
+   * Handles an own run that is missing although no path carries it. Its pieces had arrived, so the
+   * receivers have lost them in a restart. The paths are not at fault, and resend all such runs at
+   * full speed.
+   */
+  private void resendIfLostAgain(AssignedRun run, long nowNanos) {
+    if (feedback.isLost(run.first, run.last, run.sinceNanos + paths.timeoutNanos())) {
+      run.sinceNanos = nowNanos;
+      paths.add(run.first, run.last, schedule.receiver(run.stripe), /* resend= */ true);
     }
   }
 

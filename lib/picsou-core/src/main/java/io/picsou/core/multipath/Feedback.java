@@ -11,7 +11,7 @@ import java.util.BitSet;
 public final class Feedback {
   private final Cluster cluster;
   private final int phi;
-  private final QuackTracker quacks;
+  private final Destination destination;
   private final ReceiverProgress[] receivers;
 
   /** For each receiver, the senders from which it has recently received data. */
@@ -20,10 +20,19 @@ public final class Feedback {
   public Feedback(Cluster cluster, int phi, QuackTracker quacks, ReceiverProgress[] receivers) {
     this.cluster = cluster;
     this.phi = phi;
-    this.quacks = quacks;
+    this.destination = new Destination.AnyQuorum(cluster, quacks);
     this.receivers = receivers;
     this.activeSenders = new BitSet[receivers.length];
     Arrays.setAll(activeSenders, id -> new BitSet());
+  }
+
+  /** Creates a view of the same acknowledgments, in which entries must reach one receiver. */
+  Feedback(Feedback all, int receiver) {
+    this.cluster = all.cluster;
+    this.phi = all.phi;
+    this.destination = new Destination.OneReceiver(receiver, all.receivers[receiver]);
+    this.receivers = all.receivers;
+    this.activeSenders = all.activeSenders;
   }
 
   /** Records the senders that a receiver lists in its acknowledgment. */
@@ -51,33 +60,29 @@ public final class Feedback {
     return receivers[id];
   }
 
-  long quacked() {
-    return quacks.quacked();
+  long durable() {
+    return destination.durable();
   }
 
-  /** Returns the first entry that has not reached a quorum. */
+  /** Returns the first entry that has not arrived. */
   long firstMissing() {
-    return quacks.arrived() + 1;
+    return destination.arrived() + 1;
   }
 
   boolean hasArrived(long first, long last) {
-    return quacks.hasArrived(first, last);
+    return destination.hasArrived(first, last);
   }
 
   /** An entry beyond the φ-lists may have arrived long ago, so its age means nothing. */
   boolean isVisible(long sequence) {
-    return sequence - quacks.arrived() <= phi;
+    return sequence - destination.arrived() <= phi;
   }
 
-  /**
-   * Returns whether receivers with a stake of r + 1 have shown a gap in a range after its deadline.
-   * At least one of them is correct, so Byzantine receivers cannot cause a resend.
-   */
+  /** Returns whether enough receivers have shown a gap in a range after its deadline. */
   boolean isLost(long first, long last, long deadlineNanos) {
     long from = Math.max(first, firstMissing());
-    return cluster.stakeOf(
-            id -> receivers[id].hasReportedAfter(deadlineNanos) && showsGap(id, from, last))
-        >= cluster.honestStake();
+    return destination.confirmsLoss(
+        id -> receivers[id].hasReportedAfter(deadlineNanos) && showsGap(id, from, last));
   }
 
   private boolean showsGap(int receiver, long first, long last) {

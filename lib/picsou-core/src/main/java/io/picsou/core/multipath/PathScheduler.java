@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Brings the entries that this sender owns to a quorum (docs/protocol.md, section 6, rules 1 and
- * 2). It cuts them into pieces, and the oldest piece takes a path whose window has room. A path
- * that loses a piece backs off, and its pieces take other paths, as in Multipath TCP (RFC 8684,
- * section 3.3.6). Not thread-safe.
+ * Brings the entries that this sender owns to their {@link Destination} (docs/protocol.md, section
+ * 6, rules 1 and 2). It cuts them into pieces, and the oldest piece takes a path whose window has
+ * room. A path that loses a piece backs off, and its pieces take other paths, as in Multipath TCP
+ * (RFC 8684, section 3.3.6). Not thread-safe.
  */
 public final class PathScheduler {
   /** A path may be this many times slower than this sender's other paths. */
@@ -27,10 +27,30 @@ public final class PathScheduler {
   /** From this many receivers on, pieces are twice as large. */
   static final int LARGE_CLUSTER = 8;
 
-  /** Sends a piece to a receiver. */
+  /** Sends pieces. The default methods allow every piece on every path, as new entries need. */
   public interface Output {
     void send(Frame piece, int receiver, boolean resend);
+
+    /** Returns the receiver whose path is tried first. */
+    default int preferredReceiver(int scheduled) {
+      return scheduled;
+    }
+
+    /** Returns how many paths may be tried now, starting with the preferred one. */
+    default int usablePaths() {
+      return Integer.MAX_VALUE;
+    }
+
+    /**
+     * Returns up to which entry another copy is on its way, or less than {@code first} if none is.
+     */
+    default long sharedUpTo(long first) {
+      return 0;
+    }
   }
+
+  /** Entries that are sent only if another copy has not arrived in time. */
+  private record Deferred(long first, long last, long untilNanos) {}
 
   private record Unsent(long last, int receiver, boolean resend) {}
 
@@ -61,6 +81,15 @@ public final class PathScheduler {
     /** When its receiver last listed this sender. */
     long activeAtNanos = Long.MIN_VALUE;
 
+    /** When the last piece that has arrived was sent. */
+    long arrivalSentAtNanos = Long.MIN_VALUE;
+
+    /** Whether its connection was replaced since the last check. */
+    boolean reconnected;
+
+    /** Keeps a receiver that reconnects all the time from escaping the backoff for its losses. */
+    final Backoff reconnects = new Backoff();
+
     Path(int receiver, long initialRttNanos) {
       this.receiver = receiver;
       this.window = new PathWindow(initialRttNanos);
@@ -77,9 +106,17 @@ public final class PathScheduler {
   private final Feedback feedback;
   private final Output output;
   private final Path[] paths;
+
+  /** For a catch-up, the paths of new entries, which use the same connections. Otherwise null. */
+  private final PathScheduler newEntries;
+
   private final TreeMap<Long, Unsent> unsent = new TreeMap<>();
+  private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
 
   private long losses;
+
+  /** When an acknowledgment last found entries waiting for room. */
+  private long fullAtNanos = Long.MIN_VALUE;
 
   /** When the newest piece that has arrived was sent (RFC 8985, section 6.2). */
   private long newestArrivalNanos = Long.MIN_VALUE;
@@ -87,14 +124,26 @@ public final class PathScheduler {
   /** Entries up to this one were sent beyond the φ-lists, so their delay may include repairs. */
   private long hiddenUpTo;
 
-  public PathScheduler(
-      Link link, int self, LinkOptions options, SentLog log, Feedback feedback, Output output) {
+  /** Creates the paths of new entries. */
+  public PathScheduler(SenderSetup setup, SentLog log, Feedback feedback, Output output) {
+    this(setup, log, feedback, output, null);
+  }
+
+  PathScheduler(
+      SenderSetup setup, SentLog log, Feedback feedback, Output output, PathScheduler newEntries) {
+    this.newEntries = newEntries;
+    Link link = setup.link();
+    LinkOptions options = setup.options();
     this.ackRoundNanos = link.sending().size() * options.ackInterval().toNanos();
     this.cluster = link.receiving();
     this.quorum = new Quorum(cluster);
-    this.self = self;
+    this.self = setup.self();
     long reorderNanos = Math.max(options.minReorderWindow().toNanos(), 2 * ackRoundNanos);
-    this.estimator = new DeliveryEstimator(reorderNanos, options.maxReorderWindow().toNanos());
+    this.estimator =
+        new DeliveryEstimator(
+            reorderNanos,
+            options.maxReorderWindow().toNanos(),
+            newEntries == null ? null : newEntries.estimator);
     this.maxAckDelayNanos = AckPacer.maxDelayNanos(options);
     this.log = log;
     this.feedback = feedback;
@@ -117,9 +166,15 @@ public final class PathScheduler {
         unsent.pollFirstEntry();
         continue;
       }
+      long shared = next.resend() ? 0 : Math.min(next.last(), output.sharedUpTo(first));
+      if (shared >= first) {
+        dequeueUpTo(shared, next.receiver());
+        deferred.add(new Deferred(first, shared, nowNanos + RecentPieces.EXPIRY_NANOS));
+        continue;
+      }
       // The first missing entry always has room, because the φ-lists may hide all later ones.
       boolean urgent = next.resend() && first == feedback.firstMissing();
-      Path path = choose(next.receiver(), urgent, nowNanos);
+      Path path = choose(output.preferredReceiver(next.receiver()), urgent, nowNanos);
       if (path == null) {
         return;
       }
@@ -127,13 +182,18 @@ public final class PathScheduler {
       long count = Math.max(1, pieceBytes(path) * all.count() / all.sizeBytes());
       // A short remainder is not worth a message of its own.
       long last = 2L * all.count() < 3 * count ? all.last() : first + count - 1;
-      unsent.pollFirstEntry();
-      if (last < next.last()) {
-        add(last + 1, next.last(), path.receiver, next.resend());
-      }
+      dequeueUpTo(last, path.receiver);
       if (!feedback.hasArrived(first, last)) {
         transmit(all.slice(first, last), path, next.resend(), nowNanos);
       }
+    }
+  }
+
+  /** Takes the start of the oldest queued range. Its remainder then prefers the given receiver. */
+  private void dequeueUpTo(long last, int receiver) {
+    Unsent range = unsent.pollFirstEntry().getValue();
+    if (last < range.last()) {
+      add(last + 1, range.last(), receiver, range.resend());
     }
   }
 
@@ -146,13 +206,15 @@ public final class PathScheduler {
   private Path choose(int preferred, boolean urgent, long nowNanos) {
     boolean allAvoided = true;
     Path fallback = null;
-    for (int i = 0; i < paths.length; i++) {
+    int usable = Math.min(paths.length, output.usablePaths());
+    for (int i = 0; i < usable; i++) {
       Path path = paths[(preferred + i) % paths.length];
       if (!isAvoided(path, nowNanos)) {
         if (urgent || path.window.hasRoom()) {
           return path;
         }
         allAvoided = false;
+
       } else if (!isSilent(path, nowNanos)
           && (fallback == null || path.lastLoss < fallback.lastLoss)) {
         fallback = path;
@@ -190,6 +252,9 @@ public final class PathScheduler {
 
   /** Takes the pieces that have arrived out of their windows, after a receiver's acknowledgment. */
   void onAck(int receiver, long nowNanos) {
+    if (isFull()) {
+      fullAtNanos = nowNanos;
+    }
     // Time for which the receiver may have delayed the acknowledgment is not queueing.
     long expectedNanos =
         Math.min(maxAckDelayNanos, (long) (AckPacer.BYTES_PER_ACK / estimator.rate()));
@@ -232,16 +297,37 @@ public final class PathScheduler {
     }
     path.window.onRttSample(rttSample, (double) piece.bytes() / piece.flightBytes());
     path.lastLoss = 0;
+    path.arrivalSentAtNanos = piece.sentAtNanos();
     newestArrivalNanos = Math.max(newestArrivalNanos, piece.sentAtNanos());
     double lateness = path.window.resize(piece.flightBytes(), sampleNanos, marginNanos);
     estimator.onDelivered(
         piece.bytes(), piece.deliveredBytes(), sampleNanos, lateness, isFull(), nowNanos);
   }
 
+  /**
+   * Reports a new connection to a receiver. The pieces that were in flight cannot be queued any
+   * more, so those that are missing are resent without a timeout, and the path is used again at
+   * once.
+   */
+  public void onReconnected(int receiver) {
+    // Pieces for the first connection wait in its queue.
+    paths[receiver].reconnected = feedback.receiver(receiver).hasReported();
+  }
+
   /** Updates the timeout, and moves the pieces of each path that has lost one back to the queue. */
   void detectLosses(long nowNanos) {
+    while (!deferred.isEmpty() && nowNanos - deferred.peek().untilNanos() >= 0) {
+      Deferred range = deferred.poll();
+      add(range.first(), range.last(), 0, /* resend= */ true);
+    }
     estimator.setBusy(feedback.isBusy(nowNanos));
     for (Path path : paths) {
+      if (path.reconnected && !path.reconnects.isRunning(nowNanos)) {
+        path.reconnects.start(nowNanos);
+        path.backoff.cancel(nowNanos);
+        requeue(path);
+      }
+      path.reconnected = false;
       if (feedback.isActive(self, path.receiver, nowNanos)) {
         path.activeAtNanos = nowNanos;
       }
@@ -252,14 +338,20 @@ public final class PathScheduler {
       if (hasLostPiece(path, nowNanos)) {
         long ageNanos = age(path, nowNanos);
         estimator.onLoss(ageNanos, nowNanos);
+        requeue(path);
         path.window.onLoss(Math.min(ageNanos, estimator.initialRttNanos()));
-        path.pieces.forEach(
-            piece -> add(piece.first(), piece.last(), path.receiver, /* resend= */ true));
-        path.pieces.clear();
         path.lastLoss = ++losses;
         path.backoff.start(nowNanos);
       }
     }
+  }
+
+  private void requeue(Path path) {
+    for (Piece piece : path.pieces) {
+      add(piece.first(), piece.last(), path.receiver, /* resend= */ true);
+      path.window.onRemoved(piece.bytes());
+    }
+    path.pieces.clear();
   }
 
   private long quorumRtt(long nowNanos) {
@@ -286,8 +378,12 @@ public final class PathScheduler {
       queuedBytes += piece.bytes();
       long deadline = piece.sentAtNanos() + timeoutNanos();
       if (mayBeQueued(path, deadline, nowNanos)) {
+        int factor = TOLERANCE * paths.length;
         deadline +=
-            estimator.transferNanos(queuedBytes, TOLERANCE * paths.length, piece.sentAtNanos());
+            isActive(path, nowNanos)
+                ? estimator.activeTransferNanos(
+                    queuedBytes, path.window.inFlightBytes(), factor, piece.sentAtNanos())
+                : estimator.transferNanos(queuedBytes, factor, piece.sentAtNanos());
       }
       if (nowNanos - deadline > 0 && feedback.isLost(piece.first(), piece.last(), deadline)) {
         return true;
@@ -298,8 +394,15 @@ public final class PathScheduler {
 
   /** An overdue piece is not just queued if its path is quiet, and later pieces have arrived. */
   private boolean mayBeQueued(Path path, long dueNanos, long nowNanos) {
-    boolean active = path.activeAtNanos >= nowNanos - timeoutNanos() && !isSilent(path, nowNanos);
-    return estimator.isBusy() && (newestArrivalNanos < dueNanos || active);
+    if (newEntries != null && newEntries.paths[path.receiver].arrivalSentAtNanos > dueNanos) {
+      // New entries have passed it on the same connection.
+      return false;
+    }
+    return estimator.isBusy() && (newestArrivalNanos < dueNanos || isActive(path, nowNanos));
+  }
+
+  private boolean isActive(Path path, long nowNanos) {
+    return path.activeAtNanos >= nowNanos - timeoutNanos() && !isSilent(path, nowNanos);
   }
 
   private long age(Path path, long nowNanos) {
@@ -323,12 +426,17 @@ public final class PathScheduler {
     return !unsent.isEmpty();
   }
 
+  /** Like {@link #isFull}, but also true in the moment before the next entries are offered. */
+  boolean hasBacklog(long nowNanos) {
+    return isFull() || fullAtNanos > nowNanos - estimator.reorderNanos();
+  }
+
   /** Returns whether entries are waiting for the end of a burst. */
   boolean isPaced() {
     return isFull() && Arrays.stream(paths).anyMatch(path -> path.window.isPaced());
   }
 
-  /** Returns the lowest entry that this sender still has to bring to a quorum. */
+  /** Returns the lowest entry that this sender still has to deliver. */
   long firstOutstanding() {
     long lowest = unsent.isEmpty() ? Long.MAX_VALUE : unsent.firstKey();
     for (Path path : paths) {
@@ -336,6 +444,11 @@ public final class PathScheduler {
         if (piece.first() < lowest && !hasArrived(piece)) {
           lowest = piece.first();
         }
+      }
+    }
+    for (Deferred range : deferred) {
+      if (range.first() < lowest && !feedback.hasArrived(range.first(), range.last())) {
+        lowest = range.first();
       }
     }
     return lowest;
@@ -346,9 +459,8 @@ public final class PathScheduler {
     return Arrays.stream(paths).mapToLong(path -> age(path, nowNanos)).max().orElseThrow();
   }
 
-  /** Returns the sum of all windows. */
-  public long windowBytes() {
-    return Arrays.stream(paths).mapToLong(path -> path.window.bytes()).sum();
+  long inFlightBytes() {
+    return Arrays.stream(paths).mapToLong(path -> path.window.inFlightBytes()).sum();
   }
 
   public List<PathStatus> status(long nowNanos) {

@@ -19,10 +19,13 @@ final class RunDeadlines {
   private final int self;
   private final SenderState[] senders;
   private final DeliveryEstimator estimator;
+  private final long graceNanos;
   private long newestArrivalNanos = Long.MIN_VALUE;
   private long liveStake;
 
-  RunDeadlines(Link link, int self, SenderState[] senders, DeliveryEstimator estimator) {
+  RunDeadlines(
+      Link link, int self, SenderState[] senders, DeliveryEstimator estimator, long graceNanos) {
+    this.graceNanos = graceNanos;
     this.cluster = link.sending();
     this.receivers = link.receiving().size();
     this.self = self;
@@ -43,7 +46,8 @@ final class RunDeadlines {
   /** Counts a run that has arrived towards its owner's pace. */
   void credit(AssignedRun run, long nowNanos) {
     newestArrivalNanos = Math.max(newestArrivalNanos, run.sinceNanos);
-    run.owner.paceNanos = Math.min(nowNanos, startNanos(run) + allowanceNanos(run, run.bytes, 0));
+    long allowedNanos = estimator.transferNanos(run.bytes, tolerance(run.owner), run.sinceNanos);
+    run.owner.paceNanos = Math.min(nowNanos, startNanos(run) + allowedNanos);
   }
 
   /** Restarts the clock of a sender whose run is passed on. */
@@ -59,14 +63,11 @@ final class RunDeadlines {
     return run.owner.blocking ? run.owner.paceNanos : Math.max(run.owner.paceNanos, run.sinceNanos);
   }
 
-  /** Returns how long a sender may take for some bytes, before the others are faster without it. */
-  private long allowanceNanos(AssignedRun run, long bytes, long unusedBytes) {
-    SenderState sender = run.owner;
+  /** Returns how many times slower than this one a sender may be, before it is worse than none. */
+  private double tolerance(SenderState sender) {
     double others = Math.max(cluster.stake(self), liveStake - cluster.stake(sender.id));
     double share = Math.max(1, (double) cluster.stake(self) / cluster.stake(sender.id));
-    double tolerance = share * liveStake / others / MIN_THROUGHPUT;
-    return estimator.transferNanos(
-        bytes, tolerance * (bytes + unusedBytes) / bytes, run.sinceNanos);
+    return share * liveStake / others / MIN_THROUGHPUT;
   }
 
   /**
@@ -76,12 +77,17 @@ final class RunDeadlines {
    * @param queuedBytes the owner's bytes up to the end of this run that have not arrived
    */
   long deadlineOf(AssignedRun run, long queuedBytes, long timeoutNanos) {
-    long allowedNanos = 2 * timeoutNanos;
+    long allowedNanos = graceNanos + 2 * timeoutNanos;
     boolean overtaken = newestArrivalNanos >= run.sinceNanos + timeoutNanos;
     if (run.owner.active || !overtaken) {
       // A run with few entries cannot use all paths.
       long unusedBytes = (long) run.bytes * (receivers - 1) / (run.last - run.first + 1);
-      allowedNanos += allowanceNanos(run, queuedBytes, unusedBytes);
+      double factor = tolerance(run.owner) * (queuedBytes + unusedBytes) / queuedBytes;
+      allowedNanos +=
+          run.owner.active
+              ? estimator.activeTransferNanos(
+                  queuedBytes, run.owner.missingBytes, factor, run.sinceNanos)
+              : estimator.transferNanos(queuedBytes, factor, run.sinceNanos);
     }
     return Math.max(startNanos(run) + allowedNanos, run.sinceNanos + estimator.rttNanos());
   }

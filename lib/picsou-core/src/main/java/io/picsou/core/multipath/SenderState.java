@@ -15,6 +15,9 @@ final class SenderState {
   /** Its oldest run that had not arrived at the last check, or null. */
   AssignedRun oldest;
 
+  /** The size of its runs that had not arrived at the last check. */
+  long missingBytes;
+
   /** Whether it has been holding up the link since an earlier check. */
   boolean blocking;
 

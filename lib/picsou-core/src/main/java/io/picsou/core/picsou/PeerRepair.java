@@ -129,12 +129,17 @@ final class PeerRepair {
 
   /**
    * Returns whether new entries should be forwarded to a peer. A peer that lacks entries that are
-   * no longer retained here needs a backfill first. While it is silent or more than a window
-   * behind, new entries would only take bandwidth from that backfill.
+   * no longer retained here must catch up first. While it is silent or more than a window behind,
+   * new entries would only take bandwidth from the old ones.
    */
   boolean isReachable(int peer, long nowNanos) {
     return peers[peer].ack().durable() >= store.retainedAfter()
         || (!peers[peer].isSilent(nowNanos) && !farBehind.get(peer));
+  }
+
+  /** Returns whether to relay old entries up to this one to a peer that is catching up. */
+  boolean hasRoomFor(int peer, long last, long nowNanos) {
+    return !peers[peer].isSilent(nowNanos) && store.fitsWindow(last - ack(peer).held());
   }
 
   /** Returns whether all peers have recently reported that they lack an entry. */
@@ -158,7 +163,7 @@ final class PeerRepair {
 
   /**
    * Returns the sequence number after which entries should be retained for peers. For a peer that
-   * lacks entries that are already discarded, only entries after the QUACK count. Senders backfill
+   * lacks entries that are already discarded, only entries after the QUACK count. Senders resend
    * the older ones.
    */
   long retainAfter() {

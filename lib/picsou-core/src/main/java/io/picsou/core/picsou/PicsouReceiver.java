@@ -287,7 +287,10 @@ public final class PicsouReceiver extends AbstractReceiver {
     Ack mine = recentAck(nowNanos);
     for (int peer = 0; peer < link.receiving().size(); peer++) {
       boolean known = resend && repair.ack(peer).showsAll(part.first(), part.last());
-      if (peer != self && !known && repair.isReachable(peer, nowNanos)) {
+      boolean useful =
+          repair.isReachable(peer, nowNanos)
+              || (resend && repair.hasRoomFor(peer, part.last(), nowNanos));
+      if (peer != self && !known && useful) {
         forward(peer, part, mine);
       }
     }

@@ -6,9 +6,11 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.gc.LogGaps;
 import io.picsou.core.gc.SentLog;
 import io.picsou.core.half.AbstractSender;
+import io.picsou.core.multipath.CatchUps;
 import io.picsou.core.multipath.Dispatcher;
 import io.picsou.core.multipath.Feedback;
 import io.picsou.core.multipath.PathScheduler;
+import io.picsou.core.multipath.SenderSetup;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
@@ -21,21 +23,21 @@ import io.picsou.core.quack.ProbeTimer;
 import io.picsou.core.quack.QuackTracker;
 import io.picsou.core.quack.ReceiverProgress;
 import io.picsou.core.quack.SlowReceiverThrottle;
-import io.picsou.core.schedule.Schedule;
 import io.picsou.core.schedule.StripeCutter;
-import io.picsou.core.schedule.Stripes;
 import io.picsou.core.vouch.VouchBuilder;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The Picsou protocol at one sender (docs/protocol.md, sections 3, 5, 6 and 7). It is offered the
  * whole log, and the {@link Dispatcher} decides which parts it sends. It computes the QUACK from
- * acknowledgments, backfills receivers that lack old entries, and discards QUACKed entries.
+ * acknowledgments, runs {@link CatchUps} for receivers that lack old entries, and discards QUACKed
+ * entries.
  *
  * <p><i>History</i> means old entries that are no longer in memory, and must be read again for a
- * backfill. Not thread-safe.
+ * lagging receiver. Not thread-safe.
  */
 public final class PicsouSender extends AbstractSender implements MultipathSender {
   /**
@@ -47,6 +49,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   private final ProbeTimer probes;
   private final SenderVouching vouching;
   private final Backfill.Line line = new LineState();
+  private final CatchUps.Output oldEntries = new OldEntries();
 
   /** The gaps in this sender's log. They survive reconfigurations. */
   private final LogGaps gaps = new LogGaps();
@@ -79,6 +82,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   private Feedback feedback;
   private PathScheduler paths;
   private Dispatcher dispatcher;
+  private CatchUps catchUps;
   private Backfill backfill;
   private SlowReceiverThrottle throttle;
 
@@ -102,11 +106,8 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
    * sequence number {@code after}.
    */
   private void reset(long quacked, long after) {
-    int senders = link.sending().size();
-    Stripes stripes = Stripes.of(senders, options.stripe(), options.stripeBytes(), phi);
-    Schedule schedule = new Schedule(link);
-    cutter =
-        new StripeCutter(stripeVersion, stripes, after, stripe -> schedule.sender(stripe) == self);
+    SenderSetup setup = new SenderSetup(link, self, options, stripeVersion);
+    cutter = setup.cutter(after);
     log = new SentLog(options, after);
     backfill = new Backfill(log, gaps, options);
     receivers = new ReceiverProgress[link.receiving().size()];
@@ -116,9 +117,9 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     boolean fromLists = !link.toleratesByzantine();
     quacks = new QuackTracker(link.receiving(), fromMemory, fromLists, quacked, receivers, log);
     feedback = new Feedback(link.receiving(), phi, quacks, receivers);
-    paths = new PathScheduler(link, self, options, log, feedback, this::sendTo);
-    dispatcher =
-        new Dispatcher(link, self, stripeVersion, options.sendWindowBytes(), feedback, paths);
+    paths = new PathScheduler(setup, log, feedback, this::sendTo);
+    dispatcher = new Dispatcher(setup, /* graceNanos= */ 0, feedback, paths);
+    catchUps = new CatchUps(setup, log, gaps, feedback, dispatcher, oldEntries);
     throttle = new SlowReceiverThrottle(quacks, options.retentionBytes());
     vouching.reset(link);
   }
@@ -126,13 +127,17 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   private ReceiverProgress newProgress(int id) {
     return new ReceiverProgress(
         options,
-        backfill.new Stream(entries -> sendBackfill(id, entries)),
+        backfill.new Stream(entries -> entries.forEach(frame -> oldEntries.send(id, frame))),
         backfill.new Stream(entries -> vouching.answer(id, entries)));
   }
 
   @Override
   public void greeted(Peer peer, boolean vouches) {
     vouching.onHandshake(peer, vouches);
+    if (peer.side() == Side.RECEIVING && peer.replica() < receivers.length) {
+      paths.onReconnected(peer.replica());
+      catchUps.onReconnected(peer.replica());
+    }
   }
 
   @Override
@@ -232,13 +237,6 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     send(receiver, part, resend, quacked());
   }
 
-  private void sendBackfill(int receiver, List<Frame> frames) {
-    for (Frame frame : frames) {
-      entriesFromHistory += frame.count();
-      send(receiver, frame, /* resend= */ true, quacked());
-    }
-  }
-
   @Override
   protected boolean onMessage(Peer peer, Message message, long nowNanos) {
     this.nowNanos = nowNanos;
@@ -286,9 +284,10 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     }
     feedback.onActiveSenders(receiver, message.activeSenders());
     dispatcher.onAck(receiver, offerRefused, nowNanos);
+    catchUps.onAck(receiver, nowNanos);
     int senders = link.sending().size();
     boolean reportGap =
-        backfill.onAck(receivers[receiver], self, senders, quacks.arrived(), line, nowNanos);
+        backfill.onAck(receivers[receiver], self, senders, catchUps.overdue(), line, nowNanos);
     if (reportGap) {
       // While offers are refused, this sender cannot learn of later snapshot starts from them.
       if (offerRefused) {
@@ -331,6 +330,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
         neededAfter = Math.min(neededAfter, durable);
       }
     }
+    log.reserve(catchUps.bytes());
     log.release(quacked(), neededAfter, run -> {});
   }
 
@@ -349,12 +349,16 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
 
   @Override
   public long historyWanted() {
-    return backfill.historyWanted();
+    long chunk = backfill.historyWanted();
+    return chunk > 0 ? chunk : catchUps.historyWanted();
   }
 
   @Override
   public void history(Frame run, long nowNanos) {
+    this.nowNanos = nowNanos;
     backfill.history(run);
+    catchUps.history(run, nowNanos);
+    discardQuacked();
   }
 
   @Override
@@ -367,6 +371,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     this.nowNanos = nowNanos;
     vouching.tick(nowNanos);
     dispatcher.tick(offerRefused, nowNanos);
+    catchUps.tick(nowNanos);
     if (probes.isDue(nowNanos)) {
       probeAll();
       probes.onSent(nowNanos);
@@ -376,7 +381,8 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   @Override
   public long nextDeadlineNanos() {
     long otherDeadline = Math.min(throttle.pauseEndNanos(nowNanos), vouching.deadlineNanos());
-    return Math.min(Math.min(probes.nextNanos(), dispatcher.deadlineNanos()), otherDeadline);
+    long sendDeadline = Math.min(dispatcher.deadlineNanos(), catchUps.deadlineNanos());
+    return Math.min(Math.min(probes.nextNanos(), sendDeadline), otherDeadline);
   }
 
   @Override
@@ -389,21 +395,24 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     return Math.min(quacks.quacked(), log.offered());
   }
 
+  private final class OldEntries implements CatchUps.Output {
+    @Override
+    public void send(int receiver, Frame piece) {
+      entriesFromHistory += piece.count();
+      PicsouSender.this.send(receiver, piece, /* resend= */ true, quacked());
+    }
+
+    @Override
+    public Consumer<Frame> vouching(int receiver) {
+      return vouching.forCatchUp(receiver);
+    }
+  }
+
   /** Reports the load on the line between the sites to the backfill. */
   private final class LineState implements Backfill.Line {
     @Override
     public long queueNanos() {
       return isBusy() ? paths.oldestAgeNanos(nowNanos) : 0;
-    }
-
-    @Override
-    public long limitBytes() {
-      return link.sending().size() * paths.windowBytes();
-    }
-
-    @Override
-    public boolean carriesOldEntries() {
-      return quacks.inFlightBytes() == 0 && isBusy();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.picsou.core.vouch.VouchBuilder;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Sends the digests with which a {@link PicsouSender} vouches for the entries of its log
@@ -69,6 +70,20 @@ final class SenderVouching {
   /** Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if there is nothing to send. */
   long deadlineNanos() {
     return builder.hasPending() ? flushAtNanos : Long.MAX_VALUE;
+  }
+
+  /**
+   * Returns a consumer of old entries that sends one receiver this sender's share of their digests.
+   */
+  Consumer<Frame> forCatchUp(int receiver) {
+    Peer peer = Peer.receiver(receiver);
+    VouchBuilder old = VouchBuilder.of(link.sending(), self, vouch -> output.accept(peer, vouch));
+    return entries -> {
+      if (link.toleratesByzantine() && !optedOut.get(receiver)) {
+        old.add(entries);
+        old.flush();
+      }
+    };
   }
 
   /** Sends one receiver the digests of consecutive entries that it has asked about. */

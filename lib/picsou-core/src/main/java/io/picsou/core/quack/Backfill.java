@@ -3,7 +3,6 @@ package io.picsou.core.quack;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.gc.LogGaps;
 import io.picsou.core.gc.SentLog;
-import io.picsou.core.pace.ProgressTimeline;
 import io.picsou.core.protocol.LinkOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -12,14 +11,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Sends old entries to receivers that lack them, one chunk at a time (docs/protocol.md, section 7).
- * The entries come from the {@link SentLog} or, if it has discarded them, from history, which means
- * that the driver rereads the source log. Not thread-safe.
+ * Sends single chunks of old entries, or of their digests, directly to a receiver
+ * (docs/protocol.md, section 7). The baseline strategies serve lagging receivers this way. For
+ * Picsou, it is the last resort if a catch-up stalls. The entries come from the {@link SentLog} or,
+ * if it has discarded them, from history, which means that the driver rereads the source log. Not
+ * thread-safe.
  */
 public final class Backfill {
   /**
-   * How long a receiver must be stalled before a sender starts a backfill. Its peers get the first
-   * chance to repair it.
+   * How long a receiver's peers get to repair it before senders do. It is also the length of a
+   * round.
    */
   public static final long START_DELAY_NANOS = 3_000_000_000L;
 
@@ -29,25 +30,13 @@ public final class Backfill {
   /** The maximum size of a chunk. Chunks are smaller if the receive window requires it. */
   static final int MAX_CHUNK_BYTES = 4 << 20;
 
-  /** The first chunk for a receiver that has the entries, whose digests may only be late. */
+  /** The chunk for a stalled receiver is small, because its entries or digests may only be late. */
   static final int TRIAL_CHUNK_BYTES = 8 << 10;
 
-  /** A chunk should take about this long to arrive. */
-  static final long CHUNK_NANOS = 1_000_000_000;
-
   /** The line counts as congested while entries have been in flight for longer than this. */
-  static final long CONGESTED_NANOS = CHUNK_NANOS / 2;
+  static final long CONGESTED_NANOS = 500_000_000;
 
-  /** How long receivers get to forward an entry that has reached a quorum. */
-  static final long FORWARD_NANOS = 500_000_000;
-
-  /** A chunk is at most this many times as large as the previous one. */
-  static final int MAX_CHUNK_GROWTH = 4;
-
-  /**
-   * The number of rounds for which a stalled receiver is left alone while the line may be
-   * congested. Another sender's chunk may be on its way. A sender waits as long for its own chunk.
-   */
+  /** The number of rounds for which a stalled receiver is left to its peers and its catch-up. */
   static final int QUIET_ROUNDS = 3;
 
   /**
@@ -56,22 +45,10 @@ public final class Backfill {
    */
   static final int MAX_FULL_SPEED_COPIES = 8;
 
-  /**
-   * No log has this many entries, so sequence numbers that are further apart must have a gap
-   * between them.
-   */
-  private static final long MIN_JUMP = 1L << 40;
-
   /** What the sender knows about the line between the clusters. */
   public interface Line {
     /** Returns how long the oldest entries have been in flight, or 0 if no data is arriving. */
     long queueNanos();
-
-    /** Returns the limit for new entries in flight. */
-    long limitBytes();
-
-    /** Returns whether data is arriving although no new entries are in flight. */
-    boolean carriesOldEntries();
 
     /** Returns whether data is arriving, so that missing entries may only be late. */
     boolean isBusy();
@@ -80,9 +57,6 @@ public final class Backfill {
   private final SentLog log;
   private final LogGaps gaps;
   private final long chunkBytes;
-
-  /** Records since when entries have been at a quorum. */
-  private final ProgressTimeline arrivals = new ProgressTimeline(FORWARD_NANOS / 4);
 
   /**
    * The streams that wait for history, in the order of their first request. This keeps a receiver
@@ -100,55 +74,41 @@ public final class Backfill {
   }
 
   /**
-   * Sends the next chunk to a receiver that has just acknowledged, if it has received the previous
-   * chunk, or if it is stalled and the rotation selects this sender.
+   * Sends a small chunk to a receiver that has just acknowledged, if it has long been stalled and
+   * the rotation selects this sender. Delivery then depends on no estimate and no other replica. On
+   * a quiet line this includes entries that have reached no quorum, because other senders may lack
+   * them.
    *
-   * <p>Loss detection ignores entries that have reached a quorum, although members of that quorum
-   * may have failed since. A backfill covers these entries. After a full round of senders it also
-   * covers later ones, because other senders may lack them.
-   *
-   * @param arrived all entries up to this one have reached a quorum
+   * @param overdue every receiver should have the entries up to this one by now
    * @return whether to report to the receiver that its missing entry is unavailable
    */
   public boolean onAck(
-      ReceiverProgress receiver, int self, int senders, long arrived, Line line, long nowNanos) {
+      ReceiverProgress receiver, int self, int senders, long overdue, Line line, long nowNanos) {
     long held = receiver.ack().held();
-    arrivals.record(arrived, nowNanos);
     if (gaps.isUnavailable(held + 1)) {
       return receiver.stalledPeriods(REPORT_INTERVAL_NANOS) >= 0;
     }
     receiver.digests.onAcknowledged(held);
-    boolean delivered = receiver.entries.onAcknowledged(held);
-    boolean continues = delivered && !receiver.entries.isThrottled(nowNanos);
+    receiver.entries.onAcknowledged(held);
     long round = receiver.stalledPeriods(START_DELAY_NANOS);
-    boolean isResponsible =
-        round > 0 && (held + round) % senders == self && !mustWait(receiver, round, line, nowNanos);
-    boolean coversAll = round > senders && !line.isBusy();
-    long end = coversAll ? log.offered() : Math.min(arrived, log.offered());
-    if ((continues || isResponsible) && held < end) {
-      long minBytes = receiver.ack().shows(held + 1) ? TRIAL_CHUNK_BYTES : line.limitBytes();
-      receiver.entries.sizeNextChunk(delivered, minBytes, nowNanos);
-      receiver.entries.send(held + 1, end, nowNanos);
+    boolean isResponsible = round > QUIET_ROUNDS && (held + round) % senders == self;
+    if (isResponsible && !mustWait(receiver, line, nowNanos)) {
+      long end = line.isBusy() ? overdue : log.offered();
+      if (held < end) {
+        receiver.entries.limitBytes = TRIAL_CHUNK_BYTES;
+        receiver.entries.send(held + 1, end, nowNanos);
+      }
     }
     return false;
   }
 
   /** Returns whether what a stalled receiver lacks is probably on its way. */
-  private boolean mustWait(ReceiverProgress receiver, long round, Line line, long nowNanos) {
+  private boolean mustWait(ReceiverProgress receiver, Line line, long nowNanos) {
     long next = receiver.ack().held() + 1;
-    if (isNewerThan(START_DELAY_NANOS, next, nowNanos)) {
-      return true;
-    }
-    boolean hasArrived = arrivals.valueAt(0, nowNanos) >= next;
-    if (hasArrived && arrivals.valueAt(FORWARD_NANOS, nowNanos) < next) {
-      return true;
-    }
     // A receiver that has the entry is waiting for digests.
-    boolean hasEntry = receiver.ack().shows(next);
-    if (line.queueNanos() > START_DELAY_NANOS / 2 || line.carriesOldEntries()) {
-      return hasEntry || round <= QUIET_ROUNDS || receiver.entries.isRecent(nowNanos);
-    }
-    return hasEntry && (round <= QUIET_ROUNDS || line.queueNanos() > CONGESTED_NANOS);
+    return isNewerThan(START_DELAY_NANOS, next, nowNanos)
+        || (receiver.ack().shows(next) && line.queueNanos() > CONGESTED_NANOS)
+        || (line.isBusy() && receiver.entries.isRecent(nowNanos));
   }
 
   /** The time in which a link was idle must not count as a stall. */
@@ -245,15 +205,7 @@ public final class Backfill {
     private long to;
     private int historyBytes;
 
-    /**
-     * For throttling: the total number of entries sent, the range that they span, and the size of
-     * the gaps in that range.
-     */
-    private long sentEntries;
-
-    private long lowestSent;
-    private long highestSent;
-    private long gaps;
+    private final CopyCounter sent = new CopyCounter();
 
     /**
      * @param output takes consecutive entries
@@ -263,19 +215,7 @@ public final class Backfill {
     }
 
     private boolean isRecent(long nowNanos) {
-      return sentEntries > 0 && nowNanos - sentAtNanos <= QUIET_ROUNDS * START_DELAY_NANOS;
-    }
-
-    /**
-     * A chunk has the size that arrives in about a second, so that it leaves room on a slow line.
-     * Missing entries get at least the limit for new ones, or the receiver could never catch up.
-     *
-     * @param delivered whether the previous chunk has just been acknowledged
-     */
-    private void sizeNextChunk(boolean delivered, long minBytes, long nowNanos) {
-      double speedup = (double) CHUNK_NANOS / Math.max(1, nowNanos - sentAtNanos);
-      long fitting = delivered ? (long) (limitBytes * Math.min(MAX_CHUNK_GROWTH, speedup)) : 0;
-      limitBytes = Math.min(chunkBytes, Math.max(minBytes, fitting));
+      return sent.copies() > 0 && nowNanos - sentAtNanos <= QUIET_ROUNDS * START_DELAY_NANOS;
     }
 
     /**
@@ -330,19 +270,8 @@ public final class Backfill {
 
     private void emit(List<Frame> frames) {
       output.accept(frames);
-      long first = frames.get(0).first();
       sentUpTo = frames.get(frames.size() - 1).last();
-      if (sentEntries == 0) {
-        lowestSent = first;
-        highestSent = sentUpTo;
-      }
-      sentEntries += sentUpTo - first + 1;
-      long gap = Math.max(first - highestSent, lowestSent - sentUpTo);
-      if (gap > MIN_JUMP) {
-        gaps += gap - 1;
-      }
-      lowestSent = Math.min(lowestSent, first);
-      highestSent = Math.max(highestSent, sentUpTo);
+      sent.add(frames.get(0).first(), sentUpTo);
     }
 
     /**
@@ -368,9 +297,7 @@ public final class Backfill {
      * could have the whole log resent forever.
      */
     public boolean isThrottled(long nowNanos) {
-      long distinct = highestSent - lowestSent + 1 - gaps;
-      boolean overLimit = sentEntries > 0 && sentEntries / MAX_FULL_SPEED_COPIES >= distinct;
-      return overLimit && nowNanos - sentAtNanos < START_DELAY_NANOS;
+      return sent.copies() >= MAX_FULL_SPEED_COPIES && nowNanos - sentAtNanos < START_DELAY_NANOS;
     }
   }
 }

@@ -165,6 +165,22 @@ public final class ReceiverProgress {
     return ackExpected && nowNanos - ackExpectedSinceNanos >= SILENCE_NANOS;
   }
 
+  /**
+   * Returns up to which entry the receiver shows no gap. This includes entries that still lack
+   * vouchers.
+   */
+  public long arrived() {
+    long listed = 0;
+    for (long word : ack.phi()) {
+      listed += Long.numberOfTrailingZeros(~word);
+      if (word != -1) {
+        break;
+      }
+    }
+    // The sum overflows if a Byzantine receiver acknowledges Long.MAX_VALUE.
+    return Math.max(ack.held(), ack.held() + listed);
+  }
+
   /** Returns the last accepted acknowledgment. */
   public Ack ack() {
     return ack;
@@ -188,6 +204,10 @@ public final class ReceiverProgress {
    */
   public boolean isStalledAtOrBefore(long sequence, long nowNanos) {
     return hasReportedRecently(nowNanos) && lastReceived.held() <= sequence;
+  }
+
+  public boolean hasReported() {
+    return reported;
   }
 
   /** Returns whether an acknowledgment has been accepted after the given time. */

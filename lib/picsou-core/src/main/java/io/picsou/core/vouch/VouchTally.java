@@ -27,7 +27,8 @@ import java.util.TreeMap;
 public final class VouchTally {
   /**
    * The maximum number of pending claims per replica. Further claims are ignored, and requested
-   * again later.
+   * again later. Claims about older entries get as much room again, because those about new entries
+   * stay pending while a receiver catches up.
    */
   static final int MAX_CLAIMS = 1 << 13;
 
@@ -83,6 +84,9 @@ public final class VouchTally {
   /** The number of pending claims of each replica: first the senders, then the receivers. */
   private final int[] claims;
 
+  /** The end of each replica's highest claim. */
+  private final long[] highestClaims;
+
   private long upTo;
 
   /**
@@ -95,6 +99,7 @@ public final class VouchTally {
     this.store = store;
     this.listener = listener;
     this.claims = new int[senders + receiving.size()];
+    this.highestClaims = new long[claims.length];
     this.upTo = upTo;
   }
 
@@ -116,7 +121,9 @@ public final class VouchTally {
     int voter = peer.side() == Side.SENDING ? peer.replica() : senders + peer.replica();
     for (Message.Run vouched : vouch.runs()) {
       boolean possible = vouched.last() - vouched.first() < VouchBuilder.MAX_RUN_ENTRIES;
-      if (possible && vouched.last() > upTo && claims[voter] < MAX_CLAIMS) {
+      int limit = vouched.last() < highestClaims[voter] ? 2 * MAX_CLAIMS : MAX_CLAIMS;
+      if (possible && vouched.last() > upTo && claims[voter] < limit) {
+        highestClaims[voter] = Math.max(highestClaims[voter], vouched.last());
         onClaim(voter, vouched);
       }
     }

@@ -83,8 +83,9 @@ class RetentionTest {
   }
 
   private void isStuckAt(long sequence) {
-    has(LAGGARD, sequence, 0);
-    has(LAGGARD, sequence, Backfill.START_DELAY_NANOS);
+    for (long now = 0; now <= Backfill.START_DELAY_NANOS; now += 100_000_000) {
+      has(LAGGARD, sequence, now);
+    }
   }
 
   private void has(int receiver, long upTo, long nowNanos) {

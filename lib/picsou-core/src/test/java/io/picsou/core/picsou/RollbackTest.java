@@ -8,7 +8,6 @@ import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
-import io.picsou.core.quack.Backfill;
 import io.picsou.core.quack.ReceiverProgress;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +19,8 @@ class RollbackTest {
   private static final long STEP = 50_000_000;
   private static final int LOG = 20;
 
-  /** The time within which a backfill starts after a rollback. */
-  private static final long SOON =
-      ReceiverProgress.ROLLBACK_NANOS + Backfill.START_DELAY_NANOS + 4 * STEP;
+  /** The time within which a catch-up starts after a rollback. */
+  private static final long SOON = 2 * ReceiverProgress.ROLLBACK_NANOS + 4 * STEP;
 
   private final PicsouSender sender =
       new PicsouSender(Fixtures.link(1, 3), 0, Fixtures.options(4, 64), 0);

@@ -17,23 +17,19 @@ import org.junit.jupiter.api.Test;
 class BackfillTest {
   private static final LinkOptions OPTIONS = Fixtures.options(1, 64);
 
-  /** Enough for several chunks. */
-  private static final int MANY = 3_000;
-
   /** A sender whose log starts after entry 100. */
   private static final long FIRST = 101;
 
-  private static final int LIMIT_BYTES = 64 << 10;
+  private static final long STALL_NANOS = (Backfill.QUIET_ROUNDS + 1) * Backfill.START_DELAY_NANOS;
 
   private final List<String> sent = new ArrayList<>();
   private SentLog log = new SentLog(OPTIONS, 0);
   private Backfill backfill = new Backfill(log, new LogGaps(), OPTIONS);
   private ReceiverProgress receiver = receiver(0);
   private boolean congested;
-  private long now;
 
   @Test
-  void waitsLongerOnACongestedLineAndDoesNotRepeatItsChunk() {
+  void doesNotRepeatItsChunkOnACongestedLine() {
     append(1);
     congested = true;
     for (int round = 0; round <= Backfill.QUIET_ROUNDS; round++) {
@@ -68,27 +64,6 @@ class BackfillTest {
     assertThat(sent).isEmpty();
   }
 
-  @Test
-  void chunksGrowOnAFastLineAndShrinkOnASlowOne() {
-    log = new SentLog(LinkOptions.defaults(), 0);
-    backfill = new Backfill(log, new LogGaps(), LinkOptions.defaults());
-    receiver = receiver(0);
-    for (long k = 1; k <= 100; k++) {
-      log.append(Frame.of(List.of(Entry.of(k, new byte[LIMIT_BYTES]))), 0);
-    }
-    acknowledge(0, 100, 0);
-    List<Integer> chunks = new ArrayList<>();
-
-    for (long millis : new long[] {3_000, 100, 100, 8_000}) {
-      int held = sent.size();
-      now += millis * 1_000_000;
-      acknowledge(held, 100, now);
-      chunks.add(sent.size() - held);
-    }
-
-    assertThat(chunks).containsExactly(1, 4, 16, 2);
-  }
-
   /** The others were quicker, which is no reason to send anything again. */
   @Test
   void doesNotBackfillAfterTheFirstAcknowledgment() {
@@ -104,42 +79,9 @@ class BackfillTest {
     append(1);
 
     acknowledge(0, 1, 0);
-    acknowledge(0, 1, Backfill.START_DELAY_NANOS);
+    acknowledge(0, 1, STALL_NANOS);
 
     assertThat(sent).containsExactly("0:1");
-  }
-
-  /** A chunk may close a gap in front of entries that are there already. */
-  @Test
-  void continuesIfTheReceiverAcknowledgesMoreThanTheChunk() {
-    append(3);
-    acknowledge(0, 1, 0);
-    acknowledge(0, 1, Backfill.START_DELAY_NANOS);
-    acknowledge(2, 3, Backfill.START_DELAY_NANOS + 1);
-
-    assertThat(sent).containsExactly("0:1", "0:3");
-  }
-
-  @Test
-  void repeatsABackfillAtFullSpeedAFewTimes() {
-    append(MANY);
-
-    for (int times = 1; times < Backfill.MAX_FULL_SPEED_COPIES; times++) {
-      assertThat(nanosToCatchUp()).as("time %d", times).isLessThan(2 * Backfill.START_DELAY_NANOS);
-    }
-  }
-
-  /** A Byzantine receiver that acknowledges every chunk costs at most one chunk per period. */
-  @Test
-  void throttlesAReceiverThatKeepsRollingBack() {
-    append(MANY);
-    for (int times = 0; times < 20; times++) {
-      nanosToCatchUp();
-    }
-
-    long chunks = log.bytesBefore(MANY + 1) / backfill.chunkBytes();
-    assertThat(chunks).isGreaterThan(2);
-    assertThat(nanosToCatchUp()).isGreaterThan(chunks * Backfill.START_DELAY_NANOS);
   }
 
   @Test
@@ -248,19 +190,6 @@ class BackfillTest {
     }
   }
 
-  /** A receiver loses everything, and acknowledges at once what it is given. */
-  private long nanosToCatchUp() {
-    long start = now;
-    for (long held = 0; held < MANY; now += 10_000_000) {
-      acknowledge(held, MANY, now);
-      if (!sent.isEmpty()) {
-        held = Math.max(held, Long.parseLong(sent.get(sent.size() - 1).substring(2)));
-        sent.clear();
-      }
-    }
-    return now - start;
-  }
-
   private void want(ReceiverProgress by, long from, long to) {
     assertThat(by.entries.send(from, to, 0)).isZero();
   }
@@ -279,16 +208,6 @@ class BackfillTest {
     @Override
     public long queueNanos() {
       return congested ? Backfill.START_DELAY_NANOS : 0;
-    }
-
-    @Override
-    public long limitBytes() {
-      return LIMIT_BYTES;
-    }
-
-    @Override
-    public boolean carriesOldEntries() {
-      return false;
     }
 
     @Override

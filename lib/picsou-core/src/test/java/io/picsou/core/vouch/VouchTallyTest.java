@@ -166,6 +166,16 @@ class VouchTallyTest {
   }
 
   @Test
+  void claimsAboutNewEntriesLeaveRoomForThoseOfACatchUp() {
+    long head = 1_000_000;
+    for (long first = head; first <= head + VouchTally.MAX_CLAIMS; first++) {
+      vouches(Peer.sender(3), first, first, 1);
+    }
+
+    theClaimsOfOneReplicaAreBounded();
+  }
+
+  @Test
   void noRunIsLongerThanThoseOfHonestReplicas() {
     tally.onVouch(
         Peer.sender(3),

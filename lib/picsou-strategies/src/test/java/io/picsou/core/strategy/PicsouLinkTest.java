@@ -21,6 +21,7 @@ import net.jqwik.api.constraints.IntRange;
 
 /** Tests the guarantees and recovery times of Picsou on a whole link in virtual time. */
 @Tag("slow")
+@Tag("ci")
 class PicsouLinkTest {
   private static final long SECOND = 1_000 * ScriptedLink.MILLIS;
 

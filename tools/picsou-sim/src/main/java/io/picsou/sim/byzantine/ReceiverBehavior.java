@@ -23,7 +23,7 @@ public enum ReceiverBehavior {
   COMPLAIN(BehaviorKind.ACKS),
   /** Acknowledges correctly, but reports random spurious resends and random sender activity. */
   REPORTS(BehaviorKind.ACKS),
-  /** Repeatedly withdraws all its acknowledgments, to provoke backfills. */
+  /** Repeatedly withdraws all its acknowledgments, to provoke catch-ups. */
   ROLL_BACK(BehaviorKind.ROLLBACKS),
   /** Sends nothing. */
   SILENCE(BehaviorKind.OMISSIONS),
@@ -109,7 +109,7 @@ public enum ReceiverBehavior {
             long[] activeSenders = random.longs(random.nextInt(3)).toArray();
             out.accept(Rewrites.reports(original, random.nextLong(), activeSenders));
           };
-      case ROLL_BACK -> new RepeatedRollback();
+      case ROLL_BACK -> new RepeatedRollback(phi);
       case SILENCE -> (original, out) -> {};
       case NO_FORWARD -> dropping(original -> original.message() instanceof Message.Forward);
       case FORWARD_SOME -> {

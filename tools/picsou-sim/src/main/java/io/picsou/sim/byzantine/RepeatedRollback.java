@@ -1,18 +1,28 @@
 package io.picsou.sim.byzantine;
 
+import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Envelope;
-import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.internal.Messages;
+import java.util.BitSet;
 import java.util.function.Consumer;
 
 /**
- * Pretends to have rolled back to the start, and acknowledges the backfill. Once it has caught up,
- * it rolls back again.
+ * Pretends to have rolled back to the start, and acknowledges the entries that it gets again. Once
+ * it has caught up, it rolls back again.
  */
 final class RepeatedRollback implements ByzantineBehavior {
-  private static final long[] NO_BITS = {};
+  /** Committed entries have far lower sequence numbers in every history. */
+  private static final long MAX_SEQUENCE = 1 << 24;
 
-  private long claim;
+  private final int phi;
+
+  /** The entries that have arrived since the last rollback. */
+  private final BitSet arrived = new BitSet();
+
+  RepeatedRollback(int phi) {
+    this.phi = phi;
+  }
 
   @Override
   public void send(Envelope original, Consumer<Envelope> out) {
@@ -20,17 +30,19 @@ final class RepeatedRollback implements ByzantineBehavior {
   }
 
   private Ack lowered(Ack original) {
-    long reported = Math.min(claim, original.durable());
-    if (claim >= original.durable()) {
-      claim = 0;
+    int claim = arrived.nextClearBit(1) - 1;
+    if (claim >= original.held()) {
+      arrived.clear();
+      return original;
     }
-    return new Ack(reported, reported, NO_BITS);
+    return new Ack(claim, claim, arrived.get(claim + 1, claim + 1 + phi).toLongArray());
   }
 
   @Override
   public boolean accepts(Envelope in) {
-    if (in.message() instanceof Message.Data data && data.frame().first() <= claim + 1) {
-      claim = Math.max(claim, data.frame().last());
+    Frame frame = Messages.frame(in.message());
+    if (frame != null && frame.last() < MAX_SEQUENCE) {
+      arrived.set((int) frame.first(), (int) frame.last() + 1);
     }
     return true;
   }

@@ -31,7 +31,8 @@ final class CongestionChecker extends Checker {
 
   @Override
   public void finish() {
-    if (!history.is(Profile.SLOW_LINES)) {
+    if (!history.is(Profile.SLOW_LINES)
+        || history.scenario().faults().stream().anyMatch(CongestionChecker::losesEntries)) {
       return;
     }
     double allowed = MAX_COPIES;
@@ -55,5 +56,12 @@ final class CongestionChecker extends Checker {
   private double shareOf(Peer sender) {
     Cluster senders = history.scenario().cluster(Side.SENDING);
     return (double) senders.stake(sender.replica()) / senders.totalStake();
+  }
+
+  /** Only scripted histories have these faults on slow lines, and their tests count the copies. */
+  private static boolean losesEntries(Fault fault) {
+    return fault instanceof Fault.Rollback
+        || fault instanceof Fault.ByzantineReceiver
+        || (fault instanceof Fault.Crash crash && !crash.permanent());
   }
 }

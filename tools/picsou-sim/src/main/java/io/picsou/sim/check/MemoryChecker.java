@@ -2,6 +2,7 @@ package io.picsou.sim.check;
 
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.node.SenderNode;
 import java.util.BitSet;
@@ -14,16 +15,17 @@ public final class MemoryChecker extends Checker {
   /** One in this many events is checked. */
   private static final int PERIOD = 101;
 
-  private final long slackBytes;
+  /** Each window accepts one frame of any size in addition to its limit. */
+  private final long frameBytes;
+
   private long events;
   private long held;
   private long mostHeld;
 
   MemoryChecker(History history) {
     super(history);
-    // Each window accepts one frame of any size in addition to its limit.
     int longest = history.scenario().setup().nodeOptions().runLength();
-    this.slackBytes = 2L * longest * history.log().longestBytes();
+    this.frameBytes = longest * history.log().longestBytes();
   }
 
   /** Returns the peak size of the entries that one replica held. */
@@ -48,7 +50,7 @@ public final class MemoryChecker extends Checker {
           sequences.set((int) frame.first(), (int) frame.last() + 1);
         });
     mostHeld = Math.max(mostHeld, held);
-    long limit = windowBytes(node.peer().side()) + slackBytes;
+    long limit = windowBytes(node.peer().side()) + 2 * frameBytes;
     require(held <= limit, "%s holds %d B, its windows allow %d B", node.peer(), held, limit);
     if (node instanceof SenderNode sender) {
       long quacked = sender.protocol().quacked();
@@ -64,6 +66,11 @@ public final class MemoryChecker extends Checker {
 
   private long windowBytes(Side side) {
     LinkOptions options = history.options();
+    if (side == Side.SENDING && history.strategy() == Strategy.PICSOU) {
+      // Catch-ups use the retention buffer for up to one send window, even if it is smaller.
+      long catchUpBytes = options.sendWindowBytes() + history.receivers().size() * frameBytes;
+      return options.sendWindowBytes() + Math.max(options.retentionBytes(), catchUpBytes);
+    }
     return options.retentionBytes()
         + (side == Side.SENDING ? options.sendWindowBytes() : options.receiveWindowBytes());
   }

@@ -17,10 +17,16 @@ final class ResendChecker extends Checker {
   private final int[] resends;
   private final long maxResends;
 
+  /** A faulty receiver that claims to lack QUACKed entries also gets them through its peers. */
+  private final boolean mayRelay;
+
   ResendChecker(History history) {
     super(history);
     this.resends = new int[(int) history.log().end() + 1];
     this.maxResends = maxResends();
+    this.mayRelay =
+        history.strategy() == Strategy.PICSOU
+            && !history.receivers().stream().allMatch(Node::correct);
   }
 
   @Override
@@ -33,6 +39,9 @@ final class ResendChecker extends Checker {
       return;
     }
     Frame frame = data.frame();
+    if (mayRelay && frame.last() <= data.quacked()) {
+      return;
+    }
     for (long k = frame.first(); k <= frame.last(); k++) {
       require(
           ++resends[(int) k] <= maxResends,

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that simulated throughput matches the limits that follow from counting copies. */
 @Tag("slow")
+@Tag("ci")
 class ExperimentRunTest {
   private static final int MEGABYTE = 1_000_000;
 
@@ -166,10 +167,10 @@ class ExperimentRunTest {
   }
 
   @Test
-  void aBackfillAdvancesWithoutSlowingASaturatedLink() throws Exception {
+  void aCatchUpAdvancesWithoutSlowingASaturatedLink() throws Exception {
     ExperimentResult result = afterLongStall(new Load(10_000, 0));
     assertThat(result.quacksPerSecond()).isGreaterThan(HELD_UP * 1_250);
-    assertThat(result.entriesPerSecond()).as("the slowest receiver").isGreaterThan(0.5 * 1_250);
+    assertThat(result.entriesPerSecond()).as("the slowest receiver").isGreaterThan(HELD_UP * 1_250);
   }
 
   private static ExperimentResult afterLongStall(Load load) throws InterruptedException {
@@ -196,12 +197,12 @@ class ExperimentRunTest {
   void deadPathsAreDetectedAfterASlowStart() throws Exception {
     long[][] starts = {{1, 0, 1_000}, {3, 1_250, 3_250}, {3, 1_500, 3_000}};
     for (long[] start : starts) {
-      // The link continues during the stall, so the warm-up includes a backfill.
-      ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.PICSOU, Fault.CRASHED), 20, 10);
+      // The link continues during the stall, so the warm-up includes a catch-up.
+      ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.PICSOU, Fault.CRASHED), 10, 2);
       run.stall((int) start[0], start[1] * 1_000_000, start[2] * 1_000_000);
       assertThat(run.run(done -> {}).entriesPerSecond())
           .as("receiver %d stands still", start[0])
-          .isGreaterThan(FaultCostTest.MIN_UTILIZATION * NIC_RATE);
+          .isGreaterThan(0.9 * NIC_RATE);
     }
   }
 

@@ -29,6 +29,14 @@ final class Mutants {
           core("complaints of r suffice", "cluster.Cluster", "honestStake", OneLess.class, 200),
           core("QUACK of what is not durable", "quack.QuackTracker", "<init>", Memory.class, 100),
           core("schedule skips replica 0", SCHEDULE + "Schedule", "sender", SkipFirst.class, 100),
+          // Only the check of the receivers' shares notices this, so some histories must reach it.
+          new Mutant(
+              "schedule prefers receiver 0",
+              CORE + SCHEDULE + "Schedule",
+              "receiver",
+              First.class,
+              100,
+              Profile.CALM),
           core("no path fails", PATHS, "hasLostPiece", False.class, 100),
           core(
               "nobody takes over",
@@ -49,7 +57,13 @@ final class Mutants {
           core("skipped proof check", "proof.ProofVerifier", "verifySignatures", True.class, 200),
           picsou("believes one sender's watermark", "PeerRepair", "watermark", Any.class, 200),
           picsou("no peer fetch", "PeerRepair", "run", Nothing.class, 200),
-          core("no backfill", "quack.Backfill", "onAck", Nothing.class, 200),
+          core("no catch-up", "multipath.CatchUps$Receiver", "start", Nothing.class, 200),
+          core(
+              "takes over from live senders",
+              "multipath.RunDeadlines",
+              "deadlineOf",
+              Overdue.class,
+              100),
           new Mutant(
               "ignores rollbacks",
               "io.picsou.core.pace.UnconfirmedClaimTimer",
@@ -137,6 +151,13 @@ final class Mutants {
     }
   }
 
+  static final class First {
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false) int replica) {
+      replica = 0;
+    }
+  }
+
   static final class Any {
     @Advice.OnMethodExit
     static void exit(
@@ -159,6 +180,13 @@ final class Mutants {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) long nanos) {
       nanos = 0;
+    }
+  }
+
+  static final class Overdue {
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false) long deadlineNanos) {
+      deadlineNanos -= 3_600_000_000_000L;
     }
   }
 

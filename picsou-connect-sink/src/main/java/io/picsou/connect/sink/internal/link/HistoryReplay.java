@@ -40,6 +40,12 @@ public final class HistoryReplay {
    */
   public static final Duration LINGER = Duration.ofMillis(200);
 
+  /**
+   * How long a replay hands entries to the sender while new ones are waiting at the head. Other
+   * senders would take over the stripes of one that stays away much longer.
+   */
+  public static final Duration MAX_INTERRUPTION = Duration.ofMillis(200);
+
   /** A replay stops lingering after this time, so that a slow receiver cannot delay the others. */
   private static final Duration LINGER_CUTOFF = Duration.ofSeconds(1);
 
@@ -90,6 +96,13 @@ public final class HistoryReplay {
    */
   private List<Long> lastLoggedGap = List.of();
 
+  /** The last entry at the head when the latest replay began. */
+  private long headAtStart = Long.MAX_VALUE;
+
+  /** Whether new entries were read and sent between the previous replay and this one. */
+  private boolean delaysNewEntries;
+
+  private long feedingSinceNanos;
   private long offsetsPerEntry;
   private long budget;
   private long startedNanos;
@@ -166,6 +179,8 @@ public final class HistoryReplay {
     next = wanted;
     offsetsPerEntry = 1;
     budget = BUDGET_BYTES;
+    delaysNewEntries = log.last() > headAtStart && !isBlocked();
+    headAtStart = log.last();
     startedNanos = nowNanos;
     lastRecordNanos = nowNanos;
     if (snapshots.isInProgress(wanted)) {
@@ -212,6 +227,9 @@ public final class HistoryReplay {
     }
     if (entries.first() > next) {
       return handleOvershoot(entries, record, nowNanos);
+    }
+    if (state != State.FEEDING || entries.last() < next) {
+      feedingSinceNanos = nowNanos;
     }
     state = State.FEEDING;
     if (entries.last() >= next) {
@@ -315,8 +333,14 @@ public final class HistoryReplay {
       pending.clear();
       pendingBytes = 0;
     }
-    Duration linger = nowNanos - startedNanos < LINGER_CUTOFF.toNanos() ? LINGER : Duration.ZERO;
-    if (next > log.last() || budget <= 0 || sender.awaitHistoryWanted(linger) != next) {
+    // While new entries arrive, a fetch at the head returns soon, so seeking back again is cheap.
+    boolean lingers = !delaysNewEntries && nowNanos - startedNanos < LINGER_CUTOFF.toNanos();
+    boolean overdue =
+        delaysNewEntries && nowNanos - feedingSinceNanos >= MAX_INTERRUPTION.toNanos();
+    if (next > log.last()
+        || budget <= 0
+        || overdue
+        || sender.awaitHistoryWanted(lingers ? LINGER : Duration.ZERO) != next) {
       returnToHead(nowNanos);
     }
   }

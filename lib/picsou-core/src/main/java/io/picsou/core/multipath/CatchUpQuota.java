@@ -1,0 +1,52 @@
+package io.picsou.core.multipath;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.quack.CopyCounter;
+
+/**
+ * Limits the old entries that one receiver can obtain from this sender. A Byzantine receiver could
+ * otherwise report rollbacks and losses forever. The limits apply to all senders together, and each
+ * has a share by its stake. Not thread-safe.
+ */
+final class CatchUpQuota {
+
+  /** How often a receiver gets the same entries at full speed. */
+  static final int MAX_COPIES = 3;
+
+  /** After that, it gets this many bytes per nanosecond: 1 MB/s. */
+  static final double THROTTLED_RATE = 1e-3;
+
+  /** How long an unused part of that rate can be saved for a burst. */
+  static final long BURST_NANOS = 4_000_000_000L;
+
+  private final boolean mayBeByzantine;
+  private final double share;
+  private final CopyCounter sent = new CopyCounter();
+  private long nextNanos = Long.MIN_VALUE;
+
+  CatchUpQuota(SenderSetup setup, int receiver) {
+    Cluster receivers = setup.link().receiving();
+    Cluster senders = setup.link().sending();
+    this.mayBeByzantine = receivers.stake(receiver) < receivers.honestStake();
+    this.share = (double) senders.stake(setup.self()) / senders.totalStake();
+  }
+
+  void onSent(Frame piece, long nowNanos) {
+    if (isExceeded()) {
+      long costNanos =
+          (long) Math.min((double) Backoff.MAX_NANOS, piece.sizeBytes() / (THROTTLED_RATE * share));
+      nextNanos = Math.max(nextNanos, nowNanos - BURST_NANOS) + costNanos;
+    }
+    sent.add(piece.first(), piece.last());
+  }
+
+  private boolean isExceeded() {
+    return mayBeByzantine && sent.copies() >= MAX_COPIES * share;
+  }
+
+  /** Returns whether the next piece must wait. */
+  boolean isThrottled(long nowNanos) {
+    return isExceeded() && nowNanos < nextNanos;
+  }
+}

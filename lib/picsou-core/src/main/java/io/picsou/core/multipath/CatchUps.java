@@ -1,0 +1,313 @@
+package io.picsou.core.multipath;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.gc.LogGaps;
+import io.picsou.core.gc.SentLog;
+import io.picsou.core.pace.ProgressTimeline;
+import io.picsou.core.quack.Backfill;
+import io.picsou.core.quack.ReceiverProgress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Starts a {@link CatchUp} for each receiver that its peers do not repair, and divides this
+ * sender's memory and bandwidth among the catch-ups and new entries (docs/protocol.md, section 7).
+ * Not thread-safe.
+ */
+public final class CatchUps {
+
+  /** An entry is overdue once a quorum has had it for this long, so that it was forwarded. */
+  static final long OVERDUE_NANOS = 1_000_000_000;
+
+  /**
+   * How long peers get to supply an overdue entry that this sender, and probably they, discarded.
+   */
+  static final long SHORT_REPAIR_NANOS = 500_000_000;
+
+  /** A catch-up ends once its receiver has not reported a missing overdue entry for this long. */
+  static final long IDLE_NANOS = 3_000_000_000L;
+
+  /** After this long without progress, a catch-up pauses until a {@link Backfill} has helped. */
+  static final long STALL_NANOS = 4 * Backfill.START_DELAY_NANOS;
+
+  /** Sends the messages of catch-ups. */
+  public interface Output {
+    /** Sends old entries to a receiver, which forwards them to the peers that lack them. */
+    void send(int receiver, Frame piece);
+
+    /** Returns a consumer of old entries that vouches for them to a receiver. */
+    Consumer<Frame> vouching(int receiver);
+  }
+
+  private final SenderSetup setup;
+  private final SentLog log;
+  private final LogGaps gaps;
+  private final Feedback feedback;
+  private final Dispatcher newEntries;
+  private final Output output;
+  private final Receiver[] receivers;
+  private final RecentPieces recent = new RecentPieces();
+
+  /** The receivers that are catching up, in the order in which their entries are reread. */
+  private final List<Receiver> active = new ArrayList<>();
+
+  /** Records since when entries have been at a quorum. */
+  private final ProgressTimeline arrivals = new ProgressTimeline(OVERDUE_NANOS / 8);
+
+  /**
+   * The size of each buffer. Together they have the size of the send window. It does not grow while
+   * any catch-up runs, so that a receiver that comes and goes cannot keep restarting the others.
+   */
+  private long bufferBytes;
+
+  private long nowNanos;
+
+  /**
+   * @param gaps the entries that the source log lacks
+   * @param newEntries the dispatcher of new entries, which have priority
+   */
+  public CatchUps(
+      SenderSetup setup,
+      SentLog log,
+      LogGaps gaps,
+      Feedback feedback,
+      Dispatcher newEntries,
+      Output output) {
+    this.setup = setup;
+    this.log = log;
+    this.gaps = gaps;
+    this.feedback = feedback;
+    this.newEntries = newEntries;
+    this.output = output;
+    this.receivers = new Receiver[setup.link().receiving().size()];
+    Arrays.setAll(receivers, Receiver::new);
+  }
+
+  /** Acts on a receiver's acknowledgment. */
+  public void onAck(int receiver, long nowNanos) {
+    this.nowNanos = nowNanos;
+    arrivals.record(arrived(), nowNanos);
+    receivers[receiver].onAck();
+    tick(nowNanos);
+  }
+
+  /** Reports a new connection to a receiver, as {@link PathScheduler#onReconnected} does. */
+  public void onReconnected(int receiver) {
+    receivers[receiver].stop();
+    active.forEach(each -> each.catchUp.onReconnected(receiver));
+  }
+
+  private long arrived() {
+    return Math.min(feedback.firstMissing() - 1, log.offered());
+  }
+
+  /** Returns the last entry that every receiver should have by now. */
+  public long overdue() {
+    return Math.min(arrived(), arrivals.valueAt(OVERDUE_NANOS, nowNanos));
+  }
+
+  /** Ends idle catch-ups, and lets the others send. */
+  public void tick(long nowNanos) {
+    this.nowNanos = nowNanos;
+    for (Receiver receiver : List.copyOf(active)) {
+      if (nowNanos - receiver.laggedAtNanos > IDLE_NANOS) {
+        receiver.stop();
+        continue;
+      }
+      for (long next = receiver.wanted(); next >= log.first(); next = receiver.wanted()) {
+        receiver.append(log.piece(next, log.offered()));
+      }
+      receiver.catchUp.tick(nowNanos);
+    }
+  }
+
+  /** Returns when {@link #tick} is due. */
+  public long deadlineNanos() {
+    long deadline = Long.MAX_VALUE;
+    for (Receiver receiver : active) {
+      deadline = Math.min(deadline, receiver.catchUp.deadlineNanos());
+    }
+    return deadline;
+  }
+
+  /** Returns the next entry that must be reread from the source log, or 0. */
+  public long historyWanted() {
+    for (Receiver receiver : active) {
+      long next = receiver.wanted();
+      if (next > 0 && next < log.first()) {
+        return next;
+      }
+    }
+    return 0;
+  }
+
+  /** Passes reread entries to all catch-ups that need them next. */
+  public void history(Frame run, long nowNanos) {
+    this.nowNanos = nowNanos;
+    for (Receiver receiver : List.copyOf(active)) {
+      long next = receiver.wanted();
+      if (run.first() <= next && next <= run.last()) {
+        receiver.append(run.slice(next, run.last()));
+      }
+    }
+    tick(nowNanos);
+  }
+
+  /** Returns the size of the entries that all catch-ups hold. */
+  public long bytes() {
+    long bytes = 0;
+    for (Receiver receiver : active) {
+      bytes += receiver.catchUp.bytes();
+    }
+    return bytes;
+  }
+
+  /** Returns whether new entries can reach a quorum only after a catch-up. */
+  private boolean isQuorumWaiting() {
+    Cluster cluster = setup.link().receiving();
+    return cluster.stakeOf(
+            id -> receivers[id].catchUp == null && !receivers[id].progress.isSilent(nowNanos))
+        < cluster.quackStake();
+  }
+
+  /** The state of one receiver, which outlasts its catch-ups. */
+  private final class Receiver implements PathScheduler.Output {
+    private final int id;
+    private final ReceiverProgress progress;
+    private final CatchUpQuota quota;
+
+    /** Null unless it is catching up. */
+    private CatchUp catchUp;
+
+    /** The last entry that its catch-up should send. */
+    private long end;
+
+    /** How long it has kept reporting missing overdue entries, and when it last did. */
+    private long lagNanos;
+
+    private long laggedAtNanos;
+
+    /** Its position, and when that last changed or its catch-up began. */
+    private long position;
+
+    private long movedAtNanos;
+
+    /** The bytes that were read for it since it last moved to the end of {@link #active}. */
+    private long readBytes;
+
+    Receiver(int id) {
+      this.id = id;
+      this.progress = feedback.receiver(id);
+      this.quota = new CatchUpQuota(setup, id);
+    }
+
+    void onAck() {
+      if (catchUp != null && (catchUp.isRolledBack() || progress.ack().held() >= log.offered())) {
+        stop();
+      }
+      if (catchUp == null || progress.arrived() != position) {
+        position = progress.arrived();
+        movedAtNanos = nowNanos;
+      }
+      end = overdue();
+      if (catchUp != null) {
+        // On a fast link, peers may not have forwarded even newer entries, for lack of room.
+        end = Math.max(end, arrived() - setup.options().sendWindowBytes() / catchUp.entryBytes());
+        catchUp.onAck(nowNanos);
+      }
+      if (position >= end) {
+        lagNanos = 0;
+        return;
+      }
+      // The time in which it was down does not count, because its peers could not repair it.
+      lagNanos += Math.min(progress.ackIntervalNanos(), SHORT_REPAIR_NANOS / 2);
+      laggedAtNanos = nowNanos;
+      if (catchUp == null && havePeersFailed()) {
+        start();
+      }
+    }
+
+    private boolean havePeersFailed() {
+      if (position + 1 < log.first()) {
+        return lagNanos >= SHORT_REPAIR_NANOS;
+      }
+      return lagNanos >= Backfill.START_DELAY_NANOS - OVERDUE_NANOS
+          && position < arrivals.valueAt(Backfill.START_DELAY_NANOS, nowNanos);
+    }
+
+    private void start() {
+      active.add(this);
+      long share = setup.options().sendWindowBytes() / active.size();
+      if (active.size() == 1 || share < bufferBytes) {
+        bufferBytes = share;
+        active.stream()
+            .filter(each -> each != this && each.catchUp.bytes() > share)
+            .forEach(Receiver::restart);
+      }
+      restart();
+    }
+
+    private void restart() {
+      catchUp = new CatchUp(setup, id, feedback, newEntries, this, output.vouching(id));
+    }
+
+    void stop() {
+      catchUp = null;
+      lagNanos = 0;
+      active.remove(this);
+    }
+
+    /** Returns the next entry that its catch-up has room for, or 0. */
+    long wanted() {
+      long next = catchUp.next();
+      boolean needed = next <= end && !progress.ack().showsAll(next, end);
+      return needed && catchUp.hasRoom(bufferBytes) && !gaps.isUnavailable(next) ? next : 0;
+    }
+
+    void append(Frame run) {
+      catchUp.append(run.slice(run.first(), Math.min(run.last(), end)), bufferBytes, nowNanos);
+      readBytes += run.sizeBytes();
+      if (readBytes >= bufferBytes) {
+        // A receiver that acknowledges as fast as the log is read must not starve the others.
+        readBytes = 0;
+        active.remove(this);
+        active.add(this);
+      }
+    }
+
+    @Override
+    public void send(Frame piece, int receiver, boolean resend) {
+      quota.onSent(piece, nowNanos);
+      recent.add(piece.first(), piece.last(), nowNanos);
+      output.send(receiver, piece);
+    }
+
+    /** The direct path costs the other receivers nothing. */
+    @Override
+    public int preferredReceiver(int scheduled) {
+      return id;
+    }
+
+    /**
+     * While new entries wait for room, a catch-up keeps the direct path, and a share of the flight.
+     */
+    @Override
+    public int usablePaths() {
+      if (quota.isThrottled(nowNanos) || nowNanos - movedAtNanos > STALL_NANOS) {
+        return 0;
+      } else if (!newEntries.paths().hasBacklog(nowNanos) || isQuorumWaiting()) {
+        // A receiver that acknowledges nothing must not occupy the paths of its peers.
+        return catchUp.hasDelivered() ? receivers.length : 1;
+      }
+      return catchUp.inFlightBytes() * active.size() <= newEntries.paths().inFlightBytes() ? 1 : 0;
+    }
+
+    @Override
+    public long sharedUpTo(long first) {
+      return active.size() > 1 ? recent.endOf(first, nowNanos) : 0;
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.picsou.core.multipath;
+
+import io.picsou.core.cluster.Link;
+import io.picsou.core.protocol.LinkOptions;
+import io.picsou.core.schedule.Schedule;
+import io.picsou.core.schedule.StripeCutter;
+import io.picsou.core.schedule.Stripes;
+
+/**
+ * The configuration that decides which entries a sender owns, whether they are new or old.
+ *
+ * @param self this replica's id in the sending cluster
+ */
+public record SenderSetup(Link link, int self, LinkOptions options, int stripeVersion) {
+
+  /** Returns a cutter for the entries after a sequence number. */
+  public StripeCutter cutter(long after) {
+    Stripes stripes =
+        Stripes.of(link.sending().size(), options.stripe(), options.stripeBytes(), options.phi());
+    Schedule schedule = new Schedule(link);
+    return new StripeCutter(
+        stripeVersion, stripes, after, stripe -> schedule.sender(stripe) == self);
+  }
+}
