@@ -5,18 +5,24 @@ import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.AckQuorum;
+import io.picsou.core.strategy.Strategy;
 import io.picsou.transport.endpoint.LinkConfig;
 import java.time.Duration;
+import java.util.Locale;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigException;
 
 /**
  * The sending side of a link. Each sender transmits its share of the log in a topic, and commits
  * offsets only for entries that are QUACKed.
  */
 public final class PicsouSinkConnector extends AbstractSinkConnector {
+  static final String ACK_QUORUM = "picsou.ack.quorum";
   static final String ON_STALL = "picsou.on.stall";
   static final String STALL_TIMEOUT = "picsou.stall.timeout.ms";
 
@@ -27,6 +33,20 @@ public final class PicsouSinkConnector extends AbstractSinkConnector {
       ConnectorSettings.of(
           RecordSettings.sink(),
           new SettingsGroup("Link", LinkConfig.define(new ConfigDef()), PicsouSinkConnector::link),
+          new SettingsGroup(
+              "Quorum",
+              new ConfigDef()
+                  .define(
+                      ACK_QUORUM,
+                      ConfigDef.Type.STRING,
+                      "standard",
+                      ConfigDef.CaseInsensitiveValidString.in("standard", "one"),
+                      Importance.MEDIUM,
+                      "Which receivers must have an entry durably before the sender commits its"
+                          + " offset. standard: receivers with a stake of u + 1. one: any receiver,"
+                          + " so that the link continues while one is left. Use one only if all"
+                          + " receivers write to replicated topics that feed the same target."),
+              PicsouSinkConnector::ackQuorum),
           new SettingsGroup(
               "Supervision",
               new ConfigDef()
@@ -63,6 +83,24 @@ public final class PicsouSinkConnector extends AbstractSinkConnector {
   /** Parses the link's settings from the point of view of the sending side. */
   static LinkConfig link(AbstractConfig config) {
     return new LinkConfig(config, Side.SENDING);
+  }
+
+  /** Returns the quorum, and refuses one receiver if its acknowledgment would prove nothing. */
+  static AckQuorum ackQuorum(AbstractConfig config) {
+    AckQuorum quorum = AckQuorum.valueOf(config.getString(ACK_QUORUM).toUpperCase(Locale.ROOT));
+    if (quorum == AckQuorum.ONE) {
+      LinkConfig link = link(config);
+      if (link.link().toleratesByzantine()
+          || link.options().strategy() != Strategy.PICSOU
+          || link.options().link().acks() != LinkOptions.Acks.DURABLE) {
+        throw new ConfigException(
+            ACK_QUORUM,
+            config.getString(ACK_QUORUM),
+            "needs picsou.strategy=PICSOU, picsou.acks=durable, picsou.sending.r=0 and"
+                + " picsou.receiving.r=0");
+      }
+    }
+    return quorum;
   }
 
   /** Returns the time without progress after which the task fails, or zero if it never does. */

@@ -8,6 +8,7 @@ import io.picsou.connect.sink.internal.link.SnapshotStartSearch;
 import io.picsou.connect.sink.internal.link.StallMonitor;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
+import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.WorkerMetrics;
@@ -47,6 +48,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   private final Sender.Opener opener;
   private final Duration offerWait;
   private LinkConfig link;
+  private AckQuorum quorum;
   private Duration stallTimeout;
   private HistoryReplay replay;
   private StallMonitor stall;
@@ -78,6 +80,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   public void start(Map<String, String> props) {
     AbstractConfig config = PicsouSinkConnector.SETTINGS.parse(props);
     link = PicsouSinkConnector.link(config);
+    quorum = PicsouSinkConnector.ackQuorum(config);
     stallTimeout = PicsouSinkConnector.stallTimeout(config);
     startReading(props, link.link().sending().id());
   }
@@ -136,7 +139,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
 
   private void connect(long after) {
     LOG.info("link {}: sending entries after sequence {}", link.link().id(), after);
-    Sender opened = opener.open(link, after);
+    Sender opened = opener.open(link, quorum, after);
     boolean byzantineSenders = link.link().sending().thresholds().r() > 0;
     SnapshotStartSearch snapshots = new SnapshotStartSearch(byzantineSenders);
     replay = new HistoryReplay(opened, log, snapshots, this::replayFrom, nanoTime.getAsLong());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.EntryHeaders;
+import io.picsou.core.protocol.internal.AckQuorum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ class PicsouSinkTaskTest {
   private final List<Long> openedAt = new ArrayList<>();
   private final PicsouSinkTask task =
       new PicsouSinkTask(
-          (link, after) -> {
+          (link, quorum, after) -> {
             openedAt.add(after);
             return sender.openedAt(after);
           },
@@ -54,6 +55,17 @@ class PicsouSinkTaskTest {
 
     assertThat(openedAt).containsExactly(4L);
     assertThat(sender.offered).isEqualTo(30);
+  }
+
+  @Test
+  void acceptsAQuorumOfOneOnlyForDurableAcknowledgments() {
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.put(PicsouSinkConnector.ACK_QUORUM, "one");
+    assertThat(PicsouSinkConnector.ackQuorum(PicsouSinkConnector.SETTINGS.parse(settings)))
+        .isEqualTo(AckQuorum.ONE);
+
+    settings.put("picsou.acks", "memory");
+    assertThatThrownBy(() -> task.start(settings)).hasMessageContaining("picsou.acks=durable");
   }
 
   @Test

@@ -2,11 +2,13 @@ package io.picsou.sim;
 
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
+import io.picsou.core.picsou.PicsouSender;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverProtocol;
 import io.picsou.core.protocol.SenderProtocol;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.sim.byzantine.ReceiverBehavior;
 import io.picsou.sim.byzantine.SenderBehavior;
 import io.picsou.sim.node.NodeContext;
@@ -51,7 +53,9 @@ final class NodeFactory {
 
   private SenderProtocol senderProtocol(Link link, Peer peer, long after, Random random) {
     SenderProtocol protocol =
-        scenario.setup().strategy().sender(link, peer.replica(), options(), after);
+        scenario.hasQuorumOfOne(peer)
+            ? new PicsouSender(link, peer.replica(), options(), after, AckQuorum.ONE)
+            : scenario.setup().strategy().sender(link, peer.replica(), options(), after);
     for (Fault fault : scenario.faults()) {
       if (fault instanceof Fault.ByzantineSender byzantine && byzantine.peer().equals(peer)) {
         SenderBehavior behavior = byzantine.behavior();

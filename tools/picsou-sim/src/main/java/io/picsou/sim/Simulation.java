@@ -93,7 +93,10 @@ public final class Simulation {
     this.impairments =
         new Impairments(events, new Random(~scenario.seed()), network, this::arriving);
     observers.add(recorder);
-    observers.add(new Handshakes());
+    // A killed process closes its connections, but a lost host does not.
+    if (scenario.seed() % 2 != 0) {
+      observers.add(new Connections());
+    }
     createNodes(
         new NodeContext(events, log, this::send, observers, scenario.setup().nodeOptions()));
     this.checkers = new Checkers(history, observers);
@@ -241,14 +244,23 @@ public final class Simulation {
     return stack.length == 0 ? "an unknown location" : stack[0].toString();
   }
 
-  /** Reports a receiver's start to the senders, as their transport does when it connects. */
-  private final class Handshakes implements Observer {
+  /** Reports the starts and crashes of receivers to the senders. */
+  private final class Connections implements Observer {
     @Override
     public void started(Node<?> node) {
-      if (node.peer().side() == Side.RECEIVING) {
-        history.senders().stream()
-            .filter(Node::up)
-            .forEach(sender -> sender.protocol().greeted(node.peer(), /* vouches= */ true));
+      report(node.peer(), true);
+    }
+
+    @Override
+    public void stopped(Node<?> node) {
+      report(node.peer(), false);
+    }
+
+    private void report(Peer peer, boolean connected) {
+      if (peer.side() == Side.RECEIVING) {
+        var delays = scenario.setup().network().delays();
+        long delayNanos = delays.crossNanos() + delays.jitterNanos();
+        history.senders().forEach(sender -> sender.reportConnection(peer, connected, delayNanos));
       }
     }
   }

@@ -21,13 +21,6 @@ final class Backoff {
     }
   }
 
-  /** Ends the current period early. The next one is still longer. */
-  void cancel(long nowNanos) {
-    if (isRunning(nowNanos)) {
-      endNanos = nowNanos;
-    }
-  }
-
   boolean isRunning(long nowNanos) {
     return lengthNanos > 0 && nowNanos - endNanos < 0;
   }

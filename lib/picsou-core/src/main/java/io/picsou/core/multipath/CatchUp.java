@@ -111,8 +111,8 @@ final class CatchUp {
     filling = bytes() <= limitBytes;
   }
 
-  void onReconnected(int path) {
-    paths.onReconnected(path);
+  void onDisconnected(int path, long nowNanos) {
+    paths.onDisconnected(path, nowNanos);
   }
 
   /** Checks the deadlines, and sends what the paths have room for. */

@@ -94,10 +94,10 @@ public final class CatchUps {
     tick(nowNanos);
   }
 
-  /** Reports a new connection to a receiver, as {@link PathScheduler#onReconnected} does. */
-  public void onReconnected(int receiver) {
+  /** Reports that the connection to a receiver has ended. */
+  public void onDisconnected(int receiver, long nowNanos) {
     receivers[receiver].stop();
-    active.forEach(each -> each.catchUp.onReconnected(receiver));
+    active.forEach(each -> each.catchUp.onDisconnected(receiver, nowNanos));
   }
 
   private long arrived() {
@@ -170,7 +170,7 @@ public final class CatchUps {
     Cluster cluster = setup.link().receiving();
     return cluster.stakeOf(
             id -> receivers[id].catchUp == null && !receivers[id].progress.isSilent(nowNanos))
-        < cluster.quackStake();
+        < setup.quackStake();
   }
 
   /** The state of one receiver, which outlasts its catch-ups. */

@@ -84,11 +84,8 @@ public final class PathScheduler {
     /** When the last piece that has arrived was sent. */
     long arrivalSentAtNanos = Long.MIN_VALUE;
 
-    /** Whether its connection was replaced since the last check. */
-    boolean reconnected;
-
-    /** Keeps a receiver that reconnects all the time from escaping the backoff for its losses. */
-    final Backoff reconnects = new Backoff();
+    /** Runs after its connection has ended. A second such event meanwhile counts as a loss. */
+    final Backoff disconnects = new Backoff();
 
     Path(int receiver, long initialRttNanos) {
       this.receiver = receiver;
@@ -305,13 +302,17 @@ public final class PathScheduler {
   }
 
   /**
-   * Reports a new connection to a receiver. The pieces that were in flight cannot be queued any
-   * more, so those that are missing are resent without a timeout, and the path is used again at
-   * once.
+   * Moves the pieces of a connection that has ended back to the queue, without a timeout. The path
+   * is used again as soon as its receiver answers, unless that receiver keeps disconnecting.
    */
-  public void onReconnected(int receiver) {
-    // Pieces for the first connection wait in its queue.
-    paths[receiver].reconnected = feedback.receiver(receiver).hasReported();
+  public void onDisconnected(int receiver, long nowNanos) {
+    Path path = paths[receiver];
+    requeue(path);
+    if (path.disconnects.isRunning(nowNanos)) {
+      path.window.collapse();
+      path.backoff.start(nowNanos);
+    }
+    path.disconnects.start(nowNanos);
   }
 
   /** Updates the timeout, and moves the pieces of each path that has lost one back to the queue. */
@@ -322,12 +323,6 @@ public final class PathScheduler {
     }
     estimator.setBusy(feedback.isBusy(nowNanos));
     for (Path path : paths) {
-      if (path.reconnected && !path.reconnects.isRunning(nowNanos)) {
-        path.reconnects.start(nowNanos);
-        path.backoff.cancel(nowNanos);
-        requeue(path);
-      }
-      path.reconnected = false;
       if (feedback.isActive(self, path.receiver, nowNanos)) {
         path.activeAtNanos = nowNanos;
       }

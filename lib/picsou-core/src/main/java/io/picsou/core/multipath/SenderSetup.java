@@ -10,8 +10,10 @@ import io.picsou.core.schedule.Stripes;
  * The configuration that decides which entries a sender owns, whether they are new or old.
  *
  * @param self this replica's id in the sending cluster
+ * @param quackStake the stake of the receivers that new entries must reach
  */
-public record SenderSetup(Link link, int self, LinkOptions options, int stripeVersion) {
+public record SenderSetup(
+    Link link, int self, LinkOptions options, int stripeVersion, long quackStake) {
 
   /** Returns a cutter for the entries after a sequence number. */
   public StripeCutter cutter(long after) {

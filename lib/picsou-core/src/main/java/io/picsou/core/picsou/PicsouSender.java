@@ -16,6 +16,7 @@ import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.protocol.internal.SenderStatus;
 import io.picsou.core.quack.Backfill;
@@ -46,6 +47,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   private final int phi;
 
   private final LinkOptions options;
+  private final AckQuorum quorum;
   private final ProbeTimer probes;
   private final SenderVouching vouching;
   private final Backfill.Line line = new LineState();
@@ -56,6 +58,9 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
 
   /** The receivers that report stripe version 1. */
   private final BitSet reportingOldStripes = new BitSet();
+
+  /** The receivers whose connection has ended. */
+  private final BitSet disconnected = new BitSet();
 
   private int stripeVersion = STRIPE_VERSION;
 
@@ -93,7 +98,13 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
    * @param after the last sequence number that is already QUACKed; sending resumes after it
    */
   public PicsouSender(Link link, int self, LinkOptions options, long after) {
+    this(link, self, options, after, AckQuorum.STANDARD);
+  }
+
+  /** Creates a sender that waits for the given receivers. */
+  public PicsouSender(Link link, int self, LinkOptions options, long after, AckQuorum quorum) {
     super(link, self);
+    this.quorum = quorum;
     this.vouching = new SenderVouching(self, options, this::transmit);
     this.phi = Math.max(1, options.phi());
     this.options = options;
@@ -106,7 +117,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
    * sequence number {@code after}.
    */
   private void reset(long quacked, long after) {
-    SenderSetup setup = new SenderSetup(link, self, options, stripeVersion);
+    SenderSetup setup = new SenderSetup(link, self, options, stripeVersion, quackStake());
     cutter = setup.cutter(after);
     log = new SentLog(options, after);
     backfill = new Backfill(log, gaps, options);
@@ -115,7 +126,9 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
     // With Byzantine replicas, entries in a φ-list may be forged and dropped again.
     boolean fromLists = !link.toleratesByzantine();
-    quacks = new QuackTracker(link.receiving(), fromMemory, fromLists, quacked, receivers, log);
+    quacks =
+        new QuackTracker(
+            link.receiving(), fromMemory, fromLists, quacked, receivers, log, quackStake());
     feedback = new Feedback(link.receiving(), phi, quacks, receivers);
     paths = new PathScheduler(setup, log, feedback, this::sendTo);
     dispatcher = new Dispatcher(setup, /* graceNanos= */ 0, feedback, paths);
@@ -134,10 +147,20 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   @Override
   public void greeted(Peer peer, boolean vouches) {
     vouching.onHandshake(peer, vouches);
-    if (peer.side() == Side.RECEIVING && peer.replica() < receivers.length) {
-      paths.onReconnected(peer.replica());
-      catchUps.onReconnected(peer.replica());
+    if (peer.side() == Side.RECEIVING && disconnected.get(peer.replica())) {
+      // A receiver that has not restarted has nothing new to report, and would stay silent.
+      disconnected.clear(peer.replica());
+      probe(peer.replica());
     }
+  }
+
+  @Override
+  public void onDisconnected(int receiver, long nowNanos) {
+    disconnected.set(receiver);
+    receivers[receiver].onDisconnected(nowNanos);
+    paths.onDisconnected(receiver, nowNanos);
+    catchUps.onDisconnected(receiver, nowNanos);
+    tick(nowNanos);
   }
 
   @Override
@@ -171,6 +194,11 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   @Override
   public SenderStatus status(long nowNanos) {
     return new SenderStatus(stripeVersion, paths.status(nowNanos), dispatcher.avoidedSenders());
+  }
+
+  @Override
+  public long quackStake() {
+    return quorum.stake(link);
   }
 
   /** Keeps only the log and the QUACK, and assigns all entries after the QUACK again. */

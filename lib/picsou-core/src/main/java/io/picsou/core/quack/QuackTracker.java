@@ -22,6 +22,7 @@ public final class QuackTracker {
   private final boolean fromLists;
   private final Quorum quorum;
   private final long totalStake;
+  private final long quackStake;
   private long quacked;
   private long arrived;
 
@@ -34,9 +35,17 @@ public final class QuackTracker {
   private long highestConfirmed;
 
   /**
+   * With a quorum of one, entries count as arrived only at this receiver, because entries that are
+   * scattered over several receivers cannot be delivered by any. It is null with the standard
+   * quorum.
+   */
+  private ReceiverProgress foremost;
+
+  /**
    * @param fromMemory whether an entry counts as acknowledged once it has arrived
    * @param fromLists whether entries in φ-lists count too; used only with {@code fromMemory}
    * @param after the sequence up to which everything is known to be QUACKed
+   * @param quackStake the stake that forms a quorum
    */
   public QuackTracker(
       Cluster cluster,
@@ -44,7 +53,9 @@ public final class QuackTracker {
       boolean fromLists,
       long after,
       ReceiverProgress[] receivers,
-      SentLog log) {
+      SentLog log,
+      long quackStake) {
+    this.quackStake = quackStake;
     this.cluster = cluster;
     this.fromMemory = fromMemory;
     this.fromLists = fromMemory && fromLists;
@@ -66,8 +77,13 @@ public final class QuackTracker {
     Ack before = receivers[id].ack();
     boolean accepted = receivers[id].onAck(ack, nowNanos);
     if (accepted) {
-      arrived = contiguousArrivals(ack.keeps(before, arrived) ? arrived : quacked);
-      held = fromLists ? arrived : quorum.reached(this::acknowledged, cluster.quackStake());
+      if (quackStake < cluster.quackStake()) {
+        foremost = foremost(receivers[id], nowNanos);
+        arrived = Math.max(quacked, foremost.arrived());
+      } else {
+        arrived = contiguousArrivals(ack.keeps(before, arrived) ? arrived : quacked);
+      }
+      held = fromLists ? arrived : quorum.reached(this::acknowledged, quackStake);
       quacked = Math.max(quacked, held);
       long honest = quorum.reached(each -> receivers[each].ack().highest(), cluster.honestStake());
       highestConfirmed = Math.max(highestConfirmed, honest);
@@ -77,6 +93,26 @@ public final class QuackTracker {
       receiver.expectAckOf(highestConfirmed, nowNanos);
     }
     return accepted;
+  }
+
+  /**
+   * Returns the most advanced receiver that is not silent, and prefers the one that has just
+   * reported.
+   */
+  private ReceiverProgress foremost(ReceiverProgress latest, long nowNanos) {
+    ReceiverProgress best = latest;
+    for (ReceiverProgress receiver : receivers) {
+      if (receiver.ack().held() > best.ack().held()
+          && !receiver.isSilent(nowNanos)
+          && !receiver.mayHaveRolledBack()) {
+        best = receiver;
+      }
+    }
+    return best;
+  }
+
+  public long quackStake() {
+    return quackStake;
   }
 
   private long acknowledged(int receiver) {
@@ -125,7 +161,10 @@ public final class QuackTracker {
 
   /** Whether a quorum shows all entries of a range. */
   boolean showsAll(long first, long last) {
-    long needed = cluster.quackStake();
+    if (foremost != null) {
+      return foremost.ack().showsAll(first, last);
+    }
+    long needed = quackStake;
     long remaining = totalStake;
     for (int id = 0; needed > 0 && remaining >= needed; id++) {
       remaining -= cluster.stake(id);
@@ -141,7 +180,7 @@ public final class QuackTracker {
    * @param known all entries up to this one are already known to have arrived
    */
   private long contiguousArrivals(long known) {
-    long held = quorum.reached(id -> receivers[id].ack().held(), cluster.quackStake());
+    long held = quorum.reached(id -> receivers[id].ack().held(), quackStake);
     long end = Math.max(held, known);
     for (Run run = log.run(end + 1); run != null; run = log.run(end + 1)) {
       if (!showsAll(end + 1, run.frame().last())) {

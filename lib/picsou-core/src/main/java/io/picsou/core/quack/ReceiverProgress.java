@@ -161,6 +161,12 @@ public final class ReceiverProgress {
     return lags ? State.LAGGING : State.CURRENT;
   }
 
+  /** Makes the receiver silent at once, until its next acknowledgment. */
+  public void onDisconnected(long nowNanos) {
+    ackExpected = true;
+    ackExpectedSinceNanos = nowNanos - SILENCE_NANOS;
+  }
+
   public boolean isSilent(long nowNanos) {
     return ackExpected && nowNanos - ackExpectedSinceNanos >= SILENCE_NANOS;
   }
@@ -206,8 +212,9 @@ public final class ReceiverProgress {
     return hasReportedRecently(nowNanos) && lastReceived.held() <= sequence;
   }
 
-  public boolean hasReported() {
-    return reported;
+  /** Returns whether its last acknowledgment was ignored, because it was lower than before. */
+  boolean mayHaveRolledBack() {
+    return lastReceived.durable() < ack.durable();
   }
 
   /** Returns whether an acknowledgment has been accepted after the given time. */

@@ -88,8 +88,10 @@ public final class SlowReceiverThrottle {
         longEnd = Math.max(longEnd, Math.max(start, progress) + CongestionTimer.MAX_PAUSE_NANOS);
       }
     }
-    // If more than u appear faulty, at least one of them is correct.
-    if (faulty.stake() > quacks.cluster.thresholds().u()) {
+    // If more than u appear faulty, at least one of them is correct. A smaller quorum does
+    // not depend on that one.
+    long u = quacks.cluster.thresholds().u();
+    if (faulty.stake() > u && quacks.quackStake() > u) {
       end = longEnd;
     } else if (!lagging.isWorthAPause()) {
       return Long.MAX_VALUE;

@@ -76,7 +76,8 @@ public class QuackTrackerTest {
     Cluster cluster = cluster(1, 1, 1);
     ReceiverProgress[] receivers = new ReceiverProgress[cluster.size()];
     Arrays.setAll(receivers, id -> new ReceiverProgress(LinkOptions.defaults(), 0));
-    QuackTracker quacks = new QuackTracker(cluster, true, fromLists, 0, receivers, log);
+    QuackTracker quacks =
+        new QuackTracker(cluster, true, fromLists, 0, receivers, log, cluster.quackStake());
     quacks.onAck(0, new Ack(0, 4, new long[] {0b10}), 0);
     quacks.onAck(1, new Ack(0, 3, new long[] {0b110}), 0);
     quacks.onAck(2, new Ack(0, 6, new long[0]), 0);
@@ -120,7 +121,8 @@ public class QuackTrackerTest {
     }
     ReceiverProgress[] receivers = new ReceiverProgress[cluster.size()];
     Arrays.setAll(receivers, id -> new ReceiverProgress(LinkOptions.defaults(), 0));
-    QuackTracker quacks = new QuackTracker(cluster, fromMemory, true, 0, receivers, log);
+    QuackTracker quacks =
+        new QuackTracker(cluster, fromMemory, true, 0, receivers, log, cluster.quackStake());
     long naive = 0;
 
     for (int step = 0; step < 40; step++) {

@@ -25,7 +25,9 @@ final class SenderState {
     receivers = new ReceiverProgress[link.receiving().size()];
     Arrays.setAll(receivers, id -> new ReceiverProgress(options, null, null));
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
-    quacks = new QuackTracker(link.receiving(), fromMemory, true, 0, receivers, log);
+    quacks =
+        new QuackTracker(
+            link.receiving(), fromMemory, true, 0, receivers, log, link.receiving().quackStake());
   }
 
   /** Appends entries, each in its own stripe. */

@@ -87,7 +87,8 @@ final class Fanout {
     boolean fromMemory = options.acks() == LinkOptions.Acks.MEMORY;
     this.members = new ReceiverProgress[cluster.size()];
     Arrays.setAll(members, id -> new ReceiverProgress(options, 0));
-    this.quacks = new QuackTracker(cluster, fromMemory, true, after, members, log);
+    this.quacks =
+        new QuackTracker(cluster, fromMemory, true, after, members, log, cluster.quackStake());
     this.backfill = new Backfill(log, new LogGaps(), options);
     this.backfills = new Backfill.Stream[members.length];
     this.timeouts = new StreamTimeouts(options);

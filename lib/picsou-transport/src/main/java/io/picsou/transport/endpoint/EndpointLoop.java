@@ -227,6 +227,14 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   }
 
   @Override
+  public void disconnected(Peer peer, long nowNanos) {
+    if (core instanceof MultipathSender sender) {
+      sender.onDisconnected(peer.replica(), nowNanos);
+      transmit();
+    }
+  }
+
+  @Override
   public void stripeVersion(int receiver, int version, long nowNanos) {
     if (core instanceof MultipathSender sender) {
       sender.onStripeVersion(receiver, version, nowNanos);

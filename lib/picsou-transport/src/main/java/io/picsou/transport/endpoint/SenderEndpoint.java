@@ -5,6 +5,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.SenderCounters;
 import io.picsou.core.protocol.SenderProtocol;
+import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.NetworkCounters;
@@ -41,6 +42,7 @@ public class SenderEndpoint implements AutoCloseable {
   private final SenderProtocol core;
   private final EndpointLoop loop;
   private final Strategy strategy;
+  private final long quackStake;
   private final MetricRegistration jmxRegistration;
   private final FrameQueue offers;
   private final Backlog backlog;
@@ -69,6 +71,10 @@ public class SenderEndpoint implements AutoCloseable {
 
   private SenderEndpoint(EndpointIdentity identity, SenderProtocol core) {
     this.core = core;
+    this.quackStake =
+        core instanceof MultipathSender sender
+            ? sender.quackStake()
+            : identity.link().receiving().quackStake();
     this.strategy = identity.options().strategy();
     this.loop = new EndpointLoop(identity, core);
     this.offers = new FrameQueue(identity.options().batching().queueBytes());
@@ -270,7 +276,7 @@ public class SenderEndpoint implements AutoCloseable {
    * or else null.
    */
   public String connectivityProblem() {
-    return loop.network().connectivityProblem();
+    return loop.network().connectivityProblem(quackStake);
   }
 
   /** Returns a readable status with one line per receiver. */
@@ -292,7 +298,7 @@ public class SenderEndpoint implements AutoCloseable {
   private final class Feed implements EndpointLoop.Application {
     @Override
     public boolean exchange(long nowNanos) {
-      if (!loop.network().reachable()) {
+      if (!loop.network().reachable(quackStake)) {
         return false;
       }
       for (int i = 0; i < MAX_FRAMES_PER_CYCLE && !loop.network().congested(nowNanos); i++) {

@@ -1,5 +1,6 @@
 package io.picsou.sim.check;
 
+import io.picsou.core.protocol.Peer;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.node.ReceiverNode;
 import io.picsou.sim.node.SenderNode;
@@ -13,9 +14,13 @@ import io.picsou.sim.node.SenderNode;
 final class QuackChecker extends Checker {
   private final ArrivalTracker arrivals;
 
+  /** With a quorum of one, the durable entries of a failed receiver survive in its topic. */
+  private final boolean topicsSurvive;
+
   QuackChecker(History history, ArrivalTracker arrivals) {
     super(history);
     this.arrivals = arrivals;
+    this.topicsSurvive = history.scenario().hasQuorumOfOne(Peer.sender(0));
   }
 
   @Override
@@ -38,7 +43,7 @@ final class QuackChecker extends Checker {
     }
     long most = 0;
     for (ReceiverNode receiver : history.receivers()) {
-      if (receiver.correct()) {
+      if (receiver.correct() || topicsSurvive) {
         most = Math.max(most, receiver.mostDurable());
         if (most >= enough) {
           return most;

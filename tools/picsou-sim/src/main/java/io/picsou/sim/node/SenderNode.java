@@ -66,6 +66,26 @@ public final class SenderNode extends Node<SenderProtocol> {
     }
   }
 
+  /** Reports that the connection to a receiver has ended or begun, as the transport does. */
+  public void reportConnection(Peer receiver, boolean connected, long delayNanos) {
+    if (!up()) {
+      return;
+    }
+    in(
+        delayNanos,
+        () -> {
+          if (protocol() instanceof MultipathSender sender
+              && receiver.replica() < link().receiving().size()) {
+            if (connected) {
+              sender.greeted(receiver, /* vouches= */ true);
+            } else {
+              sender.onDisconnected(receiver.replica(), localNanos());
+            }
+            settle();
+          }
+        });
+  }
+
   /** The offset that it starts from after a crash. */
   public long offset() {
     return offset;

@@ -81,6 +81,9 @@ public sealed interface Fault {
   /** Single senders learn of random stripe versions this many times, and may never agree again. */
   record StripeVersions(int changes) implements Fault {}
 
+  /** This many senders accept one receiver as a quorum. The others keep the standard one. */
+  record QuorumOfOne(int senders) implements Fault {}
+
   /** The process pauses for a while. */
   record Pause(Peer peer, long atNanos, long forNanos) implements Single {}
 

@@ -83,6 +83,12 @@ public record Scenario(
     return failing.isWithinLimits() && byzantine.isWithinLimits();
   }
 
+  /** Returns whether a sender accepts one receiver as a quorum. */
+  public boolean hasQuorumOfOne(Peer sender) {
+    return faults.stream()
+        .anyMatch(f -> f instanceof Fault.QuorumOfOne one && sender.replica() < one.senders());
+  }
+
   /** The same with other faults. */
   public Scenario with(List<Fault> other) {
     return new Scenario(seed, profile, setup, workload, other, healAtNanos);

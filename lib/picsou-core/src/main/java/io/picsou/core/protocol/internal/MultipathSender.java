@@ -18,4 +18,12 @@ public interface MultipathSender extends SenderProtocol {
 
   /** Returns a snapshot of what this sender knows about its paths and the other senders. */
   SenderStatus status(long nowNanos);
+
+  /** Returns the stake of the receivers that must acknowledge an entry. */
+  long quackStake();
+
+  /**
+   * Reports that the connection to a receiver has ended, so that no message on it can still arrive.
+   */
+  void onDisconnected(int receiver, long nowNanos);
 }

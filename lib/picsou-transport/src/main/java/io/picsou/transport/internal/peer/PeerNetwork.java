@@ -60,6 +60,9 @@ public final class PeerNetwork {
     /** Called when a peer has connected. Peers of older releases cannot vouch for entries. */
     void greeted(Peer peer, boolean vouches);
 
+    /** Called when the connection to a peer has ended. */
+    default void disconnected(Peer peer, long nowNanos) {}
+
     /** Called at a sender with the arguments of {@link MultipathSender#onStripeVersion}. */
     void stripeVersion(int receiver, int version, long nowNanos);
 
@@ -227,6 +230,7 @@ public final class PeerNetwork {
     remote.disconnected(reason, misconfigured, nowNanos);
     if (wasConnected) {
       propagateStripeVersion(remote, nowNanos);
+      listener.disconnected(remote.peer(), nowNanos);
     }
   }
 
@@ -385,7 +389,7 @@ public final class PeerNetwork {
    * stake of a QUACK is enough. During it, all but a stake of u are required, or all if the
    * strategy repairs no losses, so that a normal start does not look like message loss.
    */
-  public boolean reachable() {
+  public boolean reachable(long quackStake) {
     Cluster receiving = identity.link().receiving();
     long stake = 0;
     for (RemotePeer remote : remotes.values()) {
@@ -395,18 +399,18 @@ public final class PeerNetwork {
     }
     long mayBeMissing = repairs() ? receiving.thresholds().u() : 0;
     long required = receiving.totalStake() - mayBeMissing;
-    return stake >= (inGracePeriod ? required : receiving.quackStake());
+    return stake >= (inGracePeriod ? required : quackStake);
   }
 
   /**
    * Returns a diagnosis if a sender is connected to too few receivers for a QUACK, or else null.
    * Any thread may call this.
    */
-  public String connectivityProblem() {
+  public String connectivityProblem(long quackStake) {
     Cluster receiving = identity.link().receiving();
     List<RemotePeer> connected = remotes.values().stream().filter(RemotePeer::isConnected).toList();
     long stake = connected.stream().mapToLong(each -> receiving.stake(each.peer().replica())).sum();
-    if (stake >= receiving.quackStake()) {
+    if (stake >= quackStake) {
       return null;
     }
     boolean searches = receiving.replicas().stream().anyMatch(each -> each.address().isEmpty());

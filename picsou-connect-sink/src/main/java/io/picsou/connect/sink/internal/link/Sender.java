@@ -1,6 +1,8 @@
 package io.picsou.connect.sink.internal.link;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.core.picsou.PicsouSender;
+import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.metrics.MetricGroup;
@@ -14,7 +16,7 @@ public interface Sender extends AutoCloseable {
   /** Opens a sender. */
   @FunctionalInterface
   interface Opener {
-    Sender open(LinkConfig config, long after);
+    Sender open(LinkConfig config, AckQuorum quorum, long after);
   }
 
   boolean offer(Frame frame, Duration timeout) throws InterruptedException;
@@ -48,9 +50,16 @@ public interface Sender extends AutoCloseable {
   void close();
 
   /** Opens a real endpoint. */
-  static Sender open(LinkConfig config, long after) {
+  static Sender open(LinkConfig config, AckQuorum quorum, long after) {
     SenderEndpoint endpoint =
-        SenderEndpoint.open(config.link(), config.replica(), config.options(), after);
+        quorum == AckQuorum.STANDARD
+            ? SenderEndpoint.open(config.link(), config.replica(), config.options(), after)
+            : SenderEndpoint.open(
+                config.link(),
+                config.replica(),
+                config.options(),
+                new PicsouSender(
+                    config.link(), config.replica(), config.options().link(), after, quorum));
     Semaphore progress = new Semaphore(0);
     endpoint.onProgress(
         () -> {

@@ -40,7 +40,7 @@ public enum SettingKind {
       picsou.ssl.keystore.key picsou.ssl.keystore.certificate.chain picsou.ssl.key.password
       picsou.ssl.truststore.type picsou.ssl.truststore.location picsou.ssl.truststore.password
       picsou.ssl.truststore.certificates
-      picsou.on.stall picsou.stall.timeout.ms
+      picsou.on.stall picsou.stall.timeout.ms picsou.ack.quorum
       """),
 
   /**
