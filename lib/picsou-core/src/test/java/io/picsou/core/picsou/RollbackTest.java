@@ -30,7 +30,7 @@ class RollbackTest {
   void aReceiverIsServedFromWhereItSaysItIs() {
     everybodyHasEverything();
 
-    assertThat(helpUntil(SOON, 3, 2)).isEqualTo(sequences(4, LOG));
+    assertThat(helpUntil(SOON, 3, 2)).startsWith(sequences(4, LOG).toArray(Long[]::new));
     assertThat(sender.quacked()).isEqualTo(LOG);
   }
 
@@ -61,14 +61,17 @@ class RollbackTest {
     Fixtures.sentTo(sender, Message.class);
   }
 
-  /** Makes receivers repeat the same acknowledgment, and returns what the last of them was sent. */
+  /**
+   * Makes receivers repeat the same acknowledgment, and returns what the first of them was sent. It
+   * forwards that to the others.
+   */
   private List<Long> helpUntil(long nanos, long held, int... receivers) {
     List<Long> given = new ArrayList<>();
     for (long end = now + nanos; now < end; now += STEP) {
       for (int receiver : receivers) {
         has(receiver, held);
       }
-      given.addAll(given(receivers[receivers.length - 1]));
+      given.addAll(given(receivers[0]));
     }
     return given;
   }

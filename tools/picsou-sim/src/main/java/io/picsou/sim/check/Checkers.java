@@ -49,6 +49,7 @@ public final class Checkers {
               ack,
               new SkipChecker(history, arrivals),
               new RepairChecker(history),
+              new RecoveryChecker(history),
               new CongestionChecker(history),
               new LoadChecker(history));
     };

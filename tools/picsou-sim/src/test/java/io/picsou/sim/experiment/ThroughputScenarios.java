@@ -35,7 +35,9 @@ public final class ThroughputScenarios {
   }
 
   private static double rate(ExperimentRun run, double capacity) throws InterruptedException {
-    return run.run(done -> {}).entriesPerSecond() / capacity;
+    ExperimentResult result = run.run(done -> {});
+    // A receiver that is catching up can be faster than the link.
+    return Math.min(result.entriesPerSecond(), result.quacksPerSecond()) / capacity;
   }
 
   private static ExperimentRun run(

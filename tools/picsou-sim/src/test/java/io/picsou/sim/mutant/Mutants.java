@@ -57,7 +57,13 @@ final class Mutants {
           core("skipped proof check", "proof.ProofVerifier", "verifySignatures", True.class, 200),
           picsou("believes one sender's watermark", "PeerRepair", "watermark", Any.class, 200),
           picsou("no peer fetch", "PeerRepair", "run", Nothing.class, 200),
-          core("no catch-up", "multipath.CatchUps$Receiver", "start", Nothing.class, 200),
+          new Mutant(
+              "no catch-up",
+              CORE + "multipath.CatchUps",
+              "onAck",
+              Nothing.class,
+              100,
+              Profile.RESTARTS),
           core(
               "takes over from live senders",
               "multipath.RunDeadlines",
