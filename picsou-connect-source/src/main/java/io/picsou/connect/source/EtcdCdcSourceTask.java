@@ -8,7 +8,7 @@ import io.picsou.connect.source.internal.capture.PrefixList;
 import io.picsou.connect.source.internal.capture.PrefixReader;
 import io.picsou.connect.source.internal.capture.StartPlan;
 import io.picsou.connect.source.internal.inspection.BinaryDataWitness;
-import io.picsou.rsm.etcd.internal.capture.SharedMember;
+import io.picsou.rsm.etcd.internal.watch.SharedMember;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.TaskMetrics;
 import java.time.Duration;

@@ -5,10 +5,11 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.capture.Change;
 import io.picsou.rsm.etcd.internal.capture.ChangeStream;
-import io.picsou.rsm.etcd.internal.capture.MemberConnection;
 import io.picsou.rsm.etcd.internal.capture.Position;
-import io.picsou.rsm.etcd.internal.capture.SharedMember;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.watch.MemberConnection;
+import io.picsou.rsm.etcd.internal.watch.SharedMember;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ public final class PrefixReader {
   /** With more prefixes than this, each is checked less often, which bounds the load on etcd. */
   private static final int IDLE_CHECKS_PER_SECOND = 200;
 
+  private static final Duration PROXY_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
   private final CaptureConfig config;
@@ -49,8 +51,14 @@ public final class PrefixReader {
     this.config = config;
     this.prefix = start.prefix();
     this.buffer = buffer;
+    Duration timeout = config.etcd().getDuration(EtcdConfig.REQUEST_TIMEOUT);
     this.connection =
-        new MemberConnection(config.etcd(), members, prefix, config.includesBefore(), idleInterval);
+        new MemberConnection(
+            config.etcd(),
+            members,
+            KeyInterval.ofPrefix(prefix),
+            config.includesBefore(),
+            new MemberConnection.Timeouts(idleInterval, timeout, PROXY_TIMEOUT));
     this.stream =
         new ChangeStream(
             connection,

@@ -159,7 +159,7 @@ public final class EtcdErrors {
    * Like {@link #needsLogin}, but also covers etcd before 3.4.22 and 3.5.6, which reports an
    * expired token on a watch as "permission denied".
    */
-  static boolean mayNeedLogin(Status status) {
+  public static boolean mayNeedLogin(Status status) {
     return needsLogin(status) || status.getCode() == Status.Code.PERMISSION_DENIED;
   }
 

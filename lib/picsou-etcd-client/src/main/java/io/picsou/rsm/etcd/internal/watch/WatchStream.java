@@ -67,12 +67,7 @@ public final class WatchStream implements AutoCloseable {
 
   /** Opens a watch on all keys from a revision onwards. It also delivers the revision before. */
   WatchStream(EtcdMember member, long from) {
-    this(member, from, ALL_KEYS);
-  }
-
-  /** Opens a watch on one key range. */
-  public WatchStream(EtcdMember member, long from, KeyInterval keys) {
-    this(member, from, keys, UnaryOperator.identity());
+    this(member, from, ALL_KEYS, UnaryOperator.identity());
   }
 
   /** Opens a watch on one key range, with a request that the caller adjusts. */
@@ -172,13 +167,18 @@ public final class WatchStream implements AutoCloseable {
             .build());
   }
 
-  /** Returns the revisions that a polled response completes. */
+  /** Returns how many signals wait to be polled. */
+  int buffered() {
+    return signals.size();
+  }
+
+  /** Returns the revisions that a polled response completes, for a watch on all keys. */
   public List<RevisionEvents> assemble(WatchResponse response) {
     if (response.getEventsCount() == 0) {
       return List.of();
     }
     long newest = response.getHeader().getRevision();
-    if (keys.equals(ALL_KEYS) && firstBatchDone && !withinBatch && revision(response, 0) < newest) {
+    if (firstBatchDone && !withinBatch && revision(response, 0) < newest) {
       // The reader has fallen behind, so etcd is sending batches from its store again.
       end = from;
       return List.of();

@@ -8,5 +8,9 @@
  * it catches up. {@link RevisionAssembler} groups the events of a stream into revisions, {@link
  * StallDetector} distinguishes a stalled watch from an idle one, and {@link WatchErrors} builds the
  * exceptions.
+ *
+ * <p>{@link PrefixWatch} reads a prefix for {@link RangeWatch} and for change data capture. Its
+ * {@link GapGuard} detects events that etcd may have dropped. Its {@link MemberConnection} uses one
+ * {@link SharedMember} at a time, and has the rules for etcd's gRPC proxy.
  */
 package io.picsou.rsm.etcd.internal.watch;

@@ -9,8 +9,9 @@ import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.watch.Connection;
+import io.picsou.rsm.etcd.internal.watch.PrefixWatch;
 import io.picsou.rsm.etcd.internal.watch.RevisionAssembler;
-import io.picsou.rsm.etcd.internal.watch.WatchErrors;
 import io.picsou.rsm.etcd.internal.watch.WatchStream;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
@@ -34,13 +35,10 @@ public final class ChangeStream {
   /** How long the watch must be silent before a snapshot reads its next page anyway. */
   private static final Duration SNAPSHOT_WAIT = Duration.ofMillis(5);
 
-  /** How many watches in a row may skip revisions before these count as lost. */
-  private static final int MAX_GAPS = 4;
-
   private final Connection connection;
   private final HistoryCheck history;
   private final String name;
-  private final boolean allKeys;
+  private final PrefixWatch watch;
   private final KeyIntervals captured;
   private final SnapshotMode mode;
 
@@ -53,10 +51,6 @@ public final class ChangeStream {
   private SnapshotScan scan;
   private boolean pageDue;
 
-  /** The guard of the open watch, or null if there is no watch. */
-  private GapGuard guard;
-
-  private int gaps;
   private long eventRevision;
   private int eventIndex;
 
@@ -76,7 +70,7 @@ public final class ChangeStream {
     this.connection = connection;
     this.history = new HistoryCheck(connection, KeyInterval.ofPrefix(prefix).requestKey());
     this.name = prefix.isEmpty() ? "all keys" : "prefix " + KeyText.of(prefix);
-    this.allKeys = prefix.isEmpty();
+    this.watch = new PrefixWatch(connection, KeyInterval.ofPrefix(prefix));
     this.captured = captured;
     this.mode = mode;
     // A key that is now excluded changes unnoticed, which would later look like a restore.
@@ -105,7 +99,7 @@ public final class ChangeStream {
     try {
       return step(timeout, mayScan);
     } catch (StatusRuntimeException e) {
-      guard = null;
+      watch.abandon();
       connection.recover(e.getStatus());
     } catch (HistoryUnavailableException e) {
       if (mode != SnapshotMode.WHEN_NEEDED) {
@@ -116,16 +110,16 @@ public final class ChangeStream {
               + " revision {} get no deletion in the topic.",
           name,
           e.getMessage(),
-          position == null ? 0 : position.completed());
+          completed());
       position = null;
       scan = null;
-      guard = null;
+      watch.abandon();
     }
     return List.of();
   }
 
   private List<Change> step(Duration timeout, boolean mayScan) throws InterruptedException {
-    if (guard == null) {
+    if (!watch.isOpen()) {
       openWatch();
     }
     boolean inSnapshot = position != null && position.snapshot() != null;
@@ -137,7 +131,7 @@ public final class ChangeStream {
     if (scans && pageDue) {
       return readPage();
     }
-    WatchResponse response = connection.poll(inSnapshot ? SNAPSHOT_WAIT : timeout);
+    WatchResponse response = watch.poll(inSnapshot ? SNAPSHOT_WAIT : timeout, completed());
     List<Change> changes = response == null ? List.of() : onResponse(response);
     pageDue = inSnapshot && (response == null || position.completed() >= scan.pageRevision());
     return changes;
@@ -149,9 +143,7 @@ public final class ChangeStream {
       history.verify(position, current);
       position = position.in(HistoryCheck.clusterId(current));
     }
-    String version = connection.version();
-    connection.watch(position == null ? 0 : position.completed());
-    guard = new GapGuard(history, version, allKeys, position != null);
+    watch.open(completed());
     lastEvent = position;
     eventRevision = 0;
   }
@@ -168,15 +160,7 @@ public final class ChangeStream {
   }
 
   private List<Change> onResponse(WatchResponse response) {
-    if (response.getCompactRevision() > 0 && position != null) {
-      String reason =
-          "etcd has compacted its history up to revision %d, and it was read only up to revision %d"
-              .formatted(response.getCompactRevision(), position.completed());
-      throw new HistoryUnavailableException(reason, reason);
-    }
-    if (response.getCanceled()) {
-      throw WatchErrors.cancelled(response).asRuntimeException();
-    }
+
     if (!WatchStream.isFromCluster(response)) {
       throw RsmException.fatal(
           ("The watch of %s runs through a gRPC proxy that has merged it with another client's, and"
@@ -190,8 +174,8 @@ public final class ChangeStream {
     if (response.getEventsCount() > 0) {
       return onEvents(response);
     }
-    if (!response.getCreated()) {
-      onProgress(response.getHeader().getRevision());
+    if (!response.getCreated() && position.index() == Position.WHOLE) {
+      position = position.at(response.getHeader().getRevision(), Position.WHOLE);
     }
     return List.of();
   }
@@ -211,21 +195,8 @@ public final class ChangeStream {
         snapshot == null ? "without" : "with");
   }
 
-  private void onProgress(long revision) {
-    long confirmed = guard.confirmedProgress(revision, position.completed());
-    if (confirmed == GapGuard.GAP) {
-      onGap();
-    } else if (confirmed > position.completed() && position.index() == Position.WHOLE) {
-      position = position.at(confirmed, Position.WHOLE);
-      gaps = 0;
-    }
-  }
-
   private List<Change> onEvents(WatchResponse response) {
-    if (!guard.acceptsEvents(response, position.completed())) {
-      onGap();
-      return List.of();
-    }
+
     List<Event> events = response.getEventsList();
     List<Change> changes = new ArrayList<>(events.size());
     for (int i = 0; i < events.size(); i++) {
@@ -237,7 +208,6 @@ public final class ChangeStream {
               ? events.get(i + 1).getKv().getModRevision() != eventRevision
               : !RevisionAssembler.isFragment(response);
       if (!lastEvent.includes(eventRevision, eventIndex)) {
-        gaps = 0;
         position = position.at(eventRevision, endsRevision ? Position.WHOLE : eventIndex);
         if (captured.contains(kv.getKey())) {
           position = position.withLastChange(Fingerprint.of(kv));
@@ -263,13 +233,7 @@ public final class ChangeStream {
     return new Change(kind, kv.getKey(), before, kv, eventRevision, eventIndex, position);
   }
 
-  /** Ends the watch. A new one either delivers the missing revisions, or reports the compaction. */
-  private void onGap() {
-    guard = null;
-    if (++gaps >= MAX_GAPS) {
-      gaps = 0;
-      String reason = "etcd leaves out revisions after revision " + position.completed();
-      throw new HistoryUnavailableException(reason, reason);
-    }
+  private long completed() {
+    return position == null ? 0 : position.completed();
   }
 }

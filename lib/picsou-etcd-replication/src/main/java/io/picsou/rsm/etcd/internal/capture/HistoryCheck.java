@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.watch.Connection;
 import io.picsou.rsm.etcd.keys.KeyText;
 
 /**
@@ -20,11 +21,6 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
    */
   ResponseHeader current() {
     return connection.range(probe().build()).getHeader();
-  }
-
-  /** Returns whether the member has compacted changes after a revision that it has reached. */
-  boolean isCompactedAfter(long revision) {
-    return connection.range(probe().setRevision(revision).setSerializable(true).build()) == null;
   }
 
   private RangeRequest.Builder probe() {

@@ -4,9 +4,8 @@
  *
  * <p>{@link ChangeStream} interleaves the events of a watch with the pages of a {@link
  * SnapshotScan}, and gives each {@link Change} the {@link Position} at which to resume after it.
- * {@link HistoryCheck} detects a restored cluster before each watch, and {@link GapGuard} detects
- * events that etcd may have dropped. These classes have no clock, thread or socket, and reach etcd
- * through a {@link Connection}. {@link MemberConnection} implements that with one {@link
- * SharedMember} at a time.
+ * {@link HistoryCheck} detects a restored cluster before each watch. These classes have no clock,
+ * thread or socket. They reach etcd through a {@link io.picsou.rsm.etcd.internal.watch.Connection}
+ * and a {@link io.picsou.rsm.etcd.internal.watch.PrefixWatch}.
  */
 package io.picsou.rsm.etcd.internal.capture;

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.watch.GapGuard;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,6 +9,8 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
+import io.picsou.rsm.etcd.internal.watch.Connection;
+import io.picsou.rsm.etcd.internal.watch.GapGuard;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -203,6 +205,22 @@ final class ModelEtcd implements Connection {
         .build();
   }
 
+  @Override
+  public boolean isCompactedAfter(long revision) {
+    maybeFail();
+    return revision < compacted;
+  }
+
+  @Override
+  public int buffered() {
+    return inTransit.size();
+  }
+
+  @Override
+  public boolean isStale() {
+    return false;
+  }
+
   void reportVersion(String reported) {
     version = reported;
   }
@@ -237,7 +255,7 @@ final class ModelEtcd implements Connection {
       }
       sync();
     }
-    if (inTransit.isEmpty() && !queue.isEmpty()) {
+    while (!queue.isEmpty() && (inTransit.isEmpty() || random.nextInt(3) == 0)) {
       fragment(queue.remove());
       progressOvertook = false;
     }

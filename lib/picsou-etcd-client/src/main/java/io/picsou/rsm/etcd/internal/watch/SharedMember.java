@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.internal.capture;
+package io.picsou.rsm.etcd.internal.watch;
 
 import io.grpc.Status;
 import io.picsou.rsm.etcd.EtcdConfig;

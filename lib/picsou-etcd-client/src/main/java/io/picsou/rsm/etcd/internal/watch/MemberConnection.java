@@ -1,6 +1,5 @@
-package io.picsou.rsm.etcd.internal.capture;
+package io.picsou.rsm.etcd.internal.watch;
 
-import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.StatusRequest;
@@ -11,12 +10,12 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
-import io.picsou.rsm.etcd.internal.watch.WatchStream;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -24,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads one prefix from one etcd member at a time. After a failure, the caller calls {@link
- * #recover}, which switches to the next member. It is confined to one thread, which is stopped by
- * interrupting it. Any thread may call {@link #lastResponseNanos}.
+ * #recover}, which switches to the next member. One thread uses it, but any thread may call {@link
+ * #lastResponseNanos} and {@link #close}.
  */
 public final class MemberConnection implements Connection, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
@@ -39,9 +38,19 @@ public final class MemberConnection implements Connection, AutoCloseable {
   /** The watch timeout doubles each time it expires, because a watch that lags can be slow. */
   private static final int MAX_DOUBLINGS = 5;
 
-  private final EtcdConfig config;
+  /**
+   * The periods of silence after which a watch acts.
+   *
+   * @param progress it requests a progress notification
+   * @param failure it fails, if that request has no answer
+   * @param proxy it is replaced, if it runs through a proxy
+   */
+  public record Timeouts(Duration progress, Duration failure, Duration proxy) {}
+
+  private final Timeouts timeouts;
   private final List<SharedMember> members;
-  private final ByteString prefix;
+  private final KeyInterval keys;
+  private final CountDownLatch closed = new CountDownLatch(1);
   private final boolean previousValues;
   private final long progressIntervalNanos;
   private final Backoff backoff;
@@ -52,7 +61,9 @@ public final class MemberConnection implements Connection, AutoCloseable {
   private long generation;
 
   /** The current watch, or null if there is none. */
-  private WatchStream stream;
+  private volatile WatchStream stream;
+
+  private boolean stale;
 
   // These three are reset when the watch delivers events or a progress notification.
   private int refusals;
@@ -69,18 +80,17 @@ public final class MemberConnection implements Connection, AutoCloseable {
    * Uses members that the caller closes.
    *
    * @param previousValues whether events include the previous state of their keys
-   * @param progressInterval how often an idle watch requests a progress notification
    */
   public MemberConnection(
       EtcdConfig config,
       List<SharedMember> members,
-      ByteString prefix,
+      KeyInterval keys,
       boolean previousValues,
-      Duration progressInterval) {
-    this.progressIntervalNanos = progressInterval.toNanos();
-    this.config = config;
+      Timeouts timeouts) {
+    this.timeouts = timeouts;
+    this.progressIntervalNanos = timeouts.progress().toNanos();
     this.members = members;
-    this.prefix = prefix;
+    this.keys = keys;
     this.previousValues = previousValues;
     this.backoff = EtcdMember.backoff(config);
   }
@@ -102,8 +112,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
    */
   public boolean canResumeAfter(long revision) {
     try {
-      return !new HistoryCheck(this, KeyInterval.ofPrefix(prefix).requestKey())
-          .isCompactedAfter(revision);
+      return !isCompactedAfter(revision);
     } catch (StatusRuntimeException e) {
       members.get(currentMember).reconnect(generation, e.getStatus());
       return false;
@@ -111,7 +120,39 @@ public final class MemberConnection implements Connection, AutoCloseable {
   }
 
   @Override
+  public boolean isCompactedAfter(long revision) {
+    RangeRequest probe =
+        RangeRequest.newBuilder()
+            .setKey(keys.requestKey())
+            .setCountOnly(true)
+            .setRevision(revision)
+            .setSerializable(true)
+            .build();
+    try {
+      return range(probe) == null;
+    } catch (StatusRuntimeException e) {
+      if (EtcdErrors.isLost(e.getStatus())) {
+        return false; // A watch may deliver a revision shortly before it can be read.
+      }
+      throw e;
+    }
+  }
+
+  @Override
   public RangeResponse range(RangeRequest request) {
+    try {
+      return rangeOnce(request);
+    } catch (StatusRuntimeException e) {
+      if (!EtcdErrors.mayNeedLogin(e.getStatus())) {
+        throw e;
+      }
+      // A watch outlives its token, so the expiry must not end it.
+      members.get(currentMember).reconnect(generation, e.getStatus());
+      return rangeOnce(request);
+    }
+  }
+
+  private RangeResponse rangeOnce(RangeRequest request) {
     try {
       return member().kv().range(request);
     } catch (StatusRuntimeException e) {
@@ -129,11 +170,13 @@ public final class MemberConnection implements Connection, AutoCloseable {
       return member().maintenanceAsync().status(request).get().getVersion();
     } catch (ExecutionException e) {
       Status failure = Status.fromThrowable(e);
-      if (failure.getCode() == Status.Code.PERMISSION_DENIED) {
-        // Some releases report their status only to root.
-        return "";
-      }
-      throw failure.asRuntimeException();
+      return switch (failure.getCode()) {
+        case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNAUTHENTICATED, INVALID_ARGUMENT ->
+            throw failure.asRuntimeException();
+        // Some releases report their status only to root, and a gateway may not forward the
+        // request.
+        default -> "";
+      };
     }
   }
 
@@ -145,8 +188,9 @@ public final class MemberConnection implements Connection, AutoCloseable {
         new WatchStream(
             member(),
             startRevision + 1,
-            KeyInterval.ofPrefix(prefix),
+            keys,
             request -> request.setStartRevision(startRevision).setPrevKv(previousValues));
+    stale = false;
     resetSilence();
   }
 
@@ -170,7 +214,32 @@ public final class MemberConnection implements Connection, AutoCloseable {
       failureLogged = false;
       backoff.succeeded();
     }
+    // A proxy takes a watch for up to date after its first batch of old revisions. If it then
+    // merges it with another client's watch, the later batches are lost.
+    stale =
+        kind() != EtcdMember.Kind.MEMBER && revisionsIn(response) >= WatchStream.BATCH_REVISIONS;
     return response;
+  }
+
+  private static long revisionsIn(WatchResponse response) {
+    return response.getEventsList().stream()
+        .mapToLong(each -> each.getKv().getModRevision())
+        .distinct()
+        .count();
+  }
+
+  EtcdMember.Kind kind() {
+    return members.get(currentMember).member().kind();
+  }
+
+  @Override
+  public int buffered() {
+    return stream.buffered();
+  }
+
+  @Override
+  public boolean isStale() {
+    return stale;
   }
 
   private void resetSilence() {
@@ -180,13 +249,20 @@ public final class MemberConnection implements Connection, AutoCloseable {
 
   private void onSilence(long waitedNanos) {
     silentNanos += waitedNanos;
-    long timeoutNanos =
-        config.getDuration(EtcdConfig.REQUEST_TIMEOUT).toNanos() << timeoutDoublings;
+    EtcdMember.Kind kind = stream.created() ? kind() : EtcdMember.Kind.UNKNOWN;
+    if (kind == EtcdMember.Kind.PROXY) {
+      // A proxy reports neither progress nor that etcd has cancelled the watch, so only a new watch
+      // can tell an idle range from a dead watch.
+      stale = Duration.ofNanos(silentNanos).compareTo(timeouts.proxy()) > 0;
+      return;
+    }
+    long timeoutNanos = timeouts.failure().toNanos() << timeoutDoublings;
     if (silentNanos > progressIntervalNanos + timeoutNanos) {
       timeoutDoublings = Math.min(timeoutDoublings + 1, MAX_DOUBLINGS);
       throw Status.DEADLINE_EXCEEDED.withDescription("the watch is silent").asRuntimeException();
     }
-    if (silentNanos >= progressDueNanos && stream.created()) {
+    // Only a member may get this request, because the proxy of etcd 3.4 crashes on it.
+    if (silentNanos >= progressDueNanos && kind == EtcdMember.Kind.MEMBER) {
       stream.requestProgress();
       progressDueNanos = silentNanos + progressIntervalNanos;
     }
@@ -218,22 +294,22 @@ public final class MemberConnection implements Connection, AutoCloseable {
       backoff.succeeded();
       LOG.error(EtcdErrors.unreachable("etcd " + members, backoff.limit(), failure).getMessage());
     }
-    TimeUnit.NANOSECONDS.sleep(pauseNanos);
+    closed.await(pauseNanos, TimeUnit.NANOSECONDS);
   }
 
   private RsmException refused(EtcdMember member, Status failure, boolean tooLarge) {
-    String keys = prefix.isEmpty() ? "all keys" : "the prefix " + KeyText.of(prefix);
+    String name = keys.first().isEmpty() ? "all keys" : "the prefix " + KeyText.of(keys.first());
     if (tooLarge) {
       return RsmException.fatal(
           "etcd member %s sends a message for %s that is too large (%s). Raise %s."
-              .formatted(member, keys, EtcdErrors.text(failure), EtcdConfig.MAX_MESSAGE));
+              .formatted(member, name, EtcdErrors.text(failure), EtcdConfig.MAX_MESSAGE));
     }
     if (failure.getCode() == Status.Code.PERMISSION_DENIED) {
       return RsmException.fatal(
-          "etcd member %s does not let the user read %s. Grant that to a role of %s, or change %s."
-              .formatted(member, keys, EtcdConfig.USER, EtcdConfig.INCLUDE));
+          "etcd member %s does not let the user read %s (permission denied). Grant that to a role of %s, or choose other keys."
+              .formatted(member, name, EtcdConfig.USER));
     }
-    return EtcdErrors.refused("Reading " + keys, "member " + member, failure);
+    return EtcdErrors.refused("Reading " + name, "member " + member, failure);
   }
 
   private void closeWatch() {
@@ -245,6 +321,10 @@ public final class MemberConnection implements Connection, AutoCloseable {
 
   @Override
   public void close() {
-    closeWatch();
+    closed.countDown();
+    WatchStream open = stream;
+    if (open != null) {
+      open.close();
+    }
   }
 }

@@ -1,7 +1,6 @@
-package io.picsou.rsm.etcd.internal.capture;
+package io.picsou.rsm.etcd.internal.watch;
 
 import io.etcd.jetcd.api.WatchResponse;
-import io.picsou.rsm.etcd.internal.watch.RevisionAssembler;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,12 +21,12 @@ import java.util.regex.Pattern;
  * are skipped for later releases. A new watch is always safe, because etcd reports a compaction to
  * it. Not thread-safe.
  */
-final class GapGuard {
+public final class GapGuard {
   /** The least number of responses that etcd queues for a watch: chanBufLen in its source. */
-  static final int QUEUE_RESPONSES = 128;
+  public static final int QUEUE_RESPONSES = 128;
 
   /** The maximum number of revisions in a batch from etcd's store. */
-  static final int BATCH_REVISIONS = 1000;
+  public static final int BATCH_REVISIONS = 1000;
 
   /** The result of {@link #confirmedProgress} if events may be missing. */
   static final long GAP = -1;
@@ -42,7 +41,7 @@ final class GapGuard {
 
   private static final Pattern RELEASE = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.(\\d{1,4}).*");
 
-  private final HistoryCheck history;
+  private final Connection connection;
   private final boolean dropsEvents;
   private final boolean allKeys;
 
@@ -60,14 +59,20 @@ final class GapGuard {
   private long unconfirmedProgress;
 
   /**
+   * How many responses, including the current one, had arrived before a check that found no
+   * compaction. They need no check of their own, so a distant member does not limit the rate.
+   */
+  private int clearedResponses;
+
+  /**
    * Creates the guard of a new watch.
    *
    * @param version the member's release; empty if it is unknown
    * @param allKeys whether the watch covers all keys, so that each revision must appear in it
    * @param overlaps whether the watch starts at a revision that was delivered
    */
-  GapGuard(HistoryCheck history, String version, boolean allKeys, boolean overlaps) {
-    this.history = history;
+  GapGuard(Connection connection, String version, boolean allKeys, boolean overlaps) {
+    this.connection = connection;
     this.dropsEvents = dropsEvents(version);
     this.allKeys = allKeys;
     this.overlaps = overlaps;
@@ -86,11 +91,18 @@ final class GapGuard {
 
   /** Returns whether a compaction could have dropped events after a revision without an error. */
   private boolean isExposedAfter(long revision) {
-    return dropsEvents && history.isCompactedAfter(revision);
+    if (!dropsEvents || clearedResponses > 0) {
+      return false;
+    }
+    int arrived = connection.buffered() + 1;
+    boolean compacted = connection.isCompactedAfter(revision);
+    clearedResponses = compacted ? 0 : arrived;
+    return compacted;
   }
 
   /** Returns whether a response with events directly follows the last complete revision. */
   boolean acceptsEvents(WatchResponse response, long completed) {
+    clearedResponses = Math.max(0, clearedResponses - 1);
     long first = response.getEvents(0).getKv().getModRevision();
     long last = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
     long newest = response.getHeader().getRevision();
@@ -119,6 +131,7 @@ final class GapGuard {
    * after more of them if there is more to load.
    */
   long confirmedProgress(long revision, long completed) {
+    clearedResponses = Math.max(0, clearedResponses - 1);
     if (quietNotifications++ == 0) {
       unconfirmedProgress = revision;
     }

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.internal.capture;
+package io.picsou.rsm.etcd.internal.watch;
 
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
@@ -15,6 +15,9 @@ public interface Connection {
   /** Reads keys. Returns null if the request's revision is compacted. */
   RangeResponse range(RangeRequest request);
 
+  /** Returns whether the member has compacted changes after a revision. */
+  boolean isCompactedAfter(long revision);
+
   /** Returns the member's release, such as 3.6.4, or an empty string if it refuses to report it. */
   String version() throws InterruptedException;
 
@@ -23,9 +26,15 @@ public interface Connection {
 
   /**
    * Returns the watch's next response, or null after the timeout. A quiet watch delivers a progress
-   * notification periodically, at most once a second.
+   * notification periodically, at most once a second, unless it runs through a proxy.
    */
   WatchResponse poll(Duration timeout) throws InterruptedException;
+
+  /** Returns how many responses have arrived that {@link #poll} has not returned yet. */
+  int buffered();
+
+  /** Returns whether the watch may miss events from now on, although it has not failed. */
+  boolean isStale();
 
   /**
    * Switches to the next member after a failure, and backs off.
