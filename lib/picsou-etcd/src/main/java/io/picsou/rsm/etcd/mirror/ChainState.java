@@ -2,12 +2,14 @@ package io.picsou.rsm.etcd.mirror;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.readiness.SinkPosition;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
@@ -41,7 +43,7 @@ final class ChainState {
 
   private final ClusterClient source;
   private final Scope scope;
-  private final Map<ByteString, ByteString> stored = new HashMap<>();
+  private final Map<ByteString, KeyValue> stored = new HashMap<>();
   private final Set<KeyInterval> denied = new HashSet<>();
 
   /** Null if {@link #stored} has changed since it was computed. */
@@ -88,7 +90,7 @@ final class ChainState {
     if (found == null) {
       denied.add(keys);
     } else {
-      found.getKvsList().forEach(each -> stored.put(each.getKey(), each.getValue()));
+      found.getKvsList().forEach(each -> stored.put(each.getKey(), each));
     }
   }
 
@@ -99,7 +101,7 @@ final class ChainState {
       if (event.getType() == Event.EventType.DELETE) {
         stored.remove(key);
       } else {
-        stored.put(key, event.getKv().getValue());
+        stored.put(key, event.getKv());
       }
       summary = null;
     }
@@ -129,7 +131,7 @@ final class ChainState {
   }
 
   private ByteString value(ByteString key) {
-    return stored.getOrDefault(key, ByteString.EMPTY);
+    return stored.getOrDefault(key, KeyValue.getDefaultInstance()).getValue();
   }
 
   /** Returns whether a mirror or a sink writes to the source. */
@@ -149,7 +151,7 @@ final class ChainState {
         if (LeaseKeys.isMirror(key)) {
           addMirror(key, value(key), writers);
         } else {
-          addSink(key, value(key), writers);
+          addSink(key, writers);
         }
       }
       summary =
@@ -180,12 +182,16 @@ final class ChainState {
     }
   }
 
-  private void addSink(ByteString key, ByteString value, List<Summary> writers) {
+  private void addSink(ByteString key, List<Summary> writers) {
     String log = key.toStringUtf8().substring(SINKS.length());
     if (writesMirroredKeys(log)) {
-      boolean incomplete = value(new SinkKeys(SINKS, log).state()).equals(SinkKeys.INCOMPLETE);
-      long sequence = Long.parseUnsignedLong(value.toStringUtf8());
-      writers.add(new Summary(incomplete ? key : null, SourceFact.revisionOf(sequence, fact(key))));
+      try {
+        SinkPosition position =
+            SinkPosition.of(new SinkKeys(SINKS, log), stored, SinkPosition.Source.UNREADABLE);
+        writers.add(new Summary(position.isIncomplete() ? key : null, position.lowestRevision()));
+      } catch (IllegalArgumentException e) {
+        writers.add(new Summary(key, 0)); // Nothing shows that the copy is complete.
+      }
     }
   }
 

@@ -8,10 +8,9 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
+import io.picsou.rsm.etcd.internal.readiness.SinkPosition;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
-import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
-import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyInterval;
@@ -39,12 +38,6 @@ public final class MirrorCheck implements AutoCloseable {
 
   private static final ByteString APPLIED_PREFIX =
       ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX);
-
-  /**
-   * The sequence number minus the revision, in a log that never had a snapshot: entry 1 is revision
-   * 2.
-   */
-  private static final long INITIAL_SHIFT = -1;
 
   private static final long PAUSE_MILLIS = 200;
   private static final long PROGRESS_INTERVAL_KEYS = 1_000;
@@ -138,7 +131,9 @@ public final class MirrorCheck implements AutoCloseable {
         Standbys.sinkCheckpoints(target, EtcdConfig.DEFAULT_APPLIED_PREFIX, targetRevision);
     if (checkpoint == null || hasTakenOver(sinks, stored)) {
       revision = appliedBySink(sinks);
-      return revision > 0 ? null : "the sink is still applying a snapshot or a large entry";
+      return revision > 0
+          ? null
+          : "the sink is still applying a snapshot or a large entry, or no readable key has its source revision";
     }
     if (!checkpoint.complete()) {
       throw RsmException.fatal(
@@ -159,7 +154,9 @@ public final class MirrorCheck implements AutoCloseable {
         && sinks.stream().anyMatch(each -> each.getCreateRevision() > mirror.getModRevision());
   }
 
-  /** The source revision that a sink has replicated; 0 during a snapshot or a partial entry. */
+  /**
+   * The source revision that a sink has replicated; 0 if it is unknown, or the copy is incomplete.
+   */
   private long appliedBySink(List<KeyValue> checkpoints) throws InterruptedException {
     if (checkpoints.size() != 1) {
       throw RsmException.fatal(
@@ -167,22 +164,22 @@ public final class MirrorCheck implements AutoCloseable {
               ? "there is no mirror in these keys of the target, and no sink writes to it: it is not a standby"
               : "several sinks write to the target, but only a single log can be compared");
     }
-    long sequence = Long.parseLong(checkpoints.get(0).getValue().toStringUtf8());
     ByteString log = checkpoints.get(0).getKey().substring(APPLIED_PREFIX.size());
     SinkKeys sinkKeys = new SinkKeys(EtcdConfig.DEFAULT_APPLIED_PREFIX, log.toStringUtf8());
-    if (PartialEntry.read(target, sinkKeys, targetRevision).isPartialAfter(sequence)) {
-      return 0;
+    try {
+      SinkPosition position =
+          SinkPosition.read(
+              target,
+              targetRevision,
+              sinkKeys,
+              checkpoints.get(0),
+              SinkPosition.Source.read(source, sinkKeys));
+      return position.isIncomplete() ? 0 : position.revision();
+    } catch (IllegalArgumentException e) {
+      throw RsmException.fatal(
+          "cannot read the checkpoint %s: %s"
+              .formatted(KeyText.of(sinkKeys.checkpoint()), e.getMessage()));
     }
-    KeyValue found = source.get("reading the snapshot marker", sinkKeys.snapshotMarker(), 0);
-    if (found.getVersion() == 0) {
-      return sequence - INITIAL_SHIFT;
-    }
-    if (!SnapshotMarker.isMarker(found.getValue())) {
-      return 0;
-    }
-    SnapshotMarker marker = SnapshotMarker.parse(found.getValue());
-    long applied = sequence - marker.shift();
-    return marker.isEnd() && applied >= found.getModRevision() ? applied : 0;
   }
 
   /** Continues after the last key that was compared. */

@@ -89,6 +89,7 @@ final class PromotionCheck {
         checkpointKey,
         target.scope().keys().without(target.reserved().prefixes()),
         position,
+        revision,
         planned ? RoleStore.header(observer.reachableSource()).getRevision() : 0,
         planned ? 0 : Math.max(revision, observed.highestSourceRevision()),
         OwnKeys.read(target, checkpointKey));

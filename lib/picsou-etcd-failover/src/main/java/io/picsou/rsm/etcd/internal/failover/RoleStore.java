@@ -127,7 +127,7 @@ final class RoleStore {
     records.removeIf(each -> !concernsSite(each));
     records.sort(precedence(List.copyOf(records)));
     RoleRecord record = records.isEmpty() ? null : records.get(0).record();
-    CheckpointReader reader = new CheckpointReader(site, peer, record, revision);
+    CheckpointReader reader = new CheckpointReader(site, peer, revision);
     List<Checkpoint> checkpoints = new ArrayList<>();
     for (KeyValue each : storedCheckpoints(records, revision)) {
       checkpoints.add(reader.read(each));

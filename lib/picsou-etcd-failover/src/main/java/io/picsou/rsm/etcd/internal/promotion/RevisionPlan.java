@@ -32,10 +32,11 @@ record RevisionPlan(
       throws InterruptedException {
     Long recorded =
         fact(etcd, standby, standby.isMirrored() ? SourceFact.REVISION : SourceFact.SHIFT);
-    long applied =
-        standby.isMirrored()
-            ? standby.checkpoint()
-            : SourceFact.revisionOf(standby.checkpoint(), recorded);
+    long applied = standby.isMirrored() ? standby.checkpoint() : standby.appliedRevision();
+    if (applied == 0 && !standby.isMirrored()) {
+      // A revision that the source has certainly reached is better than none.
+      applied = SourceFact.revisionOf(standby.checkpoint(), recorded);
+    }
     long seenByMirror = standby.isMirrored() && recorded != null ? recorded : 0;
     // If the source is itself a standby, the mirror records the revision of the first primary.
     long source =

@@ -14,6 +14,8 @@ import java.util.function.Predicate;
  * @param scope the replicated keys, as the standby names them
  * @param checkpoint what the checkpoint held before the fence: a mirror's source revision, or a
  *     sink's sequence number
+ * @param appliedRevision the source revision that was derived from the checkpoint before the fence,
+ *     or 0 if it is unknown
  * @param sourceRevision the source's current revision, or 0 if the source is lost
  * @param seenRevision a revision that a lost source is known to have reached, or 0
  * @param isOwnKey selects the keys of the standby's own clients, which a promotion leaves alone
@@ -23,6 +25,7 @@ public record Standby(
     ByteString checkpointKey,
     KeyIntervals scope,
     long checkpoint,
+    long appliedRevision,
     long sourceRevision,
     long seenRevision,
     Predicate<Page.Item> isOwnKey) {
@@ -34,7 +37,7 @@ public record Standby(
       KeyIntervals scope,
       long checkpoint,
       long sourceRevision) {
-    this(config, checkpointKey, scope, checkpoint, sourceRevision, 0, key -> false);
+    this(config, checkpointKey, scope, checkpoint, 0, sourceRevision, 0, key -> false);
   }
 
   LeaseKeys leaseKeys() {
