@@ -63,6 +63,11 @@ public final class ConsumerShim implements AutoCloseable {
     return reader.counters();
   }
 
+  /** Returns a number that changes with the progress of all entries except heartbeats of etcd. */
+  public long activity() {
+    return reader.activity();
+  }
+
   /** Returns the bytes that the Kafka consumer has received, including protocol overhead. */
   public long bytesReceived() {
     return ClientBytes.received(consumer.metrics());

@@ -2,6 +2,7 @@ package io.picsou.baseline.kafka;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.etcd.internal.history.LogActivity;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -27,6 +28,7 @@ final class OrderedReader {
   private final CommonSettings common;
   private final Set<TopicPartition> all;
   private final ReorderBuffer buffer;
+  private final LogActivity log = new LogActivity();
   private long lastResponseNanos = System.nanoTime();
   private long lastFlushNanos = lastResponseNanos;
   private long receivedEntries;
@@ -79,6 +81,7 @@ final class OrderedReader {
       accept(record);
     }
     for (Frame frame = buffer.next(); frame != null; frame = buffer.next()) {
+      log.add(frame, System.nanoTime());
       target.apply(frame);
     }
     pauseOrResumePartitions();
@@ -207,5 +210,11 @@ final class OrderedReader {
 
   ConsumerCounters counters() {
     return counters;
+  }
+
+  long activity() {
+    ConsumerCounters now = counters;
+    long last = log.lastActive();
+    return last + Math.min(now.applied(), last) + now.duplicates() + now.waitingBytes();
   }
 }

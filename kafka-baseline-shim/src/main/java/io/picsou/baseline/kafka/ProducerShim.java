@@ -99,7 +99,12 @@ public final class ProducerShim implements AutoCloseable {
 
   /** Returns true if Kafka has acknowledged all entries that were sent. */
   public boolean drained() {
-    return publisher.acknowledgedAll();
+    return publisher.drained();
+  }
+
+  /** Returns a number that changes with the progress of all entries except heartbeats of etcd. */
+  public long activity() {
+    return publisher.activity();
   }
 
   /** Returns the error that stopped the shim, or null. */

@@ -3,6 +3,7 @@ package io.picsou.baseline.kafka;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
+import io.picsou.rsm.etcd.internal.history.LogActivity;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -40,6 +41,10 @@ final class Publisher {
   private final AtomicLong acked = new AtomicLong();
   private volatile long lastResponseNanos = System.nanoTime();
   private volatile ShimException failure;
+  private final LogActivity log = new LogActivity();
+
+  /** How many entries were sent, apart from the heartbeats at their end. */
+  private volatile long required;
 
   /**
    * @param published maps each of this sender's partitions to the last entry that it already has.
@@ -74,11 +79,15 @@ final class Publisher {
     if (frame == null) {
       return false;
     }
+    boolean active = log.add(frame, System.nanoTime());
     ByteBuffer bytes = frame.bytes();
     long sequence = frame.first();
     for (int position = 0, size; position < bytes.limit(); position += size, sequence++) {
       size = EntryCodec.sizeAt(bytes, position);
       if (sequence > published.getOrDefault(partitions.of(sequence), Long.MAX_VALUE)) {
+        if (active) {
+          required = sentEntries.get() + 1;
+        }
         send(sequence, bytes, position, size);
       }
     }
@@ -173,5 +182,13 @@ final class Publisher {
   /** Why a send has failed, or null. */
   ShimException failure() {
     return failure;
+  }
+
+  boolean drained() {
+    return ackedEntries.get() >= required;
+  }
+
+  long activity() {
+    return log.lastActive() + Math.min(ackedEntries.get(), required);
   }
 }

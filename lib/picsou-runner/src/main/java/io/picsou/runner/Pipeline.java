@@ -172,6 +172,11 @@ public final class Pipeline implements AutoCloseable {
     return progress;
   }
 
+  /** Returns a number that changes with the {@link #progress} of all records except heartbeats. */
+  public long activity() {
+    return failures.size() + topics.values().stream().mapToLong(Topic::activity).sum();
+  }
+
   /**
    * Returns the sources that cannot read their logs at the moment, by name, each with the reason.
    */
@@ -189,7 +194,7 @@ public final class Pipeline implements AutoCloseable {
   /**
    * Returns whether the pipeline has caught up: every source has reported that its log has nothing
    * new, every running sink has confirmed all records, and the offsets are saved unless a failed
-   * sink prevents that.
+   * sink prevents that. Heartbeats after the last change do not count.
    */
   public boolean drained() {
     return outages().isEmpty()

@@ -44,6 +44,10 @@ final class SourceWorker extends Worker implements Replay.Source {
   private volatile boolean started;
   private volatile boolean settled;
   private volatile boolean handingOver;
+
+  /** How many records the task has returned, apart from the heartbeats at their end. */
+  private volatile long required;
+
   private volatile String outage = "it has not answered yet";
 
   SourceWorker(
@@ -107,23 +111,28 @@ final class SourceWorker extends Worker implements Replay.Source {
 
   /** Appends records to their topics. The source does not count as drained meanwhile. */
   private boolean handOver(List<SourceRecord> records) throws InterruptedException {
+    boolean heartbeats = task instanceof SourceHealth health && health.polledOnlyHeartbeats();
+    if (!heartbeats) {
+      required = polled.get() + records.size();
+    }
     handingOver = true;
     outage = null;
     try {
-      return append(records);
+      return append(records, heartbeats);
     } finally {
       handingOver = false;
     }
   }
 
-  private boolean append(List<SourceRecord> records) throws InterruptedException {
+  private boolean append(List<SourceRecord> records, boolean heartbeats)
+      throws InterruptedException {
     for (int from = 0; from < records.size(); ) {
       String topic = records.get(from).topic();
       int to = from + 1;
       while (to < records.size() && records.get(to).topic().equals(topic)) {
         to++;
       }
-      if (!topic(topic).append(records.subList(from, to), inFlight)) {
+      if (!topic(topic).append(records.subList(from, to), heartbeats, inFlight)) {
         return false;
       }
       from = to;
@@ -194,7 +203,7 @@ final class SourceWorker extends Worker implements Replay.Source {
    * Lets a failed task stop once it has no records in flight. Call this after {@link #committed}.
    */
   void settle() {
-    if (failed() && drained()) {
+    if (failed() && inFlight.isEmpty()) {
       settled = true;
       wake();
     }
@@ -223,7 +232,7 @@ final class SourceWorker extends Worker implements Replay.Source {
   }
 
   boolean drained() {
-    return !handingOver && inFlight.isEmpty();
+    return committed.get() >= required || (!handingOver && inFlight.isEmpty());
   }
 
   /**

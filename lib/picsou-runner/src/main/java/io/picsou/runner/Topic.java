@@ -45,7 +45,8 @@ final class Topic {
   private Replay.Source source;
   private long heldRecords;
   private long heldBytes;
-  private long end;
+  private long next;
+  private volatile long end;
   private boolean closed;
   private volatile boolean full;
   private volatile long confirmed;
@@ -59,6 +60,7 @@ final class Topic {
     this.name = name;
     this.maxBytes = options.topicBytes();
     this.maxRecords = options.topicRecords();
+    this.next = next;
     this.end = next;
     this.confirmed = next;
   }
@@ -90,7 +92,7 @@ final class Topic {
 
   /** Adds a subscription. Call this before the first record is appended. */
   Subscription subscribe(Runnable onRecords) {
-    Subscription subscription = new Subscription(this, end, onRecords);
+    Subscription subscription = new Subscription(this, next, onRecords);
     subscriptions.add(subscription);
     return subscription;
   }
@@ -103,9 +105,11 @@ final class Topic {
    * Appends records, waiting for room. They are registered as in flight before any sink can see
    * them.
    *
+   * @param heartbeats whether all of them are heartbeats
    * @return false if the topic was closed and nothing was appended
    */
-  boolean append(List<SourceRecord> records, InFlightRecords inFlight) throws InterruptedException {
+  boolean append(List<SourceRecord> records, boolean heartbeats, InFlightRecords inFlight)
+      throws InterruptedException {
     long bytes = Batch.bytes(records);
     lock.lockInterruptibly();
     try {
@@ -121,14 +125,17 @@ final class Topic {
       if (subscriptions.stream().anyMatch(Subscription::abandoned)) {
         inFlight.freeze();
       }
-      Batch batch = Batch.of(this, end, records, bytes);
+      Batch batch = Batch.of(this, next, records, bytes);
       inFlight.add(batch);
       held.put(batch.first(), batch);
       replayIndex.passed(ReplayIndex.Position.after(records.get(0), batch.offsetAfter(1)));
       replayIndex.passed(batch.endPosition());
       heldBytes += bytes;
       heldRecords += records.size();
-      end = batch.end();
+      next = batch.end();
+      if (!heartbeats) {
+        end = next;
+      }
       subscriptions.forEach(Subscription::signal);
       return true;
     } finally {
@@ -161,7 +168,7 @@ final class Topic {
   List<SinkRecord> read(long offset) {
     lock.lock();
     try {
-      if (offset >= end || offset < firstHeld()) {
+      if (offset >= next || offset < firstHeld()) {
         return List.of();
       }
       Long start = held.floorKey(offset);
@@ -187,20 +194,26 @@ final class Topic {
   long firstHeld() {
     lock.lock();
     try {
-      return held.isEmpty() ? end : held.firstKey();
+      return held.isEmpty() ? next : held.firstKey();
     } finally {
       lock.unlock();
     }
   }
 
-  /** The offset after the last record. */
+  /** The offset that a sink must reach to be drained. Only heartbeats follow it. */
   long end() {
-    lock.lock();
-    try {
-      return end;
-    } finally {
-      lock.unlock();
-    }
+    return end;
+  }
+
+  /**
+   * Returns a number that changes when records other than heartbeats are added, read or confirmed.
+   */
+  long activity() {
+    long limit = end;
+    return limit
+        + subscriptions.stream()
+            .mapToLong(each -> Math.min(each.position(), limit) + Math.min(each.confirmed(), limit))
+            .sum();
   }
 
   /** Enables replays of discarded records. Call this before the first record is appended. */
@@ -262,7 +275,7 @@ final class Topic {
   }
 
   private long minConfirmed(List<Subscription> some) {
-    return some.stream().mapToLong(Subscription::confirmed).reduce(end, Math::min);
+    return some.stream().mapToLong(Subscription::confirmed).reduce(next, Math::min);
   }
 
   /** Every record before this offset is confirmed by every sink. */

@@ -49,6 +49,10 @@ public final class FakeConnectors {
     public volatile long safe = Long.MAX_VALUE;
     public volatile RuntimeException fatal;
     public volatile String outage;
+
+    /** The records of a source after this one are heartbeats. */
+    public volatile long lastChange = Long.MAX_VALUE;
+
     public volatile boolean repeatable = true;
     public volatile boolean stopped;
     public volatile SinkTaskContext context;
@@ -149,6 +153,11 @@ public final class FakeConnectors {
     @Override
     public String outage() {
       return probe.outage;
+    }
+
+    @Override
+    public boolean polledOnlyHeartbeats() {
+      return last - BATCH >= probe.lastChange;
     }
 
     @Override

@@ -37,6 +37,8 @@ abstract class ReplicaSourceTask extends SourceTask implements SourceHealth {
   /** A failure that the next poll throws, because this one has to return the records before it. */
   private RuntimeException deferredFailure;
 
+  private long lastActiveBeforePoll;
+
   /** Waits for an entry, and returns the records of all that are waiting, or none on a timeout. */
   abstract List<SourceRecord> nextRecords(Duration timeout) throws InterruptedException;
 
@@ -74,9 +76,15 @@ abstract class ReplicaSourceTask extends SourceTask implements SourceHealth {
 
   @Override
   public final List<SourceRecord> poll() throws InterruptedException {
+    lastActiveBeforePoll = encoder == null ? 0 : encoder.lastActive();
     List<SourceRecord> records =
         watchdog == null ? nextRecords(POLL_WAIT) : watchdog.poll(this::nextCheckedRecords);
     return records.isEmpty() ? null : records;
+  }
+
+  @Override
+  public final boolean polledOnlyHeartbeats() {
+    return encoder.lastActive() == lastActiveBeforePoll;
   }
 
   private List<SourceRecord> nextCheckedRecords() throws InterruptedException {

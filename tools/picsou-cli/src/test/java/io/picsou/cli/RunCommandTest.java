@@ -74,6 +74,22 @@ class RunCommandTest {
   }
 
   @Test
+  void endlessHeartbeatsLeaveAPipelineIdleEvenIfNobodyConfirmsThem() throws IOException {
+    FakeConnectors.probe("source").limit = Long.MAX_VALUE;
+    FakeConnectors.probe("source").lastChange = 100;
+    FakeConnectors.probe("sink").safe = 100;
+    assertThat(run(source(), sink(), "--until-idle=0.2", "--give-up=10")).isZero();
+  }
+
+  @Test
+  void heartbeatsDoNotHideAnUnconfirmedChange() throws IOException {
+    FakeConnectors.probe("source").limit = Long.MAX_VALUE;
+    FakeConnectors.probe("source").lastChange = 100;
+    FakeConnectors.probe("sink").safe = 90;
+    assertThat(run(source(), sink(), "--until-idle=0.2", "--give-up=0.5")).isEqualTo(1);
+  }
+
+  @Test
   void stopsWhenTheTimeIsUp() throws IOException {
     assertThat(run(source(), sink(), "--for=0.1")).isZero();
     assertThat(FakeConnectors.probe("source").stopped).isTrue();

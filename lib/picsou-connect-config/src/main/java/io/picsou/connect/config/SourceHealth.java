@@ -15,4 +15,12 @@ public interface SourceHealth {
   default boolean isRepeatable() {
     return true;
   }
+
+  /**
+   * Returns whether the last {@code poll} returned only heartbeats, which leave a log idle. Only
+   * the polling thread may call this method.
+   */
+  default boolean polledOnlyHeartbeats() {
+    return false;
+  }
 }

@@ -78,7 +78,7 @@ public final class StopConditions {
    */
   public boolean met(Pipeline pipeline) {
     boolean failed = untilFailure && !pipeline.failures().isEmpty();
-    boolean met = met(pipeline.progress(), pipeline.drained()) || failed;
+    boolean met = met(pipeline.activity(), pipeline.drained()) || failed;
     if (stuck) {
       stuckReason = describeUnfinished(pipeline);
     }

@@ -30,6 +30,7 @@ final class ShimConsumeCommand implements Callable<Integer> {
     ShimRun.View view =
         new ShimRun.View(
             shim::counters,
+            shim::activity,
             () -> shim.counters().deliveredEntries(),
             () -> shim.counters().receivedBytes(),
             () -> true,

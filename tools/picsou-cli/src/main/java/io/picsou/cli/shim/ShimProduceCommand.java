@@ -32,6 +32,7 @@ final class ShimProduceCommand implements Callable<Integer> {
     ShimRun.View view =
         new ShimRun.View(
             shim::counters,
+            shim::activity,
             () -> shim.counters().ackedEntries(),
             () -> shim.counters().ackedBytes(),
             shim::drained,

@@ -27,7 +27,8 @@ final class ShimRun {
   /**
    * Gives uniform access to a producer shim or a consumer shim.
    *
-   * @param counters all counters; equal records mean that there was no progress
+   * @param counters all counters
+   * @param activity a number that changes with any progress
    * @param entries the number of completed entries
    * @param bytes the size of the completed entries
    * @param drained whether all entries that were read are completed
@@ -35,6 +36,7 @@ final class ShimRun {
    */
   record View(
       Supplier<Record> counters,
+      Supplier<Long> activity,
       Supplier<Long> entries,
       Supplier<Long> bytes,
       BooleanSupplier drained,
@@ -61,7 +63,7 @@ final class ShimRun {
         progress.to(entries);
       } while (view.failure().get() == null
           && !interruption.requested()
-          && !stop.met(view.counters().get(), view.drained().getAsBoolean()));
+          && !stop.met(view.activity().get(), view.drained().getAsBoolean()));
     }
   }
 

@@ -7,6 +7,7 @@ import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Frames;
 import io.picsou.core.entry.Header;
+import io.picsou.rsm.etcd.internal.history.LogActivity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,8 @@ public final class RecordEncoder {
   /** The maximum size of a packed record, or {@link #NOT_PACKED}. */
   private final int packedBytes;
 
+  private final LogActivity activity = new LogActivity();
+
   /** Each replica's copy of the log is one partition, so its records keep their order. */
   private final int partition;
 
@@ -70,6 +73,7 @@ public final class RecordEncoder {
    *     record gets a gap header
    */
   public List<SourceRecord> encode(Frame frame, long before, Offsets offsets) {
+    activity.add(frame, System.nanoTime());
     boolean packed = packedBytes != NOT_PACKED;
     List<SourceRecord> records = new ArrayList<>(packed ? 1 : frame.count());
     for (Frame part : packed ? Frames.parts(frame, packedBytes) : List.of(frame)) {
@@ -86,6 +90,11 @@ public final class RecordEncoder {
       records.get(0).headers().addString(EntryHeaders.GAP, Long.toString(before));
     }
     return records;
+  }
+
+  /** See {@link LogActivity#lastActive}. */
+  public long lastActive() {
+    return activity.lastActive();
   }
 
   /** Converts one entry to a record. */

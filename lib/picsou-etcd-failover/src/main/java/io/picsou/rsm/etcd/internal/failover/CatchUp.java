@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Result;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
+import io.picsou.rsm.etcd.internal.history.Heartbeats;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
@@ -17,9 +18,6 @@ final class CatchUp {
 
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
   private static final long POLL_MILLIS = 300;
-
-  /** Each log of a cluster adds a revision per heartbeat. A larger step is part of a backlog. */
-  private static final long MAX_HEARTBEAT_STEP = 16;
 
   private final Site source;
   private final Site target;
@@ -268,7 +266,7 @@ final class CatchUp {
   private boolean isHeartbeat(long positionBefore, Checkpoint checkpoint)
       throws InterruptedException {
     ByteString key = CopyAge.key(target.config(), checkpoint.key());
-    return checkpoint.position() - positionBefore <= MAX_HEARTBEAT_STEP
+    return checkpoint.position() - positionBefore <= Heartbeats.MAX_STEP
         && target.etcd().get("reading the age of the copy", key, 0).getModRevision()
             == checkpoint.writtenAt();
   }

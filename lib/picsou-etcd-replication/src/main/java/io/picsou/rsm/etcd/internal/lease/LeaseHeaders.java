@@ -61,6 +61,13 @@ public final class LeaseHeaders {
     return header(TTLS, table);
   }
 
+  /** Returns whether a header holds nothing but a {@link Heartbeat}. */
+  public static boolean isHeartbeat(Header header) {
+    return header.name().equals(TTLS)
+        && header.value() != null
+        && new String(header.value(), US_ASCII).matches(Heartbeat.LEASE + ":[0-9]+");
+  }
+
   /** Returns the header by which a sink translates sequence numbers into source revisions. */
   public static Header revision(long revision) {
     return header(REVISION, revision);

@@ -1,0 +1,42 @@
+package io.picsou.rsm.etcd.internal.history;
+
+import io.picsou.core.entry.Frame;
+import java.time.Duration;
+
+/**
+ * Distinguishes a log that changes from one that only has {@link Heartbeats}. A backlog of
+ * heartbeats counts as activity, because changes may follow it. One thread adds frames, but any
+ * thread may read the result.
+ */
+public final class LogActivity {
+  private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** Larger frames are not decoded. */
+  private static final int MAX_HEARTBEAT_BYTES = 64 << 10;
+
+  private long windowStartNanos;
+  private long windowEntries;
+  private volatile long lastActive;
+
+  /** Adds the next frame, and returns whether it counts as activity. */
+  public boolean add(Frame frame, long nowNanos) {
+    if (windowEntries == 0 || nowNanos - windowStartNanos >= WINDOW_NANOS) {
+      windowStartNanos = nowNanos;
+      windowEntries = 0;
+    }
+    windowEntries += frame.count();
+    boolean active =
+        windowEntries > Heartbeats.MAX_STEP
+            || frame.sizeBytes() > MAX_HEARTBEAT_BYTES
+            || !frame.entries().stream().allMatch(Heartbeats::isHeartbeat);
+    if (active) {
+      lastActive = frame.last();
+    }
+    return active;
+  }
+
+  /** Returns the sequence number after which the log has been idle, or 0. */
+  public long lastActive() {
+    return lastActive;
+  }
+}
