@@ -1,9 +1,11 @@
 package io.picsou.connect.source;
 
 import io.picsou.connect.config.PluginVersion;
+import io.picsou.connect.config.SourceHealth;
 import io.picsou.connect.source.internal.capture.CaptureConfig;
 import io.picsou.connect.source.internal.capture.ChangeBuffer;
 import io.picsou.connect.source.internal.capture.ChangeRecords;
+import io.picsou.connect.source.internal.capture.KeyDigests;
 import io.picsou.connect.source.internal.capture.PrefixList;
 import io.picsou.connect.source.internal.capture.PrefixReader;
 import io.picsou.connect.source.internal.capture.StartPlan;
@@ -22,7 +24,7 @@ import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /** Returns the changes of all captured prefixes, each from its own stored offset. */
-public final class EtcdCdcSourceTask extends SourceTask {
+public final class EtcdCdcSourceTask extends SourceTask implements SourceHealth {
   private static final Duration POLL_WAIT = Duration.ofSeconds(1);
 
   /** The metrics of the slowest prefix. The component names are the published metric names. */
@@ -36,6 +38,8 @@ public final class EtcdCdcSourceTask extends SourceTask {
 
   private ChangeRecords records;
   private PrefixList prefixList;
+  private KeyDigests digests;
+  private boolean onlyHeartbeats;
   private volatile PollPacer pacer;
   private BinaryDataWitness witness;
   private volatile List<SharedMember> members = List.of();
@@ -59,10 +63,11 @@ public final class EtcdCdcSourceTask extends SourceTask {
     StartPlan plan = StartPlan.of(config, context.offsetStorageReader());
     records = new ChangeRecords(config, props.getOrDefault("name", ""));
     prefixList = new PrefixList(config, plan, records);
+    digests = new KeyDigests(context.offsetStorageReader().offset(PrefixList.PARTITION));
     witness = new BinaryDataWitness(config.unverifiedConverters());
     members = SharedMember.allOf(config.etcd());
     plan.starts().forEach(start -> records.addDueTombstone(start, dueTombstones));
-    readers.addAll(PrefixReader.allOf(config, members, plan, buffer));
+    readers.addAll(PrefixReader.allOf(config, members, plan, digests, buffer));
     readers.forEach(PrefixReader::start);
     metrics =
         TaskMetrics.register(
@@ -100,7 +105,20 @@ public final class EtcdCdcSourceTask extends SourceTask {
     if (!polled.isEmpty()) {
       pacer.onBatch();
       prefixList.addTo(polled, batches.get(0), nowMillis);
+      digests.addTo(polled, batches);
+      onlyHeartbeats = batches.stream().allMatch(ChangeBuffer.Batch::isHeartbeat);
     }
+  }
+
+  @Override
+  public boolean polledOnlyHeartbeats() {
+    return onlyHeartbeats;
+  }
+
+  /** A capture reports an outage in its log and its metrics only. */
+  @Override
+  public String outage() {
+    return null;
   }
 
   @Override

@@ -80,7 +80,8 @@ class EtcdCdcSourceTaskIT {
         offsets.with(last.sourcePartition(), Map.copyOf(last.sourceOffset()));
       }
       if (prefixList != null) {
-        prefixList = PrefixList.content(StartPlan.of(CaptureConfig.of(settings), offsets));
+        prefixList = new HashMap<>(prefixList);
+        prefixList.putAll(PrefixList.content(StartPlan.of(CaptureConfig.of(settings), offsets)));
         offsets.with(PrefixList.PARTITION, prefixList);
       }
       task.initialize(offsets);
@@ -296,6 +297,29 @@ class EtcdCdcSourceTaskIT {
 
     settings.put("heartbeat.interval.ms", "0");
     assertThat(text(read(heartbeat, 1))).containsExactly("c app/a");
+  }
+
+  @Test
+  void aStoppedCaptureSurvivesACompactionUnlessItsKeysHaveChanged() {
+    settings.put("heartbeat.topic", "heartbeats");
+    settings.put("heartbeat.interval.ms", "3600000");
+    client.put("app/a", "1");
+    client.put("app/b", "1");
+    SourceRecord last;
+    try (Capture capture = new Capture(null)) {
+      // Two heartbeats store the start, and two after the snapshot store the digest.
+      List<SourceRecord> records = capture.read(6);
+      assertThat(capture.task.polledOnlyHeartbeats()).isTrue();
+      prefixList = Map.copyOf(records.get(4).sourceOffset());
+      last = records.get(5);
+    }
+    settings.put("heartbeat.interval.ms", "0");
+    client.compact(client.put("other", "1"));
+    long deleted = client.delete("app/a");
+    assertThat(text(read(last, 2))).containsExactly("d app/a", "- app/a");
+
+    client.compact(deleted);
+    assertThatThrownBy(() -> read(last, 1)).hasMessageContaining("compacted");
   }
 
   @Test

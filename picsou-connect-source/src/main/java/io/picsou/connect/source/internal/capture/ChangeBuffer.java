@@ -2,7 +2,9 @@ package io.picsou.connect.source.internal.capture;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.capture.Change;
+import io.picsou.rsm.etcd.internal.capture.KeyDigest;
 import io.picsou.rsm.etcd.internal.capture.Position;
+import io.picsou.rsm.etcd.internal.history.Heartbeats;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,8 +26,22 @@ public final class ChangeBuffer {
    * The changes of one response from etcd, or a heartbeat if there are none.
    *
    * @param position where to resume after the batch
+   * @param digest the digest of the keys at that position, or null
    */
-  public record Batch(ByteString prefix, List<Change> changes, Position position) {
+  public record Batch(
+      ByteString prefix, List<Change> changes, Position position, KeyDigest digest) {
+    public Batch(ByteString prefix, List<Change> changes, Position position) {
+      this(prefix, changes, position, null);
+    }
+
+    /** Returns whether this is a heartbeat of the capture, or one that it has read from etcd. */
+    public boolean isHeartbeat() {
+      return changes.isEmpty()
+          || (changes.size() <= Heartbeats.MAX_STEP
+              && Heartbeats.isHeartbeat(
+                  changes.stream().map(Change::key).toList(), Heartbeats.DEFAULT_KEYS));
+    }
+
     private long bytes() {
       return changes.stream().mapToLong(Change::bytes).sum()
           + (changes.size() + 1L) * CHANGE_OVERHEAD_BYTES;

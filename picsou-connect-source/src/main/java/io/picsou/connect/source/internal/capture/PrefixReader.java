@@ -5,6 +5,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.capture.Change;
 import io.picsou.rsm.etcd.internal.capture.ChangeStream;
+import io.picsou.rsm.etcd.internal.capture.KeyDigest;
 import io.picsou.rsm.etcd.internal.capture.Position;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.watch.MemberConnection;
@@ -23,6 +24,10 @@ public final class PrefixReader {
   /** With more prefixes than this, each is checked less often, which bounds the load on etcd. */
   private static final int IDLE_CHECKS_PER_SECOND = 200;
 
+  /** The pause after computing a digest is at least this many times as long as its reads took. */
+  private static final int DIGEST_PAUSE_FACTOR = 20;
+
+  private static final Duration DIGEST_POLL = Duration.ofMillis(5);
   private static final Duration PROXY_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
@@ -38,6 +43,9 @@ public final class PrefixReader {
   /** The position of the last batch, or the stored one. Null if a new offset must be stored. */
   private Position delivered;
 
+  private KeyDigest deliveredDigest;
+  private long digestDueNanos = System.nanoTime();
+  private long digestReadNanos;
   private long heartbeatDueNanos = System.nanoTime();
   private long compactionCheckDueNanos = System.nanoTime();
 
@@ -45,6 +53,7 @@ public final class PrefixReader {
       CaptureConfig config,
       List<SharedMember> members,
       StartPlan.Start start,
+      KeyDigest digest,
       ChangeBuffer buffer,
       Duration idleInterval) {
     this.idleInterval = idleInterval;
@@ -65,17 +74,26 @@ public final class PrefixReader {
             prefix,
             config.excluded().remainderOf(prefix),
             config.mode(),
-            start.position());
+            start.position(),
+            digest);
+    this.deliveredDigest = digest;
     this.delivered = start.recorded() ? start.position() : null;
   }
 
   /** Creates the readers of all prefixes, without starting them. */
   public static List<PrefixReader> allOf(
-      CaptureConfig config, List<SharedMember> members, StartPlan plan, ChangeBuffer buffer) {
+      CaptureConfig config,
+      List<SharedMember> members,
+      StartPlan plan,
+      KeyDigests digests,
+      ChangeBuffer buffer) {
     Duration idleInterval =
         Duration.ofSeconds(1L + (plan.starts().size() - 1) / IDLE_CHECKS_PER_SECOND);
     return plan.starts().stream()
-        .map(start -> new PrefixReader(config, members, start, buffer, idleInterval))
+        .map(
+            start ->
+                new PrefixReader(
+                    config, members, start, digests.of(start.prefix()), buffer, idleInterval))
         .toList();
   }
 
@@ -97,14 +115,37 @@ public final class PrefixReader {
 
   private void run() {
     try (connection) {
+      boolean digesting = false;
       while (!buffer.hasFailed() && !thread.isInterrupted()) {
-        deliver(
-            stream.next(idleInterval.dividedBy(4), buffer.hasRoomForSnapshot()), stream.position());
+        List<Change> changes =
+            stream.next(
+                digesting ? DIGEST_POLL : idleInterval.dividedBy(4), buffer.hasRoomForSnapshot());
+        digesting = advanceDigest(!changes.isEmpty());
+        deliver(changes, stream.position());
       }
     } catch (InterruptedException e) {
       // The task has stopped.
       thread.interrupt();
     }
+  }
+
+  /** Works on the digest while the keys are idle, and returns whether it is unfinished. */
+  private boolean advanceDigest(boolean changed) throws InterruptedException {
+    long start = System.nanoTime();
+    if (!changed) {
+      if (stream.position() == null || start - digestDueNanos < 0) {
+        return false;
+      }
+      boolean unfinished = stream.advanceDigest();
+      digestReadNanos += System.nanoTime() - start;
+      if (unfinished) {
+        return true;
+      }
+    }
+    long pause = Math.max(idleInterval.toNanos(), DIGEST_PAUSE_FACTOR * digestReadNanos);
+    digestDueNanos = start + Math.max(pause, digestDueNanos - start);
+    digestReadNanos = 0;
+    return false;
   }
 
   private void deliver(List<Change> changes, Position position) throws InterruptedException {
@@ -120,13 +161,18 @@ public final class PrefixReader {
     } else {
       return;
     }
-    buffer.add(new ChangeBuffer.Batch(prefix, changes, delivered));
+    deliveredDigest = stream.digest();
+    buffer.add(new ChangeBuffer.Batch(prefix, changes, delivered, deliveredDigest));
   }
 
   private boolean isHeartbeatDue(Position position) {
-    if (config.heartbeatTopic() == null
-        || position.clusterId() == null
-        || position.equals(delivered)) {
+    if (config.heartbeatTopic() == null || position.clusterId() == null) {
+      return false;
+    }
+    if (stream.digest() != null && !stream.digest().equals(deliveredDigest)) {
+      return true;
+    }
+    if (position.equals(delivered)) {
       return false;
     }
     return delivered == null || System.nanoTime() - heartbeatDueNanos >= 0 || isOffsetCompacted();

@@ -39,6 +39,7 @@ public final class ChangeStream {
   private final HistoryCheck history;
   private final String name;
   private final PrefixWatch watch;
+  private final IdleKeys idleKeys;
   private final KeyIntervals captured;
   private final SnapshotMode mode;
 
@@ -60,13 +61,15 @@ public final class ChangeStream {
    * @param prefix the prefix that the connection watches; empty for all keys
    * @param captured the keys of that prefix that are not excluded
    * @param position null if nothing was delivered yet
+   * @param digest the last {@link #digest} that was stored, or null
    */
   public ChangeStream(
       Connection connection,
       ByteString prefix,
       KeyIntervals captured,
       SnapshotMode mode,
-      Position position) {
+      Position position,
+      KeyDigest digest) {
     this.connection = connection;
     this.history = new HistoryCheck(connection, KeyInterval.ofPrefix(prefix).requestKey());
     this.name = prefix.isEmpty() ? "all keys" : "prefix " + KeyText.of(prefix);
@@ -77,6 +80,17 @@ public final class ChangeStream {
     Fingerprint last = position == null ? null : position.lastChange();
     this.position =
         last == null || captured.contains(last.key()) ? position : position.withLastChange(null);
+    this.idleKeys = new IdleKeys(connection, captured, this.position, digest);
+  }
+
+  /** Returns the digest of the keys at the position, or null if it is not known. */
+  public KeyDigest digest() {
+    return idleKeys.digest();
+  }
+
+  /** Reads a page for the {@link #digest}, if one is needed. Returns whether more remain. */
+  public boolean advanceDigest() throws InterruptedException {
+    return position != null && watch.isOpen() && idleKeys.advance(position);
   }
 
   /**
@@ -113,6 +127,7 @@ public final class ChangeStream {
           completed());
       position = null;
       scan = null;
+      idleKeys.onChange();
       watch.abandon();
     }
     return List.of();
@@ -131,17 +146,45 @@ public final class ChangeStream {
     if (scans && pageDue) {
       return readPage();
     }
-    WatchResponse response = watch.poll(inSnapshot ? SNAPSHOT_WAIT : timeout, completed());
+    WatchResponse response;
+    try {
+      response = watch.poll(inSnapshot ? SNAPSHOT_WAIT : timeout, completed());
+    } catch (PrefixWatch.CompactedException e) {
+      skipIfUnchanged(e);
+      return List.of();
+    }
     List<Change> changes = response == null ? List.of() : onResponse(response);
     pageDue = inSnapshot && (response == null || position.completed() >= scan.pageRevision());
     return changes;
   }
 
+  private void skipIfUnchanged(PrefixWatch.CompactedException compaction)
+      throws InterruptedException {
+    watch.abandon();
+    if (!idleKeys.areSameAt(compaction.revision(), position)) {
+      throw compaction;
+    }
+    LOG.warn(
+        "The capture of {} skips the compacted revisions {} to {}, after which its keys are unchanged. A key that was both created and deleted in them gets no records.",
+        name,
+        completed() + 1,
+        compaction.revision());
+    position = position.at(compaction.revision(), Position.WHOLE);
+  }
+
   private void openWatch() throws InterruptedException {
     ResponseHeader current = history.current();
     if (position != null) {
-      history.verify(position, current);
-      position = position.in(HistoryCheck.clusterId(current));
+      HistoryCheck.verifyCluster(position, current);
+      Position resumed = idleKeys.resumeFrom(position, current.getRevision());
+      history.verify(resumed, current);
+      if (resumed.revision() < position.revision()) {
+        LOG.warn(
+            "etcd was restored, but has all captured changes of {}. The capture resumes after revision {}.",
+            name,
+            resumed.revision());
+      }
+      position = resumed.in(HistoryCheck.clusterId(current));
     }
     watch.open(completed());
     lastEvent = position;
@@ -212,6 +255,7 @@ public final class ChangeStream {
         if (captured.contains(kv.getKey())) {
           position = position.withLastChange(Fingerprint.of(kv));
           changes.add(change(events.get(i)));
+          idleKeys.onChange();
         }
         lastEvent = position;
       } else if (endsRevision && eventRevision == position.revision()) {

@@ -30,10 +30,10 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
   /**
    * Checks that the cluster continues from a position.
    *
-   * @throws HistoryUnavailableException if it was replaced, restored or wiped
+   * @throws HistoryUnavailableException if it was restored or wiped
    */
   void verify(Position position, ResponseHeader current) {
-    verifyCluster(position, current);
+
     if (current.getRevision() < position.revision()) {
       throw restored(
           "it is at revision %d, but was read up to revision %d"

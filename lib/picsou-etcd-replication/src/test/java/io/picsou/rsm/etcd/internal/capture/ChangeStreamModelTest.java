@@ -41,6 +41,7 @@ class ChangeStreamModelTest {
     private final List<Change> topic = new ArrayList<>();
     private ChangeStream stream;
     private Position stored;
+    private KeyDigest digest;
     private long start;
 
     Run(long seed, String prefix, SnapshotMode mode) {
@@ -59,7 +60,23 @@ class ChangeStreamModelTest {
     }
 
     void restart() {
-      stream = new ChangeStream(etcd, prefix, captured, mode, stored);
+      stream = new ChangeStream(etcd, prefix, captured, mode, stored, digest);
+    }
+
+    /** Catches up, and stores the digest, as a task does while its keys are idle. */
+    void idle() throws InterruptedException {
+      catchUp();
+      while (stream.advanceDigest()) {
+        step(false);
+      }
+      digest = stream.digest();
+    }
+
+    /** Changes keys that are not captured. */
+    void heartbeats(int count) {
+      for (int i = 0; i < count; i++) {
+        etcd.write(Map.of(prefix.isEmpty() ? "a/3" : "b/time", "t" + random.nextInt()));
+      }
     }
 
     void write(int transactions) {
@@ -354,6 +371,86 @@ class ChangeStreamModelTest {
       assertThat(run.start).isEqualTo(before);
       assertThat(run.topic).noneMatch(each -> each.kind() == Change.Kind.READ);
       run.assertChanges(run.etcd.revision());
+    }
+  }
+
+  @Test
+  void resumesAfterACompactionExactlyIfItsKeysAreUnchanged() throws InterruptedException {
+    int resumed = 0;
+    for (long seed = 0; seed < HISTORIES; seed++) {
+      Run run = new Run(seed, SnapshotMode.INITIAL);
+      run.idle();
+      run.restart();
+      run.heartbeats(run.random.nextInt(3));
+      run.write(run.random.nextInt(2));
+      run.heartbeats(run.random.nextInt(3));
+      run.etcd.compact(run.etcd.revision());
+      boolean unchanged = run.compactedTopic().equals(run.capturedKeys());
+      run.write(3);
+      if (unchanged) {
+        run.catchUp();
+        run.assertExactCopy();
+        resumed++;
+      } else {
+        assertThatThrownBy(run::catchUp, "seed %d", seed).hasMessageContaining("compacted");
+      }
+    }
+    assertThat(resumed).isBetween(HISTORIES / 4, HISTORIES * 9 / 10);
+  }
+
+  @Test
+  void anOutdatedDigestDoesNotHideADeletion() throws InterruptedException {
+    Run run = new Run(1, SnapshotMode.INITIAL);
+    run.idle();
+    run.etcd.write(Map.of("a/new", "delivered"));
+    run.catchUp();
+    run.restart();
+    run.etcd.write(Map.of("a/new", ""));
+    run.etcd.compact(run.etcd.revision());
+    assertThatThrownBy(run::catchUp).hasMessageContaining("compacted");
+  }
+
+  @Test
+  void aRestoreThatLostOnlyHeartbeatsLosesNoLaterChange() throws InterruptedException {
+    for (long seed = 0; seed < HISTORIES; seed++) {
+      Run run = new Run(seed, SnapshotMode.INITIAL);
+      run.catchUp();
+      run.etcd.write(Map.of("a/x", "last"));
+      run.heartbeats(5);
+      run.idle();
+      run.heartbeats(run.random.nextInt(3));
+      run.catchUp();
+      run.etcd.restore(run.etcd.revision() - run.random.nextInt(6), true);
+      run.write(run.random.nextInt(8));
+      run.restart();
+      run.catchUp();
+      assertThat(run.compactedTopic()).as("seed %d", seed).isEqualTo(run.capturedKeys());
+    }
+  }
+
+  @Test
+  void aCompactionDoesNotHideARestoreThatKeepsTheNumberOfKeys() throws InterruptedException {
+    Run run = new Run(1, SnapshotMode.INITIAL);
+    run.etcd.write(Map.of("a/x", "old"));
+    run.catchUp();
+    long backup = run.etcd.revision();
+    run.etcd.write(Map.of("a/x", "lost", "a/y", "temporary"));
+    run.etcd.write(Map.of("a/y", ""));
+    run.idle();
+    run.etcd.restore(backup, true);
+    run.heartbeats(10);
+    run.etcd.compact(run.etcd.revision());
+    assertThatThrownBy(run::catchUp).isInstanceOf(HistoryUnavailableException.class);
+  }
+
+  @Test
+  void digestsSurviveTheirStoredForm() {
+    Random random = new Random(1);
+    for (int i = 0; i < HISTORIES; i++) {
+      KeyDigest digest = new KeyDigest(random.nextLong(1, 1L << 59), random.nextLong());
+      String text = digest.toString();
+      assertThat(KeyDigest.parse(text)).isEqualTo(digest);
+      assertThat(KeyDigest.parse(text.substring(0, random.nextInt(text.length())))).isNull();
     }
   }
 }

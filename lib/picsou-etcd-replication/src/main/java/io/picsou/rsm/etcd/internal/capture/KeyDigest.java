@@ -1,0 +1,76 @@
+package io.picsou.rsm.etcd.internal.capture;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.grpc.Status;
+import io.picsou.rsm.etcd.internal.watch.Connection;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.KeyPages;
+import io.picsou.rsm.etcd.keys.Page;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Identifies the state of the captured keys at a revision, by their names and revisions. It also
+ * covers the selection of keys and the last delivered change, so an outdated digest matches
+ * nothing. Immutable.
+ */
+public record KeyDigest(long revision, long hash) {
+  private static final Pattern FORMAT = Pattern.compile("([1-9][0-9]{0,17}):([0-9a-f]{16})");
+
+  /** Reverses {@link #toString}. Returns null for any other text. */
+  public static KeyDigest parse(String text) {
+    Matcher form = FORMAT.matcher(text);
+    return form.matches()
+        ? new KeyDigest(Long.parseLong(form.group(1)), HexFormat.fromHexDigitsToLong(form.group(2)))
+        : null;
+  }
+
+  /** The form for source offsets. */
+  @Override
+  public String toString() {
+    return revision + ":" + HexFormat.of().toHexDigits(hash);
+  }
+
+  /** Computes a digest, one page at a time. Not thread-safe. */
+  static final class Scan {
+    private final long revision;
+    private final Page.Reader pages;
+    private final Hasher hasher = Hashing.sha256().newHasher();
+
+    Scan(Connection connection, KeyIntervals keys, Fingerprint lastChange, long revision) {
+      this.revision = revision;
+      this.pages =
+          new KeyPages(next -> read(connection, next.get()))
+              .at(revision, keys, /* keysOnly= */ true);
+      hasher.putString(keys.digest() + " " + lastChange, UTF_8);
+    }
+
+    private static RangeResponse read(Connection connection, RangeRequest request) {
+      RangeResponse response = connection.range(request);
+      if (response == null) {
+        throw Status.ABORTED
+            .withDescription("a compaction has interrupted a read")
+            .asRuntimeException();
+      }
+      return response;
+    }
+
+    /** Reads a page. Returns the digest after the last one, and null before. */
+    KeyDigest next() throws InterruptedException {
+      Page page = pages.next();
+      for (Page.Item key : page.items()) {
+        hasher
+            .putInt(key.suffix().size())
+            .putBytes(key.suffix().toByteArray())
+            .putLong(key.revision());
+      }
+      return page.last() ? new KeyDigest(revision, hasher.hash().asLong()) : null;
+    }
+  }
+}
