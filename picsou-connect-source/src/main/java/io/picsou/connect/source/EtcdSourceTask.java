@@ -37,7 +37,8 @@ public final class EtcdSourceTask extends LogSourceTask {
   @Override
   CommittedLogReader open(AbstractConfig config, Map<String, Object> offset) {
     Number shift = (Number) offset.get(EtcdSourceConnector.SHIFT);
-    EtcdConfig member = new EtcdConfig(config).member(replica());
+    EtcdConfig cluster = new EtcdConfig(config);
+    EtcdConfig member = cluster.member(replica());
     etcd =
         EtcdLogReader.open(
             member,
@@ -49,7 +50,9 @@ public final class EtcdSourceTask extends LogSourceTask {
                 (String) offset.get(EtcdSourceConnector.CLUSTER_ID),
                 (String) offset.get(EtcdSourceConnector.DIGEST)),
             MessageLimit.maxEntryBytes(config));
-    // picsou run can be told to end when its log is idle, which heartbeats would prevent.
+    etcd.setReplica(
+        member, config.getString(RsmSettings.ID), replica(), cluster.endpoints().size());
+    // A job of picsou run may end, and heartbeats that stop look like a lost primary.
     if (member.heartbeatInterval().isPresent() || isInWorker()) {
       etcd.startHeartbeats(member, config.getString(RsmSettings.ID));
     }

@@ -36,6 +36,8 @@ public final class LogCopy implements AutoCloseable {
   private String connector = "";
   private long maxRecordBytes = Long.MAX_VALUE;
   private Thread thread;
+  private int replica;
+  private int replicas = 1;
 
   /** Creates the replication. If {@code to} is null, it only reads. */
   public LogCopy(EtcdCluster from, int member, EtcdCluster to, String... more) {
@@ -75,6 +77,12 @@ public final class LogCopy implements AutoCloseable {
     return this;
   }
 
+  LogCopy asReplica(int number, int count) {
+    replica = number;
+    replicas = count;
+    return this;
+  }
+
   /** Limits the entries as Kafka limits its records. */
   LogCopy withRecordsOf(long bytes) {
     maxRecordBytes = bytes;
@@ -96,6 +104,7 @@ public final class LogCopy implements AutoCloseable {
     try (EtcdLogReader reader =
         EtcdLogReader.open(source, log, connector, offset, maxRecordBytes)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
+      reader.setReplica(source, log, replica, replicas);
       if (source.heartbeatInterval().isPresent()) {
         reader.startHeartbeats(source, log);
       }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code etcd.on.restore=fail}, the target keeps what its source has lost. */
@@ -200,6 +201,87 @@ class RestoredSourceIT {
     writeAndCompact();
     copy.start();
     awaitEqual();
+  }
+
+  /** Restarts the copy as one of some replicas that write heartbeats. */
+  private LogCopy beating(int replica, int replicas) {
+    copy.close();
+    return copy.with(
+            from,
+            0,
+            replica == 0 ? to : null,
+            EtcdConfig.ON_RESTORE,
+            "fail",
+            EtcdConfig.HEARTBEAT_INTERVAL,
+            "1000",
+            EtcdConfig.UNREACHABLE_TIMEOUT,
+            "8000")
+        .asReplica(replica, replicas)
+        .start();
+  }
+
+  private void awaitHeartbeats() {
+    long revision = source.revision();
+    await().until(() -> copy.offset().sequence() > revision);
+  }
+
+  private Path backUpBetweenHeartbeats() {
+    awaitHeartbeats();
+    Path idle = directory.resolve("idle");
+    Etcdctl.save(from, idle);
+    awaitHeartbeats();
+    return idle;
+  }
+
+  @ParameterizedTest(name = "same cluster ID: {0}, writes: {1}")
+  @CsvSource({"true,0", "false,1", "true,30"})
+  void aRestoreThatLosesOnlyHeartbeatsKeepsTheTarget(boolean sameId, int writes) {
+    copy = beating(0, 2);
+    lagging = beating(1, 2);
+    copy.start();
+    restore(backUpBetweenHeartbeats(), sameId);
+    String old = source.content().get(HISTORY);
+    write("lost", writes);
+    source.delete("old");
+    awaitEqual();
+    await().until(() -> lagging.starts() > 0 && !old.equals(source.content().get(HISTORY)));
+
+    copy.close();
+    source.put("restarted", "1");
+    copy.start();
+    awaitEqual();
+    assertThat(lagging.failure()).isNull();
+  }
+
+  @Test
+  @Tag("newer-etcd")
+  void aBumpedRestoreThatLosesOnlyHeartbeatsKeepsTheTarget() {
+    assumeTrue(Etcdctl.canBumpRevision(), "needs etcd 3.4.27, 3.5.10 or later");
+    copy = beating(0, 1);
+    restore(backUpBetweenHeartbeats(), true, "--bump-revision=1000000000", "--mark-compacted");
+    source.delete("old");
+    awaitEqual();
+  }
+
+  @Test
+  void aLostDeletionAmongHeartbeatsStopsTheLog() {
+    copy = beating(0, 1);
+    Path idle = backUpBetweenHeartbeats();
+    source.delete("old");
+    awaitHeartbeats();
+    awaitEqual();
+    replicated = data(target);
+    restore(idle, true);
+    assertStops(copy);
+  }
+
+  /** The other replica may have delivered a write that this one has never seen. */
+  @Test
+  void lostHeartbeatsStopTheLogUnlessEveryReplicaConfirmsThem() {
+    copy = beating(0, 2);
+    restore(backUpBetweenHeartbeats(), true);
+    source.delete("old");
+    assertStops(copy);
   }
 
   /** Older releases have recorded no position, so an earlier restore looks like a recent one. */

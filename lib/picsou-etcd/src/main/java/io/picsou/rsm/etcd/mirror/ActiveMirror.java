@@ -10,6 +10,8 @@ import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.LeaderLease;
+import io.picsou.rsm.etcd.internal.history.HeartbeatTrail;
+import io.picsou.rsm.etcd.internal.history.Heartbeats;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Judgment;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
@@ -84,6 +86,8 @@ final class ActiveMirror implements AutoCloseable {
 
   /** The source's own replication, as of the checkpoint's revision. */
   private final ChainState chain;
+
+  private final HeartbeatTrail trail = new HeartbeatTrail(Heartbeats.DEFAULT_KEYS);
 
   private final IdleCheckpointTimer idleTimer =
       new IdleCheckpointTimer(Duration.ofSeconds(5), Duration.ofMinutes(5));
@@ -168,13 +172,33 @@ final class ActiveMirror implements AutoCloseable {
         TopologyChecks.checkOneCluster(settings.source());
         rewritten = e.isHistoryRewritten() ? e.reason() : null;
         context.log("source: " + e.reason() + "; comparing all keys");
+        rewindLostHeartbeats(rewritten != null);
       } catch (RsmException e) {
         if (source.isLimited() || !Requests.isDenied(e) || !source.checkLimited()) {
           throw e;
         }
         context.log(LIMITED_USER_MESSAGE);
       }
+      trail.clear();
       resynchronize(rewritten, false);
+    }
+  }
+
+  /**
+   * Moves the checkpoint back if a restore has lost only heartbeats. The target is the same at both
+   * revisions, but at the later one, new writes to the source would look like lost ones.
+   */
+  private void rewindLostHeartbeats(boolean rewritten) throws InterruptedException {
+    if (!checkpoint.complete()
+        || checkpoint.partial()
+        || (!rewritten && gate.raft(source.raftSample()) != Raft.RESTARTED)) {
+      return;
+    }
+    long shared = trail.findIn(source);
+    if (shared > 0 && shared < target.checkpoint().revision().revision()) {
+      context.log("source: it has lost only heartbeats, after revision " + shared);
+      checkpoint = checkpoint.at(LastRevision.stored(shared, null));
+      write(new ChangeSet());
     }
   }
 
@@ -397,6 +421,7 @@ final class ActiveMirror implements AutoCloseable {
 
   /** Notes what a revision shows about the source, apart from its changes. */
   private void recordEvidence(RevisionEvents revision) {
+    trail.add(revision);
     for (Event event : revision.events()) {
       KeyValue key = event.getKv();
       if (KeyRange.isReserved(key.getKey())) {

@@ -3,11 +3,14 @@ package io.picsou.rsm.etcd.mirror;
 import static io.picsou.rsm.etcd.mirror.TwoClusters.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +135,37 @@ class RestoredMirrorSourceIT {
     assertEqual();
     assertThat(rescued()).contains("diverged put shop/order/last paid");
     MirrorRun.sync(settings, fail);
+  }
+
+  @Test
+  void aRunningMirrorFollowsARestoreThatLosesOnlyHeartbeats() throws Exception {
+    String heartbeat = "picsou/applied/heartbeat/a";
+    try (MirrorRun mirror = MirrorRun.start(settings, fail)) {
+      both.awaitEqual("shop/");
+      source.put("shop/stock", "9");
+      source.put(heartbeat, "v1 1");
+      Etcdctl.save(both.from, backup);
+      // The restored cluster has a new write before the mirror reaches it.
+      try (EtcdCluster moved = EtcdCluster.start(directory.resolve("moved"), 1)) {
+        moved.restore(backup, true);
+        try (EtcdClient client = moved.client(0)) {
+          client.put("shop/stock", "8");
+        }
+        Etcdctl.save(moved, backup);
+      }
+      source.put(heartbeat, "v1 2");
+      long last = source.put(heartbeat, "v1 3");
+      await()
+          .until(
+              () ->
+                  MirrorCheckpoint.parse(both.target.content().get(CHECKPOINT))
+                          .revision()
+                          .revision()
+                      == last);
+      restore();
+      await().untilAsserted(this::assertEqual);
+      assertThat(mirror.messages()).anyMatch(line -> line.contains("only heartbeats"));
+    }
   }
 
   @Test

@@ -11,13 +11,16 @@ import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.conflict.ReverseLinkProbe;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.lease.ReadAhead;
 import io.picsou.rsm.etcd.internal.readiness.PeriodicRequest;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.snapshot.LogAdmission;
+import io.picsou.rsm.etcd.internal.snapshot.RestoreVote;
 import io.picsou.rsm.etcd.internal.snapshot.SnapshotCoordinator;
 import io.picsou.rsm.etcd.internal.watch.MemberWatch;
 import java.time.Duration;
@@ -110,6 +113,11 @@ public final class EtcdLogReader implements CommittedLogReader {
   private volatile long verifiedUntilNanos = System.nanoTime();
 
   private volatile PeriodicRequest heartbeats;
+
+  /** These two are null unless the reader may accept a restore that has lost only heartbeats. */
+  private RestoreVote restoreVote;
+
+  private volatile KvClient voteRequests;
 
   private EtcdLogReader(
       EtcdConfig config, String rsmId, String connector, EtcdOffset after, long maxRecordBytes) {
@@ -239,6 +247,23 @@ public final class EtcdLogReader implements CommittedLogReader {
    */
   public long newestRevision() {
     return watch.newestRevision();
+  }
+
+  /**
+   * Declares which of the log's replicas this reader is, so that it can take part in a {@link
+   * RestoreVote}. Call it before the first read. The first two arguments are those of {@code open}.
+   */
+  public void setReplica(EtcdConfig config, String rsmId, int replica, int replicas) {
+    if (failsOnRestore) {
+      voteRequests = new KvClient(config, config.getDuration(EtcdConfig.REQUEST_TIMEOUT));
+      restoreVote =
+          new RestoreVote(
+              voteRequests,
+              new SinkKeys(config.appliedPrefix(), rsmId),
+              replica,
+              replicas,
+              config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
+    }
   }
 
   /** Writes heartbeats until the reader is closed. The arguments are those of {@code open}. */
@@ -406,7 +431,10 @@ public final class EtcdLogReader implements CommittedLogReader {
           snapshots
               .restoreGuard()
               .checkBeforeSnapshot(
-                  historyRewritten, sequencer.lastSequence() > 0, sequencer.last().revision());
+                  historyRewritten,
+                  sequencer.lastSequence() > 0,
+                  sequencer.last().revision(),
+                  restoreVote);
       snapshots.registration().write();
       revision = snapshots.findStart(sequencer.lastSequence(), trusted);
       snapshotOutage = revision == 0 ? snapshots.outage() : null;
@@ -441,6 +469,9 @@ public final class EtcdLogReader implements CommittedLogReader {
         return false;
       }
       throw e;
+    }
+    if (restoreVote != null) {
+      restoreVote.onRead(revision, watch.newestRevision());
     }
     RaftPosition raft = snapshots == null ? null : snapshots.raftRecorder().offsetPosition();
     ready.add(
@@ -485,6 +516,9 @@ public final class EtcdLogReader implements CommittedLogReader {
   public void close() {
     closed.countDown();
     watch.close();
+    if (voteRequests != null) {
+      voteRequests.close();
+    }
     if (heartbeats != null) {
       heartbeats.close();
     }

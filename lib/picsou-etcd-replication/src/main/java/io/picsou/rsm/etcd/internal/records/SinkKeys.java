@@ -100,6 +100,11 @@ public record SinkKeys(String prefix, String log) {
     return key("heartbeat/");
   }
 
+  /** Returns the key by which a replica accepts a restore, in the source cluster. */
+  public ByteString restoreVote(int replica) {
+    return key("intact/" + replica + "/");
+  }
+
   /** Returns the key that holds the {@link RoleRecord}. */
   public ByteString role() {
     return key("role/");

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * that the {@link RaftRecorder} has stored. The guard records a restore in the cluster, by writing
  * {@code restored} to the log's snapshot marker. This also stops the other replicas, including
  * those of older releases. A wiped cluster needs no record, because it lacks the log's keys
- * altogether.
+ * altogether. The only restore that a snapshot may follow is one that a {@link RestoreVote}
+ * accepts.
  *
  * <p>With {@code etcd.on.restore=snapshot}, no check fails, and {@code restored} requests a
  * snapshot like any other value that is not a marker. Not thread-safe.
@@ -83,7 +84,7 @@ public final class RestoreGuard {
       throws InterruptedException {
     checkMarker(state.markerValue());
     return !enabled
-        || (!isWiped(state, hasEntries) && judge(state, null, hasEntries, lastRevision));
+        || (!isWiped(state, hasEntries) && judge(state, null, hasEntries, lastRevision, null));
   }
 
   /**
@@ -93,10 +94,12 @@ public final class RestoreGuard {
    * @param rewritten how the reader has seen that revisions it had read are gone, or null
    * @param hasEntries whether entries of this log have been read before
    * @param lastRevision the revision of the last of those entries
+   * @param vote null if the reader does not know the other replicas
    * @return whether this replica may start a snapshot. If not, it may only join one that a replica
    *     with better evidence has started
    */
-  public boolean checkBeforeSnapshot(String rewritten, boolean hasEntries, long lastRevision)
+  public boolean checkBeforeSnapshot(
+      String rewritten, boolean hasEntries, long lastRevision, RestoreVote vote)
       throws InterruptedException {
     if (!enabled) {
       return true;
@@ -111,12 +114,17 @@ public final class RestoreGuard {
         state,
         wentBack ? "its revision is lower than before" : rewritten,
         hasEntries,
-        lastRevision);
+        lastRevision,
+        vote);
   }
 
   /** Records a restore and fails, or returns whether there is evidence against one. */
   private boolean judge(
-      SnapshotMarkerStore.State state, String rewritten, boolean hasEntries, long lastRevision)
+      SnapshotMarkerStore.State state,
+      String rewritten,
+      boolean hasEntries,
+      long lastRevision,
+      RestoreVote vote)
       throws InterruptedException {
     RaftPosition recorded = recorder.recorded(state, hasEntries);
     if (rewritten == null && !hasEntries && recorded == null) {
@@ -126,6 +134,17 @@ public final class RestoreGuard {
     Judgment judgment = HistoryGate.judge(rewritten, raft, null);
     if (judgment.verdict() != Verdict.OTHER) {
       return judgment.verdict() != Verdict.UNKNOWN;
+    }
+    // A connector cannot count the replicas of other connectors that share its log.
+    if (vote != null && state.owner() != null && !state.owner().shared()) {
+      RestoreVote.Result result = vote.poll(System.nanoTime());
+      if (result == RestoreVote.Result.ACCEPTED) {
+        return true;
+      }
+      if (result == RestoreVote.Result.PENDING) {
+        throw new UnansweredException(
+            "waiting for all replicas to confirm that a restore has lost only heartbeats");
+      }
     }
     if (store.write(RESTORED, state.markerRevision()) || store.isRefused()) {
       LOG.warn("The cluster of log {} was restored or wiped: {}", rsmId, judgment.reason());
