@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.watch.Connection;
 import io.picsou.rsm.etcd.keys.KeyText;
 
 /**
@@ -22,11 +23,6 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
     return connection.range(probe().build()).getHeader();
   }
 
-  /** Returns whether the member has compacted changes after a revision that it has reached. */
-  boolean isCompactedAfter(long revision) {
-    return connection.range(probe().setRevision(revision).setSerializable(true).build()) == null;
-  }
-
   private RangeRequest.Builder probe() {
     return RangeRequest.newBuilder().setKey(probeKey).setCountOnly(true);
   }
@@ -34,10 +30,10 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
   /**
    * Checks that the cluster continues from a position.
    *
-   * @throws HistoryUnavailableException if it was replaced, restored or wiped
+   * @throws HistoryUnavailableException if it was restored or wiped
    */
   void verify(Position position, ResponseHeader current) {
-    verifyCluster(position, current);
+
     if (current.getRevision() < position.revision()) {
       throw restored(
           "it is at revision %d, but was read up to revision %d"
