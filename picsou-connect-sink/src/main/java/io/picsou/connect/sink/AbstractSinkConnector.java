@@ -62,6 +62,7 @@ abstract class AbstractSinkConnector extends SinkConnector {
 
   @Override
   public final void start(Map<String, String> props) {
+    LoggerFactory.getLogger(getClass()).info("Starting with Picsou {}", PluginVersion.build());
     AbstractConfig config = settings.parse(props);
     isSingleReplica = isSingleReplica(config);
     properties = Map.copyOf(config.originalsStrings());

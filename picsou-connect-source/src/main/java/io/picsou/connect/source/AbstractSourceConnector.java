@@ -57,6 +57,7 @@ abstract class AbstractSourceConnector extends SourceConnector {
 
   @Override
   public final void start(Map<String, String> props) {
+    LoggerFactory.getLogger(getClass()).info("Starting with Picsou {}", PluginVersion.build());
     AbstractConfig config = settings.parse(props);
     replicas = replicas(config);
     properties = Map.copyOf(config.originalsStrings());

@@ -63,7 +63,7 @@ public final class Picsou {
   static final class Version implements CommandLine.IVersionProvider {
     @Override
     public String[] getVersion() {
-      return new String[] {"picsou " + PluginVersion.current()};
+      return new String[] {"picsou " + PluginVersion.build()};
     }
   }
 

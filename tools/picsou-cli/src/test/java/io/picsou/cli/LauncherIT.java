@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LauncherIT {
   private static final Path SCRIPT = Path.of("..", "..", "picsou").toAbsolutePath().normalize();
-  private static final String VERSION = "picsou " + PluginVersion.current() + "\n";
+  private static final String VERSION = "picsou " + PluginVersion.build() + "\n";
 
   @TempDir private Path directory;
   private Path root;

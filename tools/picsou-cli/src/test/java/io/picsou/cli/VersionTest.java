@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the command, the changelog, the docs and the examples name the built version. */
 class VersionTest {
   private static final Path ROOT = Path.of("..", "..");
-  private static final String RELEASE = PluginVersion.current().replaceFirst("\\+.*", "");
+  private static final String RELEASE = PluginVersion.current();
 
   /** The name of a release's file or image, such as picsou-connect:1.2.0. */
   private static final Pattern ARTIFACT =
@@ -25,7 +25,7 @@ class VersionTest {
   @Test
   void theCommandReportsTheVersionOfTheBuild() throws IOException {
     assertThat(Picsou.commandLine().getCommandSpec().version())
-        .containsExactly("picsou " + PluginVersion.current());
+        .containsExactly("picsou " + PluginVersion.build());
     assertThat(Files.readString(ROOT.resolve("pom.xml")))
         .contains("<revision>" + RELEASE + "</revision>");
   }

@@ -8,7 +8,8 @@ import java.util.Properties;
 /** The version of this build, as every plugin and the command report it. */
 public final class PluginVersion {
   private static final int COMMIT_DIGITS = 12;
-  private static final String VERSION = read();
+  private static final String BUILD = read();
+  private static final String VERSION = BUILD.replaceFirst("\\+.*", "");
 
   private PluginVersion() {}
 
@@ -16,6 +17,14 @@ public final class PluginVersion {
    * Returns the version, with the commit as build metadata, such as {@code 1.2.0+0123456789ab}. It
    * ends in {@code .dirty} if the sources had uncommitted changes. A build from outside a Git clone
    * has no metadata.
+   */
+  public static String build() {
+    return BUILD;
+  }
+
+  /**
+   * Returns the version that plugins report. It has no build metadata, because a worker compares
+   * that too with {@code connector.plugin.version}.
    */
   public static String current() {
     return VERSION;

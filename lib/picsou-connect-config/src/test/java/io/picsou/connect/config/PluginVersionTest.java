@@ -29,7 +29,9 @@ class PluginVersionTest {
   void aBuildInACloneKnowsItsCommit() {
     boolean isClone = Files.exists(Path.of("..", "..", ".git"));
 
-    assertThat(PluginVersion.current())
+    assertThat(PluginVersion.current()).doesNotContain("+");
+    assertThat(PluginVersion.build())
+        .startsWith(PluginVersion.current())
         .matches("\\d+\\.\\d+\\.\\d+(-\\w+)?" + (isClone ? "\\+[0-9a-f]{12}(\\.dirty)?" : ""));
   }
 }
