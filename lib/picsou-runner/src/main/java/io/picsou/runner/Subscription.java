@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+import io.picsou.core.entry.EntryHeaders;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 
@@ -62,10 +63,15 @@ final class Subscription {
       replay = topic.replay(position);
     }
     List<SinkRecord> records = replay.read();
-    if (position < topic.replayIndex().earliest()) {
+    if (position < topic.replayIndex().earliest() || beginsAfterGap(records)) {
       missesRecords = true;
     }
     return records;
+  }
+
+  /** A source that is read from the beginning does not fail if its first entries are deleted. */
+  private static boolean beginsAfterGap(List<SinkRecord> records) {
+    return !records.isEmpty() && records.get(0).headers().lastWithName(EntryHeaders.GAP) != null;
   }
 
   /** Returns whether the sink has confirmed all records, and waits for none of them again. */

@@ -118,6 +118,14 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
    */
   void prepare(AbstractConfig parsed, String rsm) {}
 
+  /**
+   * Returns whether the target compares entries that it has already. It then gets every record, and
+   * none is committed before it has.
+   */
+  boolean comparesRepeats() {
+    return false;
+  }
+
   @Override
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
@@ -128,8 +136,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
 
   @Override
   final void reset() {
-    log = new TopicLog(FRAME_BYTES);
-    search = new ResumeOffsetSearch();
+    log = new TopicLog(FRAME_BYTES, comparesRepeats());
+    search = new ResumeOffsetSearch(comparesRepeats() ? 1 : 0);
     idlePosition = 0;
     state = State.AWAITING_RECORD;
   }
@@ -144,7 +152,10 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       opened.ifPresentOrElse(
           target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
       throttle.reset();
-      taskMetrics.setStallReason(dropped.problem());
+      taskMetrics.setStallReason(
+          state == State.SKIPPING_TO_SNAPSHOT
+              ? search.describeGap(log.partition().topic())
+              : dropped.problem());
       setPaused(false);
     } catch (SetBackException e) {
       LOG.warn("{}. The task does that automatically", e.getMessage());
@@ -266,7 +277,13 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     }
     OptionalLong offset = search.nextOffset(applied + 1, nanoTime.getAsLong());
     if (offset.isEmpty()) {
-      return log.skipToSnapshot() ? State.APPLYING : State.SKIPPING_TO_SNAPSHOT;
+      if (log.skipToSnapshot()) {
+        return State.APPLYING;
+      }
+      LOG.warn(
+          "Looking for a snapshot. Without one, the task fails: {}",
+          search.describeGap(log.partition().topic()));
+      return State.SKIPPING_TO_SNAPSHOT;
     }
     TopicPartition partition = log.partition();
     LOG.info(
@@ -275,7 +292,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
         partition,
         log.next(),
         offset.getAsLong());
-    log = new TopicLog(FRAME_BYTES);
+    log = new TopicLog(FRAME_BYTES, comparesRepeats());
     log.assign(Set.of(partition));
     seek(offset.getAsLong());
     return State.AWAITING_RECORD;
@@ -312,7 +329,9 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     }
     return opened
         .filter(target -> state == State.APPLYING)
-        .map(target -> log.offsetsToCommit(target.applier().applied()))
+        .map(target -> target.applier().applied())
+        .map(applied -> comparesRepeats() ? Math.min(applied, log.next() - 1) : applied)
+        .map(each -> log.offsetsToCommit(each))
         .orElse(Map.of());
   }
 

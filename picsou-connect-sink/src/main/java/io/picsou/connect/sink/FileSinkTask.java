@@ -15,4 +15,9 @@ public final class FileSinkTask extends ApplierSinkTask {
   EntryApplier open(AbstractConfig config, String rsm) {
     return new FileConfig(config).openApplier();
   }
+
+  @Override
+  boolean comparesRepeats() {
+    return true;
+  }
 }

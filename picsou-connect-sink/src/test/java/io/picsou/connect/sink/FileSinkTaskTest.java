@@ -1,6 +1,7 @@
 package io.picsou.connect.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.core.entry.Entry;
@@ -10,11 +11,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FileSinkTaskTest {
   @TempDir Path directory;
@@ -143,5 +150,94 @@ class FileSinkTaskTest {
     FileSinkTask task = new FileSinkTask();
     worker.run(task, Map.of("topics", "log", "file.path", file.toString(), "rsm.id", "a"));
     return task;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"records, true", "records, false", "lines, true", "lines, false"})
+  void neverAppendsOrCommitsAnotherLog(String format, boolean sameTask) throws IOException {
+    Path file = directory.resolve("b.log");
+    Map<String, String> settings =
+        Map.of("topics", "log", "file.path", "" + file, "file.format", format);
+    FakeWorker worker = new FakeWorker();
+    worker.append(1, 5);
+    worker.append(3, 5);
+    FileSinkTask task = new FileSinkTask();
+    worker.run(task, settings);
+    worker.round();
+    worker.commit();
+    byte[] copy = Files.readAllBytes(file);
+    worker.append(1, 8);
+    worker.topic.tailMap(8L).values().forEach(record -> ((byte[]) record.value())[0] = 1);
+
+    for (int attempt = 0; attempt < 3; attempt++) {
+      if (attempt > 0 || !sameTask) {
+        task.stop();
+        task = new FileSinkTask();
+        worker.run(task, settings);
+      }
+      assertThatThrownBy(worker::round).hasMessageContaining("another log");
+      worker.commit();
+    }
+    task.stop();
+
+    assertThat(file).hasBinaryContent(copy);
+  }
+
+  @Test
+  void doesNotContinueAShorterCopyOfAnotherLog() {
+    Path file = directory.resolve("b.log");
+    try (FileLogAppender log = FileLogAppender.open(file)) {
+      log.append(Frame.of(List.of(Entry.of(1, new byte[1]), Entry.of(2, new byte[1]))));
+    }
+    FakeWorker worker = new FakeWorker();
+    worker.append(1, 50);
+    worker.committed = 40;
+    FileSinkTask task = start(worker, file);
+
+    assertThatThrownBy(() -> worker.rounds(3)).hasMessageContaining("another log");
+    task.stop();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lines, 0", "records, 0", "records, 100"})
+  void appliesPermissionsToNewAndExistingCopies(String format, String segmentBytes)
+      throws IOException {
+    FakeWorker worker = new FakeWorker();
+    for (String mode : List.of("0666", "rw-r-----")) {
+      worker.append(worker.topic.size() + 1L, worker.topic.size() + 5L);
+      FileSinkTask task = new FileSinkTask();
+      worker.run(
+          task,
+          Map.of(
+              "topics",
+              "log",
+              "file.path",
+              "" + directory.resolve("copy"),
+              "file.format",
+              format,
+              "file.segment.bytes",
+              segmentBytes,
+              "file.permissions",
+              mode));
+      worker.round();
+      task.stop();
+
+      String ofFiles = mode.equals("0666") ? "rw-rw-rw-" : mode;
+      try (Stream<Path> files = Files.walk(directory)) {
+        for (Path file : files.skip(1).toList()) {
+          assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+              .as("%s", file)
+              .isEqualTo(Files.isDirectory(file) ? ofFiles.replaceAll("(r.)-", "$1x") : ofFiles);
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"440", "680", "4755", "rw-", "u+rw"})
+  void refusesInvalidPermissions(String mode) {
+    assertThatThrownBy(
+            () -> new FileSinkTask().start(Map.of("file.path", "x", "file.permissions", mode)))
+        .hasMessageContaining("file.permissions");
   }
 }

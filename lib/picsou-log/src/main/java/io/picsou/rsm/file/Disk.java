@@ -19,6 +19,9 @@ interface Disk {
 
   FileChannel open(Path file, OpenOption... options) throws IOException;
 
+  /** Prepares the existing files of a log, once its writer holds the lock. */
+  default void adopt(Path log) throws IOException {}
+
   default void delete(Path file) throws IOException {
     Files.deleteIfExists(file);
   }
@@ -29,6 +32,9 @@ interface Disk {
     try (FileChannel channel = open(written, CREATE, TRUNCATE_EXISTING, WRITE)) {
       FileBytes.write(channel, ByteBuffer.wrap(text.getBytes(ISO_8859_1)), 0);
       channel.force(false);
+    } catch (IOException e) {
+      Files.deleteIfExists(written);
+      throw e;
     }
     Files.move(written, file, ATOMIC_MOVE);
   }

@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * Applies entries to a log file. The file's last entry is the checkpoint. The same entries give
- * byte-identical files, however often the applier was restarted in between.
+ * byte-identical files, however often the applier was restarted in between. An entry that it has
+ * already must have the same content.
  */
 public final class FileApplier implements EntryApplier {
   private final FileLogAppender log;
@@ -41,6 +42,7 @@ public final class FileApplier implements EntryApplier {
 
   @Override
   public void apply(Frame run) {
+    log.requireSameLog(run);
     if (run.last() > log.last()) {
       log.append(run.slice(Math.max(run.first(), log.last() + 1), run.last()));
     }

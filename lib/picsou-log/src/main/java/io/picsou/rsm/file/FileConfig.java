@@ -65,20 +65,32 @@ public final class FileConfig {
             Importance.MEDIUM,
             "Writes the log as a directory of segments of at most this size, which picsou log trim"
                 + " can delete. With 0, a new log is a single file, and an existing directory gets"
-                + " segments of 128 MiB. Needs file.format=records.");
+                + " segments of 128 MiB. Needs file.format=records.")
+        .define(
+            PermissionsDisk.SETTING,
+            Type.STRING,
+            "",
+            ConfigDef.LambdaValidator.with(
+                (key, value) -> PermissionsDisk.of((String) value), () -> "a file mode, or empty"),
+            Importance.MEDIUM,
+            "Permissions of the copy, such as 640 or rw-r-----. They also apply to an existing copy."
+                + " If empty, new files get their permissions from the worker's umask.");
   }
 
-  /** Creates a reader that waits for the file, and fails if the offset belongs to another one. */
+  /**
+   * Creates a reader that waits for the file, and fails if the offset belongs to another one.
+   * Without an offset, it starts at the first entry that has not been trimmed.
+   */
   public ResumableFileReader openReader(FileOffset after) {
-    return new LogFollower(
-        path(), format(), after, /* waitsIfMissing= */ true, /* positionIsHint= */ false);
+    return LogFollower.forConnector(path(), format(), after, System::nanoTime);
   }
 
   /** Opens the file for writing, and creates it if necessary. */
   public EntryApplier openApplier() {
+    Disk disk = PermissionsDisk.of(config.getString(PermissionsDisk.SETTING));
     return format() == FileFormat.LINES
-        ? LineApplier.open(path(), Disk.LOCAL)
-        : new FileApplier(FileLogAppender.open(path(), config.getLong(SEGMENT_BYTES)));
+        ? LineApplier.open(path(), disk)
+        : new FileApplier(FileLogAppender.open(path(), config.getLong(SEGMENT_BYTES), disk));
   }
 
   /** Checks the rule between two of the {@link #applierSettings}. */

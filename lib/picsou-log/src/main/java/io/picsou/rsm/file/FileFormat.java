@@ -2,6 +2,7 @@ package io.picsou.rsm.file;
 
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
+import io.picsou.core.proof.ProofVerifier;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -36,5 +37,15 @@ enum FileFormat {
       lines.put(encoded.slice(at + overhead, entries.sizeAt(at) - overhead)).put((byte) '\n');
     }
     return lines.flip();
+  }
+
+  /** Returns what must be equal in all copies of the entry at an offset of a frame. */
+  ByteBuffer content(Frame entries, int at) {
+    ByteBuffer encoded = entries.sharedBytes();
+    if (this == LINES) {
+      return ByteBuffer.wrap(EntryCodec.decodeAt(encoded, at).payload());
+    }
+    int from = at + EntryCodec.PREFIX_BYTES;
+    return encoded.slice(from, ProofVerifier.contentEnd(encoded, at, entries.sizeAt(at)) - from);
   }
 }

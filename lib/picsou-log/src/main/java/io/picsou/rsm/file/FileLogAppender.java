@@ -44,6 +44,7 @@ public final class FileLogAppender implements AutoCloseable {
   private final boolean segmented;
   private final long segmentBytes;
   private final TornTail cut;
+  private final DuplicateCheck duplicates;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
 
   /** The log itself, or its last segment. */
@@ -66,6 +67,7 @@ public final class FileLogAppender implements AutoCloseable {
     this.path = path;
     this.disk = disk;
     this.lock = lock;
+    this.duplicates = new DuplicateCheck(path, FileFormat.RECORDS);
     this.segmented = Files.isDirectory(path);
     this.segmentBytes = segmentBytes == 0 ? DEFAULT_SEGMENT_BYTES : segmentBytes;
     Long base = segmented ? Segments.bases(path).pollLast() : null;
@@ -104,6 +106,7 @@ public final class FileLogAppender implements AutoCloseable {
       }
       LogLock lock = LogLock.acquire(path);
       try {
+        disk.adopt(path);
         return new FileLogAppender(path, segmentBytes, disk, lock);
       } catch (IOException | RuntimeException e) {
         lock.close();
@@ -173,6 +176,15 @@ public final class FileLogAppender implements AutoCloseable {
       attempt("start a new segment of", this::roll);
     }
     write(rest);
+  }
+
+  /** Fails if a frame has an entry that differs from the one with its number in this log. */
+  void requireSameLog(Frame run) {
+    if (run.first() <= last) {
+      flush();
+      requireUntouched();
+      duplicates.verify(run, last, size);
+    }
   }
 
   /** Segments are cut by entries and not by frames, so that equal logs have equal files. */

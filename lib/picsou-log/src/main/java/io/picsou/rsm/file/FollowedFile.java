@@ -48,8 +48,11 @@ final class FollowedFile implements AutoCloseable {
   /** The file's attributes from before the last read that reached its end, or null if unknown. */
   private Stamp stamp;
 
-  /** The size and time of the last change, or how the path has stopped naming this file. */
-  private record Stamp(long size, FileTime modified, String gone) {}
+  /** The size and time of the last change. */
+  private record Stamp(long size, FileTime modified) {
+    /** The path has stopped naming this file. */
+    static final Stamp GONE = new Stamp(-1, null);
+  }
 
   /**
    * Opens a file for reading after an offset.
@@ -204,28 +207,27 @@ final class FollowedFile implements AutoCloseable {
 
   /** Returns whether the path had stopped naming this file before the last read. */
   boolean isGone() {
-    return stamp != null && stamp.gone() != null;
+    return Stamp.GONE.equals(stamp);
   }
 
-  RsmException goneException() {
-    return RsmException.fatal(
-        "%s was %s while it was being read, after entry %d. %s"
-            .formatted(path, stamp.gone(), last, REMEDY));
+  static RsmException removed(Path path, long read) {
+    return new ReplacedLogException(
+        "%s was removed while it was being read, after entry %d. %s".formatted(path, read, REMEDY));
   }
 
   private Stamp readStamp() throws IOException {
     try {
       BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
       return Objects.equals(found.fileKey(), fileKey)
-          ? new Stamp(found.size(), found.lastModifiedTime(), null)
-          : new Stamp(0, null, "replaced by another file");
+          ? new Stamp(found.size(), found.lastModifiedTime())
+          : Stamp.GONE;
     } catch (NoSuchFileException e) {
-      return new Stamp(0, null, "removed");
+      return Stamp.GONE;
     }
   }
 
   static RsmException anotherLog(Path path, String finding, long read) {
-    return RsmException.fatal(
+    return new ReplacedLogException(
         "%s %s, but entries up to %d were read from it before: it was rotated, truncated or replaced. %s"
             .formatted(path, finding, read, REMEDY));
   }

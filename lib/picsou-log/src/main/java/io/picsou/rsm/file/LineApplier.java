@@ -34,6 +34,7 @@ final class LineApplier implements EntryApplier {
   private final FileChannel channel;
   private final WrittenFile written;
   private final Fingerprint fingerprint;
+  private final DuplicateCheck duplicates;
 
   /**
    * Whether the file is known to be ours, so that zeros in it are pages lost in a power failure.
@@ -49,6 +50,7 @@ final class LineApplier implements EntryApplier {
     this.path = path;
     this.disk = disk;
     this.lock = lock;
+    this.duplicates = new DuplicateCheck(path, FileFormat.LINES);
     this.channel = channel;
     this.written = WrittenFile.of(path);
     this.size = channel.size();
@@ -73,6 +75,7 @@ final class LineApplier implements EntryApplier {
       LogLock lock = LogLock.acquire(path);
       FileChannel channel = null;
       try {
+        disk.adopt(path);
         channel = disk.open(path, CREATE, READ, WRITE);
         return new LineApplier(path, disk, lock, channel);
       } catch (IOException | RuntimeException e) {
@@ -93,6 +96,9 @@ final class LineApplier implements EntryApplier {
 
   @Override
   public void apply(Frame run) {
+    if (run.first() <= last) {
+      requireSameLog(run.slice(run.first(), Math.min(run.last(), last)));
+    }
     ByteBuffer lines = ByteBuffer.allocate(run.sizeBytes());
     long end = last;
     for (Entry entry : run.entries()) {
@@ -101,15 +107,30 @@ final class LineApplier implements EntryApplier {
         if (problem != null) {
           write(lines.flip(), end);
           flush();
-          throw RsmException.fatal(
-              "entry %d cannot be a line of %s, because %s; this log needs file.format=records"
-                  .formatted(entry.sequence(), path, problem));
+          throw noLine(entry, problem);
         }
         lines.put(entry.payload()).put((byte) '\n');
         end++;
       }
     }
     write(lines.flip(), end);
+  }
+
+  private void requireSameLog(Frame repeated) {
+    requireWritable();
+    for (Entry entry : repeated.entries()) {
+      String problem = problem(entry, entry.sequence() - 1);
+      if (problem != null) {
+        throw noLine(entry, problem);
+      }
+    }
+    duplicates.verify(repeated, last, fingerprint.position());
+  }
+
+  private RsmException noLine(Entry entry, String problem) {
+    return RsmException.fatal(
+        "entry %d cannot be a line of %s, because %s; this log needs file.format=records"
+            .formatted(entry.sequence(), path, problem));
   }
 
   private static String problem(Entry entry, long previous) {

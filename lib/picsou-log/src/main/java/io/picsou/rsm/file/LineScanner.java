@@ -87,6 +87,22 @@ final class LineScanner implements EntryScanner {
     return bytes.position();
   }
 
+  /** Returns the position at which the last lines before the end of a line begin. */
+  static long startOfLast(long lines, FileChannel channel, long end) throws IOException {
+    ByteBuffer window = ByteBuffer.allocate(LogScanner.BLOCK_BYTES);
+    long lineFeeds = 0;
+    for (long to = end; to > 0; to -= window.capacity()) {
+      long from = Math.max(0, to - window.capacity());
+      FileBytes.read(channel, window.clear().limit((int) (to - from)), from);
+      for (int at = window.position() - 1; at >= 0; at--) {
+        if (window.get(at) == '\n' && lineFeeds++ == lines) {
+          return from + at + 1;
+        }
+      }
+    }
+    return 0;
+  }
+
   /** Returns the index of the next line feed, or the length if there is none. */
   static int lineEnd(byte[] bytes, int from, int length) {
     int at = from;

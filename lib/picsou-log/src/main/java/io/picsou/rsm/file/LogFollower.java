@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Follows a file or a directory of segments. All its state is one offset: after a restart, an I/O
- * error or the end of a segment, it opens and verifies the file for that offset in the same way.
+ * error, a replacement of the file or the end of a segment, it opens and verifies the file for that
+ * offset in the same way.
  */
 final class LogFollower implements ResumableFileReader {
   private static final Logger LOG = LoggerFactory.getLogger(LogFollower.class);
@@ -33,6 +35,9 @@ final class LogFollower implements ResumableFileReader {
 
   /** How often an idle reader lists the directory, to notice that its next segment is missing. */
   private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** How long a running connector waits for a program that is writing its file again. */
+  static final Duration REWRITE_TIMEOUT = Duration.ofSeconds(3);
 
   private final Path path;
   private final FileFormat format;
@@ -49,6 +54,17 @@ final class LogFollower implements ResumableFileReader {
   private volatile boolean segmented;
   private boolean missing;
   private long nextListingNanos;
+  private boolean startsAtEarliest;
+  private Duration rewriteTimeout = Duration.ZERO;
+  private LongSupplier nanoTime = System::nanoTime;
+
+  /** Whether the log has matched the offset at least once. */
+  private boolean recognized;
+
+  /** Why the log does not match any more, or null, and since when. */
+  private String mismatch;
+
+  private long mismatchNanos;
 
   LogFollower(
       Path path,
@@ -63,6 +79,21 @@ final class LogFollower implements ResumableFileReader {
     this.waitsIfMissing = waitsIfMissing;
     this.positionIsHint = positionIsHint;
     this.tailTracker = new TornTailTracker(path);
+  }
+
+  /**
+   * Creates a reader that waits for its file, also briefly while that is written again. Without an
+   * offset, it starts at the first entry that has not been trimmed.
+   */
+  static LogFollower forConnector(
+      Path path, FileFormat format, FileOffset after, LongSupplier nanoTime) {
+    LogFollower follower =
+        new LogFollower(
+            path, format, after, /* waitsIfMissing= */ true, /* positionIsHint= */ false);
+    follower.startsAtEarliest = true;
+    follower.rewriteTimeout = REWRITE_TIMEOUT;
+    follower.nanoTime = nanoTime;
+    return follower;
   }
 
   @Override
@@ -89,14 +120,24 @@ final class LogFollower implements ResumableFileReader {
         offset = file.end().orElse(offset);
         Frame frame = segmented ? nextInSegment(maxBytes) : file.next(maxBytes);
         position = file.position();
-        if (frame == null && segmented && hasNextSegment()) {
+        if (frame == null && (file.isGone() || (segmented && hasNextSegment()))) {
           closeFile();
-        } else if (frame == null && file.isGone()) {
-          throw file.goneException();
         } else {
+          recognized = true;
+          mismatch = null;
           tailTracker.observe(file.tail(), System.nanoTime());
           return frame;
         }
+      }
+      return null;
+    } catch (ReplacedLogException e) {
+      closeFile();
+      if (mismatch == null) {
+        mismatchNanos = nanoTime.getAsLong();
+      }
+      mismatch = e.getMessage();
+      if (!recognized || nanoTime.getAsLong() - mismatchNanos >= rewriteTimeout.toNanos()) {
+        throw e;
       }
       return null;
     } catch (ClosedByInterruptException e) {
@@ -116,7 +157,7 @@ final class LogFollower implements ResumableFileReader {
   /** Reads the current segment, and fails if a later one exists that its end does not lead to. */
   private Frame nextInSegment(int maxBytes) throws IOException {
     Frame frame = file.next(maxBytes);
-    boolean listingDue = file.isGone() || System.nanoTime() - nextListingNanos >= 0;
+    boolean listingDue = !file.isGone() && System.nanoTime() - nextListingNanos >= 0;
     if (frame != null || !listingDue || !Files.isDirectory(path)) {
       return frame;
     }
@@ -126,7 +167,7 @@ final class LogFollower implements ResumableFileReader {
       return null;
     }
     frame = file.next(maxBytes); // Only now is the segment known to be complete.
-    if (frame != null || hasNextSegment()) {
+    if (frame != null || file.isGone() || hasNextSegment()) {
       return frame;
     }
     Path segment = Segments.file(path, file.base());
@@ -180,6 +221,9 @@ final class LogFollower implements ResumableFileReader {
   private FollowedFile openOneOf(NavigableSet<Long> bases) throws IOException {
     long needed = offset.sequence() + 1;
     Long base = bases.isEmpty() ? Long.valueOf(1) : bases.floor(needed);
+    if (base == null && needed == 1 && startsAtEarliest) {
+      return openEarliest(bases.first());
+    }
     if (base == null) {
       throw Segments.trimmed(path, needed, bases.first());
     }
@@ -191,7 +235,22 @@ final class LogFollower implements ResumableFileReader {
     return new FollowedFile(Segments.file(path, base), format, base, offset, positionIsHint);
   }
 
+  private FollowedFile openEarliest(long base) throws IOException {
+    FileOffset start = FileOffset.after(base - 1);
+    FollowedFile earliest =
+        new FollowedFile(Segments.file(path, base), format, base, start, positionIsHint);
+    offset = start;
+    LOG.warn(
+        "{} was trimmed, so it is read from entry {}. A new target must begin as a copy of this directory",
+        path,
+        base);
+    return earliest;
+  }
+
   private void handleMissingFile() {
+    if (recognized && offset.sequence() > 0) {
+      throw FollowedFile.removed(path, offset.sequence());
+    }
     if (!waitsIfMissing) {
       throw RsmException.fatal("log " + path + " does not exist; check file.path");
     }
@@ -238,7 +297,7 @@ final class LogFollower implements ResumableFileReader {
       return "log %s was moved or deleted after entry %d was read"
           .formatted(path, offset.sequence());
     }
-    return missing ? "log " + path + " does not exist yet" : null;
+    return missing ? "log " + path + " does not exist yet" : mismatch;
   }
 
   private boolean isClosed() {

@@ -40,23 +40,36 @@ final class LogLock implements AutoCloseable {
    * @throws RsmException if the log has another writer
    */
   static LogLock acquire(Path log) throws IOException {
-    Path real = log.toAbsolutePath().getParent().toRealPath().resolve(log.getFileName());
-    Path lockFile =
-        Files.isDirectory(log)
-            ? log.toRealPath().resolve(Segments.LOCK)
-            : real.resolveSibling(real.getFileName() + ".lock");
     return hold(
-        lockFile,
+        file(log),
         where ->
             "%s is being written by %s; a log has one writer: stop the other or choose another file.path"
                 .formatted(log, where));
   }
 
-  /** Acquires a separate lock, which keeps out other trims but not the writer. */
+  static Path file(Path log) throws IOException {
+    return Files.isDirectory(log)
+        ? log.toRealPath().resolve(Segments.LOCK)
+        : log.toAbsolutePath().getParent().toRealPath().resolve(log.getFileName() + ".lock");
+  }
+
+  /**
+   * Acquires a separate lock, which keeps out other trims but not the writer.
+   *
+   * @return null if the disk has no room even for an empty file. Two trims then still delete in the
+   *     same order, but one of them may fail
+   */
   static LogLock acquireForTrim(Path log) throws IOException {
-    return hold(
-        log.toRealPath().resolve("trim.lock"),
-        where -> "%s is being trimmed by %s; try again later".formatted(log, where));
+    Path lockFile = log.toRealPath().resolve("trim.lock");
+    try {
+      return hold(
+          lockFile, where -> "%s is being trimmed by %s; try again later".formatted(log, where));
+    } catch (IOException e) {
+      if (Files.exists(lockFile) || !Files.isWritable(log)) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   private static LogLock hold(Path lockFile, UnaryOperator<String> refusal) throws IOException {

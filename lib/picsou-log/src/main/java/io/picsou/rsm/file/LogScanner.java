@@ -2,7 +2,6 @@ package io.picsou.rsm.file;
 
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.RsmException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -145,7 +144,7 @@ final class LogScanner implements EntryScanner {
     blockOffset = offset();
     fileEnd = channel.size();
     if (fileEnd < blockOffset) {
-      throw RsmException.fatal(
+      throw new ReplacedLogException(
           ("%s has shrunk to %d bytes, but entries up to %d were read from its first %d bytes:"
                   + " it was cut or replaced; restore it")
               .formatted(path, fileEnd, nextSequence - 1, blockOffset));

@@ -4,6 +4,7 @@ import io.picsou.core.entry.EntryCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 
 /** Searches a log file for intact records whose offsets are unknown. */
 final class LogSearch {
@@ -22,7 +23,34 @@ final class LogSearch {
   static long findIntactAfter(
       FileChannel channel, long from, long end, long sequence, boolean hasGaps) throws IOException {
     long reached = sequence + (end - from) / EntryCodec.OVERHEAD_BYTES + 1;
-    long highest = hasGaps ? Long.MAX_VALUE : reached;
+    return findIntact(channel, from, end, sequence, hasGaps ? Long.MAX_VALUE : reached);
+  }
+
+  /**
+   * Returns a scanner at or before an entry, at a cost that depends only on its distance from the
+   * end of the file. A payload that contains records can mislead the search.
+   *
+   * @param last no entry of the file has a higher sequence number
+   */
+  static LogScanner scannerBefore(
+      long sequence, Path file, FileChannel channel, long base, long last) throws IOException {
+    long end = channel.size();
+    ByteBuffer fields = ByteBuffer.allocate(EntryCodec.OVERHEAD_BYTES);
+    for (long distance = WINDOW_BYTES; distance < end; distance *= 2) {
+      long at = findIntact(channel, end - distance, end, base - 1, last);
+      if (at >= 0) {
+        load(channel, fields, at, end);
+        long found = EntryCodec.sequenceAt(fields, 0);
+        if (found <= sequence) {
+          return new LogScanner(file, channel, at, found);
+        }
+      }
+    }
+    return new LogScanner(file, channel, LogHeader.BYTES, base);
+  }
+
+  private static long findIntact(
+      FileChannel channel, long from, long end, long sequence, long highest) throws IOException {
     ByteBuffer window = ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, end - from));
     long lastStart = end - EntryCodec.OVERHEAD_BYTES;
     for (long start = from; start <= lastStart; ) {

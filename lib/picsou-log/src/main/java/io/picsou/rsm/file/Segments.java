@@ -9,12 +9,17 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of a log that is a directory.
@@ -27,6 +32,7 @@ import java.util.regex.Pattern;
 final class Segments {
   static final String LOCK = "writer.lock";
 
+  private static final Logger LOG = LoggerFactory.getLogger(Segments.class);
   private static final Pattern NAME = Pattern.compile("0[0-8]\\d{18}\\.log");
 
   private Segments() {}
@@ -103,7 +109,10 @@ final class Segments {
     return bases.stream().mapToLong(base -> file(log, base).toFile().length()).sum();
   }
 
-  /** Implements {@link LogFiles#trim}. */
+  /**
+   * Implements {@link LogFiles#trim}. The checksums that identify a segment are saved before it is
+   * deleted, or afterwards if the disk is full.
+   */
   static long trim(Path log, long before, long keepBytes, Disk disk) throws IOException {
     refuseSingleFile(log);
     if (bases(log).isEmpty()) {
@@ -113,21 +122,52 @@ final class Segments {
       NavigableSet<Long> bases = bases(log);
       long left = bytes(log, bases);
       long first = bases.first();
+      Map<Path, String> unsaved = new HashMap<>();
       for (long next : bases.tailSet(first, false)) {
         Path oldest = file(log, first);
         left -= Files.size(oldest);
         if (next > before || left < keepBytes) {
           break;
         }
+        if (first == 1) {
+          FirstEntry.read(oldest).ifPresent(text -> unsaved.put(FirstEntry.file(log), text));
+        }
+        unsaved.remove(trimmedFile(log, first));
+        unsaved.put(
+            trimmedFile(log, next), StoredOffset.text(endBefore(log, bases, next).orElseThrow()));
+        save(unsaved, disk);
         // This also makes the next segment's name and the previous deletion durable.
-        StoredOffset.save(trimmedFile(log, next), endBefore(log, bases, next).orElseThrow(), disk);
+        disk.forceDirectory(log);
         disk.delete(LogCheckpoint.file(oldest));
         disk.delete(oldest);
         disk.delete(trimmedFile(log, first));
         first = next;
       }
       disk.forceDirectory(log);
+      if (!unsaved.isEmpty()) {
+        save(unsaved, disk);
+        disk.forceDirectory(log);
+        unsaved
+            .keySet()
+            .forEach(
+                file ->
+                    LOG.warn(
+                        "{} cannot be written, so the deleted entries no longer identify the log",
+                        file));
+      }
       return first;
+    }
+  }
+
+  /** Writes small files, and leaves those in the map that cannot be written. */
+  private static void save(Map<Path, String> unsaved, Disk disk) {
+    for (Path file : List.copyOf(unsaved.keySet())) {
+      try {
+        disk.replace(file, unsaved.get(file));
+        unsaved.remove(file);
+      } catch (IOException e) {
+        LOG.debug("{} cannot be written", file, e);
+      }
     }
   }
 

@@ -35,10 +35,12 @@ final class StoredOffset {
 
   /** Returns once the offset, and every earlier change to the directory, is durable. */
   static void save(Path file, FileOffset offset, Disk disk) throws IOException {
-    disk.replace(
-        file,
-        "entry %s ends at byte %s with checksum %s\n"
-            .formatted(offset.sequence(), offset.position(), offset.checksum()));
+    disk.replace(file, text(offset));
     disk.forceDirectory(file.toAbsolutePath().getParent());
+  }
+
+  static String text(FileOffset offset) {
+    return "entry %s ends at byte %s with checksum %s\n"
+        .formatted(offset.sequence(), offset.position(), offset.checksum());
   }
 }

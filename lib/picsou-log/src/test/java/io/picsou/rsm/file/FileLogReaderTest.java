@@ -190,11 +190,11 @@ class FileLogReaderTest {
   void failsIfTheLogIsReplacedOrRemoved() throws Exception {
     Logs.write(log, entries);
     Path other = directory.resolve("other");
-    Files.copy(log, other);
+    Logs.write(other, Logs.entries(1, 50, new Random(99)));
     try (FileLogReader reader = FileLogReader.open(log, 0)) {
       Logs.readAll(reader, 10_000);
       Files.move(other, log, StandardCopyOption.REPLACE_EXISTING);
-      assertFatal(reader, "was replaced by another file");
+      assertFatal(reader, "has other content now");
     }
     try (FileLogReader reader = FileLogReader.open(log, 0)) {
       Logs.readAll(reader, 10_000);

@@ -8,13 +8,17 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.internal.FileOffset;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The replacing logs have entries of the same sizes, and the same last entry that was read. */
 class ReplacedLogTest {
@@ -121,5 +125,66 @@ class ReplacedLogTest {
 
     assertThat(next(text, FileFormat.LINES, FileOffset.after(0)))
         .isEqualTo(new FileOffset(1, 70_001, 2214776518532044L));
+  }
+
+  @ParameterizedTest
+  @EnumSource(FileFormat.class)
+  void aConnectorFollowsTheSameLogIntoANewFile(FileFormat format) throws Exception {
+    Path log = write("log", format, 0, "one");
+    AtomicLong now = new AtomicLong();
+    try (LogFollower running =
+        LogFollower.forConnector(log, format, FileOffset.after(0), now::get)) {
+      Logs.readAll(running, 1000);
+      Files.move(write("new", format, 0, "one", "two"), log, StandardCopyOption.ATOMIC_MOVE);
+      assertThat(Logs.readAll(running, 1000)).map(Entry::sequence).containsExactly(2L);
+
+      Files.delete(log);
+      assertThat(running.read(1000, Logs.NOW)).isNull();
+      Files.createFile(log);
+      assertThat(running.read(1000, Logs.NOW)).isNull();
+      assertThat(running.outage()).isNotNull();
+      Files.write(log, Files.readAllBytes(write("newer", format, 0, "one", "two", "three")));
+      assertThat(Logs.readAll(running, 1000)).map(Entry::sequence).containsExactly(3L);
+      assertThat(running.outage()).isNull();
+
+      Files.write(
+          log, Files.readAllBytes(write("other", format, 0, "uno", "two", "three", "four")));
+      assertThat(running.read(1000, Logs.NOW)).isNull();
+      now.addAndGet(LogFollower.REWRITE_TIMEOUT.toNanos());
+      assertThatThrownBy(() -> running.read(1, Logs.NOW)).hasMessageContaining("rotated");
+    }
+  }
+
+  @Test
+  void aDirectoryMayBeReplacedByALongerCopy() throws Exception {
+    FileFormat format = FileFormat.RECORDS;
+    Path log = write("log", format, 80, "one");
+    try (LogFollower running = reader(log, format, FileOffset.after(0))) {
+      Logs.readAll(running, 1000);
+      Files.move(log, directory.resolve("old"));
+      write("log", format, 80, "one", "two", "three");
+
+      assertThat(Logs.readAll(running, 1000)).map(Entry::sequence).containsExactly(2L, 3L);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFullDiskIsTrimmed(boolean deletionsFreeSpace) throws Exception {
+    Path log = write("log", FileFormat.RECORDS, 1, "one", "two", "three");
+    Disk full =
+        (file, options) -> {
+          FailingDisk disk = new FailingDisk(file);
+          disk.room = deletionsFreeSpace && LogFiles.first(log) == 3 ? 1000 : 0;
+          return Files.isDirectory(file) ? FileChannel.open(file) : disk.open(file, options);
+        };
+
+    assertThat(Segments.trim(log, 3, 0, full)).isEqualTo(3);
+
+    assertThat(Segments.endBefore(log, Segments.bases(log), 3).isPresent())
+        .isEqualTo(deletionsFreeSpace);
+    assertThat(Files.exists(FirstEntry.file(log))).isEqualTo(deletionsFreeSpace);
+    assertThat(log).isDirectoryNotContaining("glob:**.new");
+    assertThat(LogFiles.verify(log).entries()).isOne();
   }
 }

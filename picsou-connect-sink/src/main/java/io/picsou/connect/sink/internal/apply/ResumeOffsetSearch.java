@@ -23,6 +23,7 @@ public final class ResumeOffsetSearch {
   private static final long FIRST_STEP = 8;
 
   private final OffsetIndex index = new OffsetIndex();
+  private final int overlap;
   private long offsetsPerEntry = 1;
   private long step = FIRST_STEP;
   private boolean searchedFarEnough;
@@ -45,7 +46,16 @@ public final class ResumeOffsetSearch {
 
   private long firstSequence;
   private long firstOffset;
+  private boolean firstBeginsLog;
   private long previousOffset = Long.MAX_VALUE;
+
+  /**
+   * @param overlap how many entries before the needed one a seek aims at, for a target that
+   *     compares them
+   */
+  public ResumeOffsetSearch(int overlap) {
+    this.overlap = overlap;
+  }
 
   /** Adds the record to the offset index, and remembers it if it is the first after a seek. */
   public void observe(Frame entries, SinkRecord record) {
@@ -54,6 +64,7 @@ public final class ResumeOffsetSearch {
       firstRecord = RecordDecoder.describe(record);
       firstSequence = entries.first();
       firstOffset = record.kafkaOffset();
+      firstBeginsLog = TopicLog.beginsTrimmedLog(entries, record);
     }
   }
 
@@ -95,7 +106,10 @@ public final class ResumeOffsetSearch {
       return OptionalLong.empty();
     }
     long offset =
-        firstOffset >= previousOffset ? 0 : index.offsetAtOrBefore(wanted, offsetsPerEntry);
+        firstOffset >= previousOffset
+            ? 0
+            : index.offsetAtOrBefore(
+                index.covers(wanted) ? wanted : wanted - overlap, offsetsPerEntry);
     searchedFarEnough = offset == 0 || index.covers(wanted);
     previousOffset = firstOffset;
     offsetsPerEntry *= 2;
@@ -105,11 +119,15 @@ public final class ResumeOffsetSearch {
 
   /** Names the missing entries and the remedy, after {@link #nextOffset} has returned nothing. */
   public String describeGap(String topic) {
+    String remedy =
+        firstBeginsLog
+            ? "The source's log was trimmed. Replace the target with a copy of the log's directory, and restart the task."
+            : "Restore a newer state of the target; or delete the topic and reset the offsets of the"
+                + " source connector that writes it, so that all entries come again. For a pair, run"
+                + " picsou connect start --replace instead.";
     return ("%s is entry %d, but the target needs entry %d next: entries %d to %d are no longer in"
-            + " topic %s. Restore a newer state of the target; or delete the topic and reset the"
-            + " offsets of the source connector that writes it, so that all entries come again."
-            + " For a pair, run picsou connect start --replace instead.")
-        .formatted(firstRecord, firstSequence, wanted, wanted, firstSequence - 1, topic);
+            + " topic %s. %s")
+        .formatted(firstRecord, firstSequence, wanted, wanted, firstSequence - 1, topic, remedy);
   }
 
   /**
@@ -122,7 +140,10 @@ public final class ResumeOffsetSearch {
     if (searchedFarEnough || targetIsBehind) {
       return OptionalLong.empty();
     }
-    long offset = sequenceOffsets ? Math.min(applied, position) : Math.max(0, position - step);
+    long offset =
+        sequenceOffsets
+            ? Math.max(0, Math.min(applied - overlap, position))
+            : Math.max(0, position - step);
     step *= 4;
     searchedFarEnough = sequenceOffsets || offset == 0;
     return seek(offset, nowNanos);

@@ -276,7 +276,8 @@ public final class HistoryReplay {
     if (found.length > 0) {
       LOG.warn(
           "A receiver needs entry {}, which is no longer in the topic. It will resume at entry {},"
-              + " where a snapshot starts, unless another replica still has what is before it.",
+              + " where a snapshot or the trimmed log starts, unless another replica still has"
+              + " what is before it.",
           next,
           found[0]);
       return;

@@ -1,5 +1,6 @@
 package io.picsou.connect.sink.internal.link;
 
+import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,9 @@ import org.apache.kafka.connect.sink.SinkRecord;
  * Searches the topic for snapshots that start after a missing entry, because a receiver can resume
  * there. The last result is cached, because several receivers may lack the same entry. A long
  * search is spread over several replays.
+ *
+ * <p>If there is no snapshot, a new receiver may also begin where the source began in a trimmed
+ * log. Its sink fails unless the target has the earlier entries.
  */
 public final class SnapshotStartSearch {
   /** The maximum number of bytes that one replay reads. */
@@ -21,6 +25,9 @@ public final class SnapshotStartSearch {
   private long missingFrom;
 
   private long missingUntil;
+
+  /** The entry at which a new receiver can begin without a snapshot, or 0. */
+  private long beginning;
 
   private boolean done;
 
@@ -52,6 +59,7 @@ public final class SnapshotStartSearch {
   void begin(long sequence, long next) {
     missingFrom = sequence;
     missingUntil = next;
+    beginning = 0;
     done = false;
     hasPartialResult = false;
     starts.clear();
@@ -108,8 +116,17 @@ public final class SnapshotStartSearch {
     if (entries.isStart()) {
       starts.add(entries.first());
     }
-    boolean found = !starts.isEmpty();
+    if (missingFrom == 1
+        && entries.first() == missingUntil
+        && TopicLog.beginsTrimmedLog(entries, record)) {
+      beginning = entries.first();
+      missingUntil = 2; // The result does not hold for a receiver that has entries.
+    }
     boolean reachedHead = entries.last() >= head;
+    if (reachedHead && starts.isEmpty() && beginning > 0) {
+      starts.add(beginning);
+    }
+    boolean found = !starts.isEmpty();
     done = (found && !findAll) || (reachedHead && !blocked);
     hasPartialResult = found && reachedHead && blocked;
     this.blocked = blocked;

@@ -32,6 +32,7 @@ public final class TopicLog {
   public static final Duration END_OF_TOPIC_TIMEOUT = Duration.ofSeconds(5);
 
   private final int frameBytes;
+  private final boolean queuesRepeats;
   private final ArrayDeque<Frame> queue = new ArrayDeque<>();
   private final List<Frame> parts = new ArrayList<>();
   private final CommitOffsets offsets = new CommitOffsets();
@@ -44,11 +45,23 @@ public final class TopicLog {
   private long last = -1;
   private long nextOffset;
 
+  /** The highest entry that has left the queue. */
+  private long removed;
+
   /**
    * @param frameBytes the target size of a frame; the entries of one record are never split
    */
   public TopicLog(int frameBytes) {
+    this(frameBytes, false);
+  }
+
+  /**
+   * @param queuesRepeats whether entries that were already read are queued again, for a destination
+   *     that compares them
+   */
+  public TopicLog(int frameBytes, boolean queuesRepeats) {
     this.frameBytes = frameBytes;
+    this.queuesRepeats = queuesRepeats;
   }
 
   /**
@@ -102,7 +115,7 @@ public final class TopicLog {
   /** Discards the queued frames before the next snapshot start. Returns false if there is none. */
   public boolean skipToSnapshot() {
     while (!queue.isEmpty() && !queue.peek().isStart()) {
-      queue.remove();
+      remove();
     }
     return !queue.isEmpty();
   }
@@ -112,7 +125,7 @@ public final class TopicLog {
    * arrived.
    */
   public long next() {
-    return queue.isEmpty() ? last + 1 : queue.peek().first();
+    return queue.isEmpty() ? last + 1 : Math.max(removed + 1, queue.peek().first());
   }
 
   /** Returns the offset after the last record read. */
@@ -121,9 +134,9 @@ public final class TopicLog {
   }
 
   /**
-   * Appends the entries of a record, and skips those that were already read. Records repeat after a
-   * restart, or if the source delivers at least once. A gap is allowed only before the start of a
-   * snapshot.
+   * Appends the entries of a record, and by default skips those that were already read. Records
+   * repeat after a restart, or if the source delivers at least once. A gap is allowed only before
+   * the start of a snapshot.
    *
    * @throws ConnectException if entries are missing before the record
    */
@@ -141,6 +154,9 @@ public final class TopicLog {
               + " errors.tolerance, by which the worker drops records.");
     }
     nextOffset = record.kafkaOffset() + 1;
+    if (queuesRepeats && sequence <= last) {
+      addPart(entries.slice(sequence, Math.min(last, entries.last())));
+    }
     if (entries.last() > last) {
       offsets.add(entries.last(), record.originalKafkaOffset());
       addPart(entries.slice(Math.max(sequence, last + 1), entries.last()));
@@ -149,6 +165,9 @@ public final class TopicLog {
   }
 
   private void addPart(Frame entries) {
+    if (!parts.isEmpty() && parts.get(parts.size() - 1).last() + 1 != entries.first()) {
+      endFrame();
+    }
     contiguous = parts.isEmpty() || (contiguous && parts.get(parts.size() - 1).adjoins(entries));
     int limit = contiguous ? frameBytes : Math.min(MAX_COPIED_BYTES, frameBytes);
     if (partsBytes + entries.sizeBytes() > limit || entries.isStart()) { // a frame has no gap
@@ -167,7 +186,7 @@ public final class TopicLog {
    */
   public static long precedingSequence(Frame entries, SinkRecord record) {
     Header gap = record.headers().lastWithName(EntryHeaders.GAP);
-    if (gap == null) {
+    if (gap == null || beginsTrimmedLog(entries, record)) {
       return entries.first() - 1;
     }
     String value = String.valueOf(gap.value()); // header converters may make it a number
@@ -177,6 +196,15 @@ public final class TopicLog {
     throw new ConnectException(
         "%s has %s=%s, which is no entry before %d. Check the setting header.converter."
             .formatted(RecordDecoder.describe(record), EntryHeaders.GAP, value, entries.first()));
+  }
+
+  /**
+   * Returns whether a record's source began with it, because all earlier entries were deleted, and
+   * no snapshot replaces them. Only a target that has those entries can use it.
+   */
+  public static boolean beginsTrimmedLog(Frame entries, SinkRecord record) {
+    Header gap = record.headers().lastWithName(EntryHeaders.GAP);
+    return gap != null && String.valueOf(gap.value()).equals("0") && !entries.isStart();
   }
 
   /**
@@ -197,7 +225,7 @@ public final class TopicLog {
 
   /** Removes the next frame, after the destination has accepted it. */
   public void remove() {
-    queue.remove();
+    removed = Math.max(removed, queue.remove().last());
   }
 
   /**

@@ -1,0 +1,147 @@
+package io.picsou.rsm.file;
+
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.RsmException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.NavigableSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares entries that arrive again with those in a copy, because a sequence number does not say
+ * which log an entry is from. Commit proofs may differ between replicas, and are not compared.
+ *
+ * <p>It keeps no file open, so that a trim frees the space at once. Not thread-safe.
+ */
+final class DuplicateCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(DuplicateCheck.class);
+
+  /**
+   * The first entries of the copy from a sequence number on.
+   *
+   * @param from is below the first of them if the copy was trimmed or has a gap there
+   * @param end the byte position after them
+   */
+  private record Block(long from, Frame entries, Path file, long end) {}
+
+  private final Path path;
+  private final FileFormat format;
+  private Block block;
+  private boolean warned;
+
+  DuplicateCheck(Path path, FileFormat format) {
+    this.path = path;
+    this.format = format;
+  }
+
+  /**
+   * Fails unless the copy has the same content for those entries of a frame that it still holds.
+   *
+   * @param last the last entry of the copy
+   * @param end the byte position after that entry
+   */
+  void verify(Frame run, long last, long end) {
+    try {
+      try {
+        compare(run, last, end, /* searches= */ true);
+      } catch (RsmException e) {
+        // The search may have found a record inside a payload. Only a scan is certain.
+        block = null;
+        compare(run, last, end, /* searches= */ false);
+      }
+    } catch (IOException e) {
+      throw new RsmException(
+          "cannot compare entry %d with %s: %s".formatted(run.first(), path, e), true, e);
+    }
+  }
+
+  private void compare(Frame run, long last, long end, boolean searches) throws IOException {
+    for (long next = run.first(); next <= Math.min(run.last(), last); ) {
+      if (block == null || next < block.from() || next > block.entries().last()) {
+        block = read(next, last, end, searches);
+      }
+      long first = block == null ? last + 1 : block.entries().first();
+      if (next < first) {
+        skip(run.slice(next, next), first);
+        next = first;
+      } else {
+        long to = Math.min(Math.min(run.last(), last), block.entries().last());
+        requireEqual(run.slice(next, to), block.entries().slice(next, to));
+        next = to + 1;
+      }
+    }
+  }
+
+  private void skip(Frame entry, long firstHeld) throws IOException {
+    if (Files.isDirectory(path) && FirstEntry.contradicts(path, entry)) {
+      throw anotherLog(entry.first());
+    }
+    if (!warned) {
+      warned = true;
+      LOG.warn(
+          "{} does not hold entries {} to {}, so they are skipped without a comparison",
+          path,
+          entry.first(),
+          firstHeld - 1);
+    }
+  }
+
+  private void requireEqual(Frame offered, Frame stored) {
+    int inOffered = 0;
+    int inStored = 0;
+    for (long sequence = offered.first(); sequence <= offered.last(); sequence++) {
+      if (!format.content(offered, inOffered).equals(format.content(stored, inStored))) {
+        throw anotherLog(sequence);
+      }
+      inOffered += offered.sizeAt(inOffered);
+      inStored += stored.sizeAt(inStored);
+    }
+  }
+
+  private RsmException anotherLog(long sequence) {
+    return RsmException.fatal(
+        ("%s is a copy of another log: its entry %d differs from the one that has arrived. Nothing"
+                + " was overwritten. Give each log its own file.path and topic")
+            .formatted(path, sequence));
+  }
+
+  /** Returns null if a trim has left no entries at all. */
+  private Block read(long from, long last, long end, boolean searches) throws IOException {
+    Path file = path;
+    long base = 1;
+    if (Files.isDirectory(path)) {
+      NavigableSet<Long> bases = Segments.bases(path);
+      base = bases.isEmpty() ? 1 : bases.floor(Math.max(from, bases.first()));
+      file = Segments.file(path, base);
+    }
+    if (base > last) {
+      return null;
+    }
+    try (FileChannel channel = FileChannel.open(file)) {
+      EntryScanner scanner;
+      if (block != null && block.file().equals(file) && from == block.entries().last() + 1) {
+        scanner = format.scanner(file, channel, block.end(), from);
+      } else if (from > base && format == FileFormat.LINES) {
+        scanner =
+            format.scanner(
+                file, channel, LineScanner.startOfLast(last - from + 1, channel, end), from);
+      } else if (from > base && searches) {
+        scanner = LogSearch.scannerBefore(from, file, channel, base, last);
+      } else {
+        scanner = format.scanner(file, channel, format.headerBytes(), base);
+      }
+      Frame frame;
+      do {
+        frame = scanner.next(LogScanner.BLOCK_BYTES);
+        if (frame == null) {
+          throw new CorruptLogException(
+              file, scanner.nextSequence(), scanner.offset(), "it is incomplete or missing");
+        }
+      } while (frame.last() < from);
+      return new Block(from, frame, file, scanner.offset());
+    }
+  }
+}
