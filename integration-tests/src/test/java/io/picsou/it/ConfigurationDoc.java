@@ -63,8 +63,9 @@ final class ConfigurationDoc {
       * Sinks must read committed records only: `consumer.override.isolation.level=read_committed`.
       * Sources need the default `transaction.boundary=poll`, because a receiver acknowledges entries when
         their transaction commits.
-      * A misspelled setting fails validation. A connector that an earlier release accepted with one still
-        starts, and logs a warning. Settings that end in `.ms` are in milliseconds, and those that
+      * An unknown setting with one of Picsou's prefixes, such as `picsou.` or `etcd.`, is an error. Any other is
+        ignored, with a warning if it resembles a setting or concerns TLS. Only the validation of a capture also
+        fails for a typo of up to two characters in a setting that shapes its records, such as `snapshot.mod`. Settings that end in `.ms` are in milliseconds, and those that
         end in `.bytes` are in bytes. An optional setting has its default if it is null, or empty where that is not a valid value.
 
       [Records and offsets](records.md) describes what the connectors write to Kafka. The

@@ -73,21 +73,16 @@ class CaptureSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "topic, other",
     "key.struct, true",
     "key.format, bytes",
     "value.format, bytes",
-    "key.converter, StringConverter",
     "value.converter, AvroConverter",
     "value.converter, com.example.JsonConverter",
     "value.converter.schemas.enable, false",
-    "transforms, unwrap",
     "producer.override.partitioner.ignore.keys, true",
     "etcd.include.prefixes, ''",
     "etcd.include.prefixes, a/",
-    "etcd.include.prefixes, a/b/c/",
-    "etcd.exclude.prefixes, a/b/x/y",
-    "etcd.exclude.keys, ''"
+    "etcd.include.prefixes, a/b/c/"
   })
   void aHarmfulChangeIsRefusedUntilItIsUndone(String name, String value) {
     run();
@@ -101,6 +96,7 @@ class CaptureSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "value.format, STRING",
+    "key.converter, StringConverter",
     "value.converter, Json",
     "value.converter.schemas.enable, true",
     "include.before, true",
@@ -117,6 +113,59 @@ class CaptureSettingsTest {
     run();
     settings.put(name, value);
     assertThat(run()).isEqualTo(POSITION);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"topic, other", "etcd.exclude.prefixes, a/b/x/y", "etcd.exclude.keys, ''"})
+  void keysThatTheTopicLacksGetOneSnapshot(String name, String value) {
+    run();
+    settings.put(name, value);
+
+    assertThat(run(1)).isEqualTo(POSITION.withNewSnapshot());
+    assertThat(run()).isEqualTo(POSITION.withNewSnapshot());
+    assertThat(run()).isEqualTo(POSITION);
+  }
+
+  /** Sets the chain. Each transformation is a class of Kafka's and an operation. */
+  private void transform(List<String> chain) {
+    settings.keySet().removeIf(name -> name.startsWith("transforms"));
+    for (int i = 0; i < chain.size(); i++) {
+      String[] words = chain.get(i).split(" ", 2);
+      settings.merge("transforms", "t" + i, (before, alias) -> before + ", " + alias);
+      settings.put("transforms.t" + i + ".type", "org.apache.kafka.connect.transforms." + words[0]);
+      settings.put("transforms.t" + i + ".operation", words[1]);
+    }
+  }
+
+  @Test
+  void onlyTransformationsThatRewriteRecordsMustStay() {
+    List<String> harmless =
+        List.of(
+            "InsertHeader a",
+            "InsertHeader b",
+            "DropHeaders a",
+            "HeaderFrom$Value copy",
+            "Filter a");
+    List<String> rewriting =
+        List.of("HeaderFrom$Value move", "Cast$Key a", "Cast$Key b", "RegexRouter a");
+    Random random = new Random(1);
+    for (int round = 0; round < 20; round++) {
+      offsets = new StoredOffsets();
+      List<String> fixed = rewriting.subList(0, round % 3);
+      for (int step = 0; step < 6; step++) {
+        settings.put(INCLUDE, "p" + random.nextInt(3));
+        List<String> chain = new ArrayList<>(fixed);
+        for (int count = random.nextInt(3); count > 0; count--) {
+          chain.add(
+              random.nextInt(chain.size() + 1), harmless.get(random.nextInt(harmless.size())));
+        }
+        transform(chain);
+        run();
+        chain.add(rewriting.get(random.nextInt(rewriting.size())));
+        transform(chain);
+        assertThatThrownBy(this::run).hasMessageContaining("because transforms");
+      }
+    }
   }
 
   @Test
@@ -157,9 +206,9 @@ class CaptureSettingsTest {
     Map<String, String> partition = Map.of("prefix", prefix);
     offsets.with(partition, Map.of("cluster_id", "1", "revision", 7L, "settings", text));
     for (int i = 0; i < 2; i++) {
-      settings.put("topic", "other");
-      assertThatThrownBy(this::run).hasMessageContaining("topic has changed");
-      settings.put("topic", "changes");
+      settings.put("key.struct", "true");
+      assertThatThrownBy(this::run).hasMessageContaining("key.struct has changed");
+      settings.remove("key.struct");
       assertThat(run()).isEqualTo(POSITION);
       assertThat(offsets.offset(partition)).containsOnlyKeys("cluster_id", "revision");
       assertThat(offsets.offset(PrefixList.PARTITION))

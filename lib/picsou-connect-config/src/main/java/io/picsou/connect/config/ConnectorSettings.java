@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * All settings of one kind of connector. It is stricter than Connect: an undefined key with one of
- * Picsou's prefixes is an error. Any other misspelled key fails validation, but causes only a
- * warning at startup, because earlier releases ran with it. Forms send unused fields as null or as
- * empty text, so such a value counts as absent wherever it has no meaning of its own. Immutable and
+ * Picsou's prefixes is an error. Any other unknown key is accepted, with a warning if it resembles
+ * a setting, except as {@link #refusingTyposOf} says. Forms send unused fields as null or as empty
+ * text, so such a value counts as absent wherever it has no meaning of its own. Immutable and
  * thread-safe.
  */
 public final class ConnectorSettings {
@@ -32,16 +32,27 @@ public final class ConnectorSettings {
       Set.of("tasks.max", "topics", "topics.regex", "errors.tolerance", ConverterSettings.VALUE);
 
   private final List<SettingsGroup> groups;
+  private final List<String> guarded;
   private final ConfigDef definition = new ConfigDef();
 
-  private ConnectorSettings(List<SettingsGroup> groups) {
+  private ConnectorSettings(List<SettingsGroup> groups, List<String> guarded) {
+    this.guarded = guarded;
     this.groups = groups;
     groups.forEach(this::addAll);
   }
 
   /** Combines groups, which are displayed in this order. They must not share a key. */
   public static ConnectorSettings of(SettingsGroup... groups) {
-    return new ConnectorSettings(List.of(groups));
+    return new ConnectorSettings(List.of(groups), List.of());
+  }
+
+  /**
+   * Returns settings whose validation fails if one of these names is given only with a typo. It is
+   * for those whose default would write other records than the user has asked for. An existing
+   * connector still starts.
+   */
+  public ConnectorSettings refusingTyposOf(String... names) {
+    return new ConnectorSettings(groups, List.of(names));
   }
 
   /** Returns all keys. Missing groups, orders, widths and display names are filled in. */
@@ -99,14 +110,22 @@ public final class ConnectorSettings {
     }
     settings.forEach((key, value) -> refuseUnresolvedSecret(values.get(key), value));
     Map<String, String> unknown = UnknownSettings.find(definition.names(), settings.keySet());
-    if (!unknown.isEmpty() && starting.getAsBoolean()) {
-      unknown.keySet().removeIf(key -> !UnknownSettings.hasPicsouPrefix(key));
-    }
+    unknown
+        .keySet()
+        .removeIf(
+            key ->
+                !UnknownSettings.hasPicsouPrefix(key)
+                    && (!isGuardedTypo(key, settings) || starting.getAsBoolean()));
     // The worker only counts errors at defined keys, so these are reported at the most similar one.
     unknown.forEach(
         (key, message) ->
             values.get(UnknownSettings.nearest(definition.names(), key)).addErrorMessage(message));
     return new Config(new ArrayList<>(values.values()));
+  }
+
+  private boolean isGuardedTypo(String key, Map<String, String> settings) {
+    return guarded.stream()
+        .anyMatch(name -> !settings.containsKey(name) && UnknownSettings.isTypoOf(key, name));
   }
 
   private Map<String, String> withoutUnused(Map<String, String> given) {

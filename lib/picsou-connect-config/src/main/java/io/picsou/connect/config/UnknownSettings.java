@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds undefined settings that have one of Picsou's prefixes or resemble a known setting. Other
@@ -75,6 +77,9 @@ final class UnknownSettings {
           "consumer.override.",
           "admin.override.");
 
+  private static final Pattern TLS =
+      Pattern.compile("\\b(ssl|tls|keystore|truststore)\\b|^security\\.protocol$");
+
   /** A stricter limit outside Picsou's prefixes, where others may define similar keys. */
   private static final int MAX_FOREIGN_TYPOS = 2;
 
@@ -83,15 +88,21 @@ final class UnknownSettings {
 
   private UnknownSettings() {}
 
-  /** Returns an error message for each unknown key. */
+  /** Returns a message for each unknown key. */
   static Map<String, String> find(Set<String> defined, Collection<String> given) {
     Map<String, String> found = new TreeMap<>();
     for (String key : given) {
       if (defined.contains(key) || isOfConnect(key) || OwnClass.takes(defined, key)) {
         continue;
       }
-      String meant = meant(defined, key.toLowerCase(Locale.ROOT).replaceAll("[-_]", "."));
-      if (meant != null || hasPicsouPrefix(key)) {
+      String meant = meant(defined, normalized(key));
+      String tls = tlsPrefix(defined, key);
+      if (tls != null) {
+        found.put(
+            key,
+            "Unknown setting %s: it does not turn on TLS. This connector's TLS settings begin with %s"
+                .formatted(key, tls));
+      } else if (meant != null || hasPicsouPrefix(key)) {
         found.put(
             key,
             "Unknown setting %s: this connector has no such setting; %s"
@@ -101,16 +112,34 @@ final class UnknownSettings {
     return found;
   }
 
+  /** Returns the prefix of a connector's own TLS settings if a key looks like one, or else null. */
+  private static String tlsPrefix(Set<String> defined, String key) {
+    if (hasPicsouPrefix(key) || !TLS.matcher(normalized(key)).find()) {
+      return null;
+    }
+    return Stream.of("picsou.ssl.", "etcd.ssl.", "algorand.ssl.")
+        .filter(prefix -> defined.stream().anyMatch(each -> each.startsWith(prefix)))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns whether a key differs from a setting only by a slip of the keyboard. */
+  static boolean isTypoOf(String key, String setting) {
+    return distance(key, setting) <= MAX_FOREIGN_TYPOS;
+  }
+
+  private static String normalized(String key) {
+    return key.toLowerCase(Locale.ROOT).replaceAll("[-_]", ".");
+  }
+
   static boolean hasPicsouPrefix(String key) {
     return PICSOU_PREFIXES.stream().anyMatch(key::startsWith);
   }
 
   private static boolean isOfConnect(String key) {
     // Picsou's commands accept all of errors.*, and validate before they start a connector.
-    // Platforms may add Kafka's ssl.*, which must not count as etcd.ssl.* without its prefix.
     return CONNECT_SETTINGS.contains(key)
         || key.startsWith("errors.")
-        || key.startsWith("ssl.")
         || CONNECT_PREFIXES.stream().anyMatch(key::startsWith);
   }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -74,19 +76,35 @@ class ConnectorSettingsTest {
         "RECORDS_PACKED",
         "piscou.wait.ms",
         "wait.ms",
+        "ssl.keystore.location",
         "records.packed.enabled",
         "task.max",
         "value.convertor",
         "exactly.once.suport",
         "producer.overide.linger.ms"
       })
-  void aMisspellingThatEarlierReleasesAcceptedFailsOnlyValidation(String key) {
+  void aKeyOutsideOurPrefixesIsAcceptedWithAWarning(String key) {
     Map<String, String> settings = with(key, "1");
+    Set<String> defined = new HashSet<>(SETTINGS.definition().names());
+    defined.add("picsou.ssl.keystore.location");
 
-    assertThat(errors(settings).toString()).contains("Unknown setting " + key, "did you mean");
-    assertThat(SETTINGS.findErrors(settings, () -> true).configValues())
-        .allMatch(value -> value.errorMessages().isEmpty());
+    assertThat(errors(settings)).isEmpty();
+    assertThat(UnknownSettings.find(defined, settings.keySet()).get(key))
+        .contains(key, key.startsWith("ssl.") ? "does not turn on TLS" : "did you mean");
     assertThat(SETTINGS.parse(settings).getString("topic")).isEqualTo("log");
+  }
+
+  @Test
+  void aGuardedTypoFailsOnlyValidation() {
+    ConnectorSettings guarded = SETTINGS.refusingTyposOf("records.packed");
+    Map<String, String> typo = with("records.packd", "true");
+
+    assertThat(errors(guarded, typo)).containsOnlyKeys("records.packed");
+    assertThat(guarded.findErrors(typo, () -> true).configValues())
+        .allMatch(value -> value.errorMessages().isEmpty());
+    assertThat(guarded.parse(typo).getBoolean("records.packed")).isFalse();
+    assertThat(errors(guarded, with("records.packd", "1", "records.packed", "true"))).isEmpty();
+    assertThat(errors(guarded, with("records.packed.enabled", "true"))).isEmpty();
   }
 
   @Test

@@ -39,9 +39,18 @@ public final class CaptureConfig {
 
   public static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(
-          new SettingsGroup(
-              "Change data capture", definition(), config -> new CaptureConfig(config).check()),
-          new SettingsGroup("etcd", EtcdConfig.defineConnection(new ConfigDef()), EtcdConfig::new));
+              new SettingsGroup(
+                  "Change data capture", definition(), config -> new CaptureConfig(config).check()),
+              new SettingsGroup(
+                  "etcd", EtcdConfig.defineConnection(new ConfigDef()), EtcdConfig::new))
+          .refusingTyposOf(
+              SNAPSHOT_MODE,
+              TOMBSTONES,
+              INCLUDE_BEFORE,
+              HEARTBEAT_INTERVAL,
+              KEY_STRUCT,
+              DataFormat.KEY,
+              DataFormat.VALUE);
 
   private final AbstractConfig config;
 

@@ -1,15 +1,16 @@
 package io.picsou.connect.source.internal.capture;
 
 import com.google.protobuf.ByteString;
+import io.picsou.connect.config.ConverterSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.etcd.EtcdConfig;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What an offset covers: which keys of its prefix are in which topic, and in which form. Immutable.
@@ -68,16 +69,27 @@ record Coverage(Map<String, String> form, Exclusions excluded, boolean snapshotS
     return topic.equals(form.get(RecordSettings.TOPIC));
   }
 
-  /** Describes each setting whose change gives new records another form or destination. */
-  List<String> changedForm(Coverage next) {
+  /** Returns the checksum of the transformations, which is empty if there were none. */
+  String transformations() {
+    return KeyList.decode(form.getOrDefault(Transformations.SETTING, "")).toStringUtf8();
+  }
+
+  /** Returns whether a setting belongs to a converter that was left to the worker. */
+  boolean isOfDefaultConverter(String name) {
+    return Stream.of(ConverterSettings.KEY, ConverterSettings.VALUE)
+        .anyMatch(each -> name.startsWith(each) && WorkerSettings.DEFAULT.equals(form.get(each)));
+  }
+
+  /** Describes, by name, each setting whose change may give new records another form. */
+  Map<String, String> changedForm(Coverage next) {
     Set<String> names = new TreeSet<>(form.keySet());
     names.addAll(next.form.keySet());
-    List<String> changes = new ArrayList<>();
+    Map<String, String> changes = new TreeMap<>();
     for (String name : names) {
       String before = form.getOrDefault(name, "(none)");
       String after = next.form.getOrDefault(name, "(none)");
       if (!before.equals(after)) {
-        changes.add("%s has changed from %s to %s".formatted(name, before, after));
+        changes.put(name, "%s has changed from %s to %s".formatted(name, before, after));
       }
     }
     return changes;

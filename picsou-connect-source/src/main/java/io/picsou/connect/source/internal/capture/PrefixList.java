@@ -28,6 +28,9 @@ public final class PrefixList {
   private static final Logger LOG = LoggerFactory.getLogger(PrefixList.class);
   private static final String PREFIXES = "prefixes";
 
+  /** A field of its own, because 1.2.0 takes any new name in the settings for a change. */
+  private static final String EFFECTS = "transforms";
+
   private final CaptureConfig config;
   private final ChangeRecords records;
   private final Map<String, Object> content;
@@ -77,7 +80,30 @@ public final class PrefixList {
         groups.entrySet().stream()
             .map(each -> String.join(",", each.getValue()) + " " + each.getKey())
             .collect(Collectors.joining("\n"));
-    return Map.of(PREFIXES, KeyList.join(plan.used()), CaptureOffset.SETTINGS, settings);
+    Map<String, Object> content =
+        new HashMap<>(
+            Map.of(PREFIXES, KeyList.join(plan.used()), CaptureOffset.SETTINGS, settings));
+    if (!plan.effects().isEmpty()) {
+      content.put(
+          EFFECTS,
+          plan.effects().entrySet().stream()
+              .map(each -> each.getKey() + "=" + each.getValue())
+              .collect(Collectors.joining(" ")));
+    }
+    return content;
+  }
+
+  /** Returns the {@link StartPlan#effects} in the list's offset, which may be null. */
+  static Map<String, String> parseEffects(Map<String, ?> offset) {
+    Map<String, String> effects = new HashMap<>();
+    for (String pair :
+        Objects.toString(offset == null ? null : offset.get(EFFECTS), "").split(" ", -1)) {
+      String[] parts = pair.split("=", 2);
+      if (parts.length == 2) {
+        effects.put(parts[0], parts[1]);
+      }
+    }
+    return effects;
   }
 
   /**

@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.capture.Position;
 import io.picsou.rsm.etcd.internal.capture.SnapshotMode;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.slf4j.Logger;
@@ -22,9 +24,15 @@ import org.slf4j.LoggerFactory;
  * @param isListed whether the stored {@link PrefixList} is up to date
  * @param used the prefixes that are configured or have an offset, except for the empty one
  * @param settings the text of each prefix's {@link Coverage} from now on, as far as it is known
+ * @param effects the {@link Transformations#effect} of each checksum in those settings, as far as
+ *     it is known
  */
 public record StartPlan(
-    List<Start> starts, boolean isListed, Set<ByteString> used, Map<ByteString, String> settings) {
+    List<Start> starts,
+    boolean isListed,
+    Set<ByteString> used,
+    Map<ByteString, String> settings,
+    Map<String, String> effects) {
   private static final Logger LOG = LoggerFactory.getLogger(StartPlan.class);
 
   /** The remedy that always gives an exact copy. */
@@ -55,13 +63,14 @@ public record StartPlan(
     Map<String, Object> list = storage.offset(PrefixList.PARTITION);
     Set<ByteString> listed = PrefixList.parse(list);
     Map<ByteString, String> recorded = PrefixList.parseSettings(list);
+    Map<String, String> recordedEffects = PrefixList.parseEffects(list);
     Map<ByteString, CaptureOffset> stored = read(storage, prefixes, listed);
     stored.replaceAll((prefix, offset) -> offset.orWith(recorded.get(prefix)));
     stored.forEach(
         (prefix, offset) -> {
           Coverage coverage = offset.coverage();
-          if (prefixes.contains(prefix) || coverage == null || coverage.isOfTopic(config.topic())) {
-            checkForm(config, prefix, coverage);
+          if (coverage == null || coverage.isOfTopic(config.topic())) {
+            checkForm(config, prefix, coverage, recordedEffects);
             prefixes.forEach(each -> checkOverlap(prefix, offset, each, stored.get(each)));
           }
         });
@@ -75,8 +84,19 @@ public record StartPlan(
     Map<ByteString, String> settings = new HashMap<>(recorded);
     settings.keySet().retainAll(stored.keySet());
     starts.forEach(each -> settings.put(each.prefix(), each.settings()));
-    return new StartPlan(
-        starts, listed.containsAll(used) && settings.equals(recorded), used, settings);
+    Transformations transformations = new Transformations(config.worker());
+    Map<String, String> effects = new TreeMap<>(recordedEffects);
+    effects.put(transformations.checksum(), transformations.effect());
+    effects
+        .keySet()
+        .retainAll(
+            settings.values().stream()
+                .map(text -> Coverage.parse(text).transformations())
+                .filter(checksum -> !checksum.isEmpty())
+                .toList());
+    boolean isListed =
+        listed.containsAll(used) && settings.equals(recorded) && effects.equals(recordedEffects);
+    return new StartPlan(starts, isListed, used, settings, effects);
   }
 
   /** Reads the offsets of the listed prefixes, the configured ones, and all wider ones. */
@@ -104,15 +124,33 @@ public record StartPlan(
     return stored;
   }
 
-  private static void checkForm(CaptureConfig config, ByteString prefix, Coverage stored) {
-    List<String> changes =
-        stored == null ? List.of() : stored.changedForm(Coverage.of(config, prefix, false));
+  /** Refuses a change that is known to give records another form, and warns of the others. */
+  private static void checkForm(
+      CaptureConfig config, ByteString prefix, Coverage stored, Map<String, String> effects) {
+    if (stored == null) {
+      return;
+    }
+    Coverage next = Coverage.of(config, prefix, false);
+    List<String> changes = new ArrayList<>();
+    for (Map.Entry<String, String> change : stored.changedForm(next).entrySet()) {
+      String name = change.getKey();
+      boolean accepted =
+          name.equals(Transformations.SETTING)
+              ? new Transformations(config.worker()).actLike(stored.transformations(), effects)
+              : stored.isOfDefaultConverter(name) || next.isOfDefaultConverter(name);
+      if (accepted) {
+        LOG.warn(
+            "{}. If that changes keys, values or partitions, the topic mixes records of two forms. In that case, {}.",
+            change.getValue(),
+            START_OVER);
+      } else {
+        changes.add(change.getValue());
+      }
+    }
     if (!changes.isEmpty()) {
       throw refusal(
           String.join(", and ", changes),
-          stored.isOfTopic(config.topic())
-              ? "The topic would mix records of two forms"
-              : "The new topic would lack the existing keys",
+          "The topic would mix records of two forms",
           "If your consumers can handle that, remove the field settings from the offsets instead.");
     }
   }
@@ -152,33 +190,39 @@ public record StartPlan(
   private static Start start(
       CaptureConfig config, ByteString prefix, CaptureOffset offset, String recorded) {
     Coverage stored = offset == null ? null : offset.coverage();
-    boolean skipped =
-        config.mode() == SnapshotMode.NO_DATA && (stored == null || stored.snapshotSkipped());
+    boolean lacksKeys =
+        stored != null && (warnOfMissingKeys(config, prefix, stored) || stored.snapshotSkipped());
+    boolean skipped = config.mode() == SnapshotMode.NO_DATA && (stored == null || lacksKeys);
     String settings = Coverage.of(config, prefix, skipped).text();
     if (offset == null) {
       return new Start(prefix, null, false, settings, false);
     }
     Position position = offset.position();
-    if (stored != null) {
-      Exclusions lifted = stored.excluded().notIn(config.excluded());
-      checkNoneLifted(prefix, EtcdConfig.EXCLUDE, lifted.prefixes());
-      checkNoneLifted(prefix, CaptureConfig.EXCLUDE_KEYS, lifted.keys());
-      if (stored.snapshotSkipped() && !skipped) {
-        position = position.withNewSnapshot();
-      }
+    if (lacksKeys && !skipped) {
+      position = position.withNewSnapshot();
     }
     return new Start(prefix, position, offset.tombstoneDue(), settings, settings.equals(recorded));
   }
 
-  private static void checkNoneLifted(ByteString prefix, String setting, List<ByteString> lifted) {
-    if (!lifted.isEmpty()) {
-      throw refusal(
-          setting + " no longer has " + KeyList.join(lifted),
-          "The topic would lack the changes that were left out",
-          "If deleted keys may stay in the topic, it is enough to delete the offset of "
-              + CaptureConfig.describe(prefix)
-              + ". Without heartbeats, also remove the field settings from the offsets.");
+  /** Returns whether the settings now cover keys whose changes did not go to the topic. */
+  private static boolean warnOfMissingKeys(
+      CaptureConfig config, ByteString prefix, Coverage stored) {
+    Exclusions lifted = stored.excluded().notIn(config.excluded());
+    boolean sameTopic = stored.isOfTopic(config.topic());
+    if (sameTopic && lifted.prefixes().isEmpty() && lifted.keys().isEmpty()) {
+      return false;
     }
+    LOG.warn(
+        "{}, so topic {} lacks earlier changes of {}. {}. Keys that were deleted meanwhile may stay"
+            + " in it. To get an exact copy, {}.",
+        sameTopic ? "An exclusion was removed" : "The setting topic has changed",
+        config.topic(),
+        CaptureConfig.describe(prefix),
+        config.mode() == SnapshotMode.NO_DATA
+            ? "With snapshot.mode=no_data, the existing keys are not added"
+            : "A snapshot adds the existing keys",
+        START_OVER);
+    return true;
   }
 
   private static ConnectException refusal(String change, String harm, String alternative) {

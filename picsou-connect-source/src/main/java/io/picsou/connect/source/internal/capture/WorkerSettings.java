@@ -1,15 +1,10 @@
 package io.picsou.connect.source.internal.capture;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.picsou.connect.config.ConverterSettings;
 import io.picsou.connect.config.RecordSettings;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /** The settings of a connector that Connect defines, and that decide how records are written. */
@@ -48,9 +43,7 @@ record WorkerSettings(AbstractConfig config) {
     Map<String, String> form = new TreeMap<>();
     addConverter(ConverterSettings.KEY, form);
     addConverter(ConverterSettings.VALUE, form);
-    if (hasTransformations()) {
-      form.put("transforms", transformationsChecksum());
-    }
+    form.put(Transformations.SETTING, new Transformations(this).checksum());
     form.put("producer.override.partitioner.class", text("producer.override.partitioner.class"));
     if (Boolean.parseBoolean(text("producer.override.partitioner.ignore.keys"))) {
       form.put("producer.override.partitioner.ignore.keys", "true");
@@ -68,17 +61,5 @@ record WorkerSettings(AbstractConfig config) {
       String encoding = setting + ".converter.encoding";
       form.put(encoding, text(encoding).toUpperCase(Locale.ROOT).replaceAll("^UTF-?8$", ""));
     }
-  }
-
-  /** These settings can be long or secret, so offsets have only their checksum. */
-  private String transformationsChecksum() {
-    CRC32C checksum = new CRC32C();
-    checksum.update(text("transforms").replace(" ", "").getBytes(UTF_8));
-    config.originals().keySet().stream()
-        .filter(name -> Stream.of("transforms.", "predicates.").anyMatch(name::startsWith))
-        .filter(name -> !name.endsWith(".plugin.version"))
-        .sorted()
-        .forEach(name -> checksum.update(("\n" + name + "=" + text(name)).getBytes(UTF_8)));
-    return "checksum:" + HexFormat.of().toHexDigits((int) checksum.getValue());
   }
 }
