@@ -22,7 +22,7 @@ rules:
       partition: $2
 
   # Gauges first, then counters.
-  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(lag_\w+|last_entry|entries_in_flight|compression_ratio|stripe_version|senders_avoided|peers_\w+): .*'
+  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(lag_\w+|last_entry|entries_in_flight|compression_ratio|encrypted|stripe_version|senders_avoided|peers_\w+): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4

@@ -171,6 +171,13 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
               + " impersonate all others. Set picsou.ssl.* or picsou.tls.*",
           link.id());
     }
+    if (tls == null) {
+      LOG.info("link {} is not encrypted", link.id());
+    } else {
+      new TlsContexts(tls)
+          .usageProblem()
+          .ifPresent(problem -> LOG.warn("link {}: the own certificate {}", link.id(), problem));
+    }
     SslContext context = tls == null ? null : new TlsContexts(tls).client();
     network.dial(
         address -> GrpcFactory.channel(address, options, context, limiter), System.nanoTime());
@@ -277,10 +284,14 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     return counters;
   }
 
+  /** The name of the component is the published metric name. */
+  private record Security(long encrypted) {}
+
   /** Returns the given metrics of the endpoint together with those of its connections. */
   List<MetricGroup> metrics(List<Supplier<? extends Record>> own) {
     List<Supplier<? extends Record>> all = new ArrayList<>(own);
     all.add(network::compressionMetrics);
+    all.add(() -> new Security(network.identity().options().tls() == null ? 0 : 1));
     return new EndpointMetrics(network.identity(), network.remotes(), paths).with(all);
   }
 

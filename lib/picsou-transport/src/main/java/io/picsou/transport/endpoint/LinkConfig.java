@@ -30,12 +30,17 @@ import java.util.Locale;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The settings of a link, which are part of the configuration of the connectors at both ends. An
  * invalid setting causes a {@link ConfigException} that names it. Immutable.
  */
 public class LinkConfig {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkConfig.class);
+  private static final String KEY_PASSWORD = "picsou.ssl.key.password";
+
   private final AbstractConfig config;
   private final Link link;
   private final EndpointOptions options;
@@ -209,6 +214,13 @@ public class LinkConfig {
     List<String> missing = keys.stream().filter(key -> path(key) == null).toList();
     if (stores.equals(StoreSettings.NONE)) {
       if (missing.size() == keys.size()) {
+        if (config.getPassword(KEY_PASSWORD) != null
+            && !config.getPassword(KEY_PASSWORD).value().isEmpty()) {
+          LOG.warn(
+              "link {} is not encrypted: {} is set, but there is no key store",
+              link.id(),
+              KEY_PASSWORD);
+        }
         return null;
       }
       if (!missing.isEmpty()) {

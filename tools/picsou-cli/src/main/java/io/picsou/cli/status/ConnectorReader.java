@@ -7,6 +7,7 @@ import io.picsou.cli.rest.RestResponse;
 import io.picsou.cli.rest.UnreachableException;
 import io.picsou.cli.status.ConnectorStatus.Flow;
 import io.picsou.cli.status.ConnectorStatus.Task;
+import io.picsou.transport.internal.handshake.LinkTls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +89,8 @@ final class ConnectorReader {
             text(config.path("picsou.link.id")),
             replica.isMissingNode() ? null : (Integer) replica.asInt(),
             kafka,
-            text(config.path(kind.endsWith("Sink") ? "topics" : "topic"))),
+            text(config.path(kind.endsWith("Sink") ? "topics" : "topic")),
+            LinkTls.isOn(key -> text(config.path(key)))),
         kind.equals(ConnectorStatus.CAPTURE)
             ? committed.ofPrefixes(config.path("etcd.include.prefixes").asText())
             : committed);

@@ -39,8 +39,9 @@ record ConnectorStatus(
    * @param replica its replica number in that link, or null if it runs several
    * @param kafka the ID of the Kafka cluster, or empty if the workers do not report it
    * @param topic its topic in that cluster
+   * @param tls whether its settings turn on TLS for its link
    */
-  record Flow(String log, String link, Integer replica, String kafka, String topic) {}
+  record Flow(String log, String link, Integer replica, String kafka, String topic, boolean tls) {}
 
   static final String RUNNING = "RUNNING";
 

@@ -56,6 +56,7 @@ public final class StatusCommand implements Callable<Integer> {
       List<String> problems,
       List<String> unknown,
       List<Connector> connectors,
+      List<LinkEncryption> links,
       @JsonProperty("figures") List<Bean> metrics) {}
 
   private record Connector(
@@ -156,7 +157,10 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Mixin private RestLogin login;
 
-  @Option(names = "--json", description = "Print one JSON object.")
+  @Option(
+      names = "--json",
+      description =
+          "Print one JSON object. Use it in scripts, because the text can change between releases.")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -254,6 +258,7 @@ public final class StatusCommand implements Callable<Integer> {
         verdict.problems(),
         verdict.unknown(),
         connectors,
+        LinkEncryption.of(status),
         metrics);
   }
 }

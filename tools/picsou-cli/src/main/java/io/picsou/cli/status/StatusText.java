@@ -44,6 +44,11 @@ final class StatusText {
       paths(status).print(out);
       senders.forEach(this::printNotes);
     }
+    List<LinkEncryption> links = LinkEncryption.of(status);
+    if (!links.isEmpty()) {
+      out.println();
+      links.forEach(link -> out.println(printable(link.sentence())));
+    }
     out.flush();
   }
 

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 /** The verdicts that follow from the connectors' JMX metrics. */
 class StatusTest {
   private static final ConnectorStatus READER =
-      connector("reader", "EtcdSource", new Flow("a", null, null, "k1", "sent"));
+      connector("reader", "EtcdSource", new Flow("a", null, null, "k1", "sent", false));
   private static final ConnectorStatus RECEIVER =
-      connector("receiver", "PicsouSource", new Flow("a", "l", null, "k2", "log"));
+      connector("receiver", "PicsouSource", new Flow("a", "l", null, "k2", "log", false));
   private static final ConnectorStatus SINK =
-      connector("sink", "EtcdSink", new Flow(null, null, null, "k2", "log"));
+      connector("sink", "EtcdSink", new Flow(null, null, null, "k2", "log", false));
   private static final Bean PEER =
       new Bean(
           "sender-peer",
@@ -78,7 +78,8 @@ class StatusTest {
 
   @Test
   void theProgressOfACaptureIsItsRevision() {
-    ConnectorStatus capture = connector("c", "EtcdCdcSource", new Flow(null, null, null, "k", "t"));
+    ConnectorStatus capture =
+        connector("c", "EtcdCdcSource", new Flow(null, null, null, "k", "t", false));
     Bean bean = new Bean("source", Map.of("connector", "c"), Map.of("LastRevision", 42L));
 
     assertThat(new Status(List.of(capture), List.of(bean), List.of()).entry(capture)).isEqualTo(42);
@@ -255,5 +256,25 @@ class StatusTest {
     Status status = new Status(List.of(SINK, other), List.of(unknown, beans.get(1)), List.of());
     assertThat(Verdict.of(status, new Verdict.Limits(100, 60, 60)).problems())
         .contains("The copy of sink is older than 60 s.");
+  }
+
+  @Test
+  void showsEncryptionFromMetricsOrElseFromSettings() {
+    Bean sender = new Bean("sender", Map.of("link", "l", "replica", "0"), Map.of("Encrypted", 1L));
+    ConnectorStatus secured =
+        connector("r", "PicsouSource", new Flow("a", "l", null, "k", "t", true));
+    Map<String, Status> cases =
+        Map.of(
+            "is not encrypted", new Status(List.of(READER, RECEIVER), List.of(), List.of()),
+            "is encrypted", new Status(List.of(secured), List.of(sender), List.of()),
+            "has TLS at only some", new Status(List.of(RECEIVER), List.of(sender), List.of()));
+
+    cases.forEach(
+        (expected, status) -> {
+          StringWriter text = new StringWriter();
+          new StatusText(new PrintWriter(text))
+              .print(status, Verdict.of(status, new Verdict.Limits(100, 60, 60)));
+          assertThat(text.toString()).contains("\nLink l " + expected);
+        });
   }
 }

@@ -65,7 +65,7 @@ public record StoreSettings(String prefix, Map<String, Object> values) {
         prefix + Store.KEYS.password,
         Type.PASSWORD,
         null,
-        "Password of the key store file. JKS and PKCS12 need one, and PEM has none.");
+        "Password of the key store file. JKS and PKCS12 need one, which may be empty. PEM has none.");
     to.define(prefix + Store.KEYS.inline, Type.PASSWORD, null, "Private key as PEM text." + inline);
     to.define(prefix + CHAIN, Type.PASSWORD, null, "Certificate chain as PEM text." + inline);
     to.define(
@@ -111,7 +111,8 @@ public record StoreSettings(String prefix, Map<String, Object> values) {
     settings.check(Store.TRUST);
     settings.requireWith(Store.KEYS.inline, CHAIN);
     settings.requireWith(CHAIN, Store.KEYS.inline);
-    if (!settings.isPem(Store.KEYS)) {
+    // An empty value is a valid password, as in Kafka.
+    if (!settings.isPem(Store.KEYS) && config.values().get(prefix + Store.KEYS.password) == null) {
       settings.requireWith(Store.KEYS.location, Store.KEYS.password);
     }
     return settings.keyStore() == null && settings.trustStore() == null ? NONE : settings;

@@ -28,6 +28,8 @@ import org.apache.kafka.common.config.ConfigException;
  * {@link ConfigException} that names the setting. Immutable.
  */
 public final class TlsLoader {
+  private static final char[] EMPTY_PASSWORD = {};
+
   private final StoreSettings stores;
   private final PemFile certificate;
   private final PemFile key;
@@ -89,7 +91,9 @@ public final class TlsLoader {
   }
 
   private OwnCertificate keyEntry(TlsSource source) throws GeneralSecurityException {
-    KeyStore store = open(Store.KEYS, source);
+    char[] storePassword =
+        stores.has(Store.KEYS.password) ? stores.password(Store.KEYS.password) : EMPTY_PASSWORD;
+    KeyStore store = open(Store.KEYS, source, storePassword);
     List<String> aliases = new ArrayList<>();
     for (String alias : Collections.list(store.aliases())) {
       if (store.getCertificateChain(alias) != null) {
@@ -103,8 +107,7 @@ public final class TlsLoader {
               : "has several private key entries; copy one to its own store with keytool"
                   + " -importkeystore -srcalias");
     }
-    char[] password =
-        stores.password(stores.has(KEY_PASSWORD) ? KEY_PASSWORD : Store.KEYS.password);
+    char[] password = stores.has(KEY_PASSWORD) ? stores.password(KEY_PASSWORD) : storePassword;
     Certificate[] chain = store.getCertificateChain(aliases.get(0));
     return new OwnCertificate(
         Arrays.copyOf(chain, chain.length, X509Certificate[].class),
@@ -122,7 +125,7 @@ public final class TlsLoader {
     }
     List<X509Certificate> trusted = new ArrayList<>();
     try {
-      KeyStore store = open(Store.TRUST, source);
+      KeyStore store = openTrustStore(source);
       // Like Java's trust manager, this also trusts the first certificate of a key entry.
       for (String alias : Collections.list(store.aliases())) {
         if (store.getCertificate(alias) instanceof X509Certificate each) {
@@ -142,10 +145,23 @@ public final class TlsLoader {
     return List.copyOf(trusted);
   }
 
-  private KeyStore open(Store names, TlsSource source) throws GeneralSecurityException {
+  /** An empty value may be the password, or may be a form's way to give none. */
+  private KeyStore openTrustStore(TlsSource source) throws GeneralSecurityException {
+    if (stores.has(Store.TRUST.password)) {
+      return open(Store.TRUST, source, stores.password(Store.TRUST.password));
+    }
+    try {
+      return open(Store.TRUST, source, EMPTY_PASSWORD);
+    } catch (ConfigException e) {
+      return open(Store.TRUST, source, null);
+    }
+  }
+
+  private KeyStore open(Store names, TlsSource source, char[] password)
+      throws GeneralSecurityException {
     try {
       KeyStore store = KeyStore.getInstance(stores.type(names));
-      store.load(new ByteArrayInputStream(source.read()), stores.password(names.password));
+      store.load(new ByteArrayInputStream(source.read()), password);
       return store;
     } catch (KeyStoreException e) {
       throw stores.invalid(names.type, "Java has no such type of store; use JKS, PKCS12 or PEM");

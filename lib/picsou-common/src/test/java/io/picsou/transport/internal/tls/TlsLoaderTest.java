@@ -174,7 +174,7 @@ class TlsLoaderTest {
 
   @ParameterizedTest
   @CsvSource({
-    "keystore.password, '', keystore.password, set both",
+    "keystore.password, '', keystore.password, is not the password",
     "keystore.location, '', keystore.location, set both",
     "keystore.location, missing, keystore.location, no readable file",
     "keystore.location, -----BEGIN sesame, keystore.location, must name a file",
@@ -269,5 +269,21 @@ class TlsLoaderTest {
     useInline(text.toString());
     set("key.password", "sesame");
     assertWrong("keystore.key", "[hidden]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PKCS12", "JKS"})
+  void aPasswordMayBeEmpty(String type) throws Exception {
+    Path file = useStore(type, "", OWN);
+    KeyStore store = KeyStore.getInstance(file.toFile(), "sesame".toCharArray());
+    try (OutputStream out = Files.newOutputStream(file)) {
+      store.store(out, new char[0]);
+    }
+    set("keystore.password", "");
+    set("truststore.password", "");
+
+    assertLoads();
+    settings.remove("x.ssl.keystore.password");
+    assertWrong("keystore.password", "set both");
   }
 }

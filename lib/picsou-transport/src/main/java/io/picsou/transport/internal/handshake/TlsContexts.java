@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigException;
@@ -100,5 +101,10 @@ public final class TlsContexts {
       throw certificate.invalid(
           "is for " + names + ", but this replica needs one with the URI name " + name);
     }
+  }
+
+  /** Returns the {@link LinkTls#usageProblem} of the own certificate. */
+  public Optional<String> usageProblem() {
+    return LinkTls.usageProblem(loader.own().chain()[0]);
   }
 }

@@ -6,6 +6,7 @@ import static io.picsou.cli.connect.pair.ConnectorRole.PICSOU_SOURCE;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.transport.internal.handshake.LinkTls;
 import io.picsou.transport.settings.HostPorts;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,10 +40,6 @@ public record LinkEndsCheck(
           "picsou.receiving.u",
           "picsou.receiving.r");
 
-  /** An end uses TLS if it has one of these settings. */
-  private static final List<String> CERTIFICATES =
-      List.of("picsou.tls.cert", "picsou.ssl.keystore.location", "picsou.ssl.keystore.key");
-
   private static final String SEND_WINDOW = "picsou.send.window.bytes";
   private static final String RECEIVE_WINDOW = "picsou.receive.window.bytes";
 
@@ -56,8 +53,7 @@ public record LinkEndsCheck(
                 .formatted(key));
       }
     }
-    if (CERTIFICATES.stream().anyMatch(this::changes)
-        && usesTls(PICSOU_SINK) != usesTls(PICSOU_SOURCE)) {
+    if (hasTlsAtOneEnd(after) && !hasTlsAtOneEnd(before)) {
       problems.add("Only one end of the link would use TLS. Configure it for both sides.");
     }
     try {
@@ -69,8 +65,9 @@ public record LinkEndsCheck(
     return problems;
   }
 
-  private boolean usesTls(ConnectorRole role) {
-    return CERTIFICATES.stream().anyMatch(key -> !value(role, key).isEmpty());
+  private static boolean hasTlsAtOneEnd(Map<ConnectorRole, Map<String, String>> settings) {
+    return LinkTls.isOn(settings.get(PICSOU_SINK)::get)
+        != LinkTls.isOn(settings.get(PICSOU_SOURCE)::get);
   }
 
   private void checkWindows(List<String> problems) {

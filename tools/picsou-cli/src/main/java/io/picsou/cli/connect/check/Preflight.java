@@ -41,6 +41,7 @@ public final class Preflight {
       attempt(() -> checkConnect(mirror, side));
       attempt(() -> findings.addAll(EtcdCheck.run(mirror, side)));
     }
+    findings.addAll(new TlsCheck(mirror).run());
     WorkerCheck from = checked.get(mirror.from());
     WorkerCheck to = checked.get(mirror.to());
     String topic = mirror.topic(ConnectorRole.ETCD_SOURCE);

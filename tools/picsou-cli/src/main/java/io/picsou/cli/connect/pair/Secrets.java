@@ -45,7 +45,7 @@ public final class Secrets {
    * @param remedy what to do about a reference that cannot be resolved here
    * @throws InvalidConfigurationException if there is such a reference
    */
-  static String resolve(String setting, String value, String remedy) {
+  public static String resolve(String setting, String value, String remedy) {
     return ConfigTransformer.DEFAULT_PATTERN
         .matcher(value)
         .replaceAll(reference -> Matcher.quoteReplacement(lookUp(setting, reference, remedy)));
