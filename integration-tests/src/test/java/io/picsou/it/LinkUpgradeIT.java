@@ -81,6 +81,14 @@ class LinkUpgradeIT {
     }
     append();
     awaitIdenticalLogs("all are upgraded");
+
+    // A task can move back to an old worker during an upgrade.
+    for (String replica : List.of("a1", "b1")) {
+      running.get(replica).stop();
+      running.put(replica, previous.start(WORK, command(replica)));
+    }
+    append();
+    awaitIdenticalLogs("the previous release resumes from the current one's offsets");
   }
 
   private void append() {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Assumptions;
  * @param directory holds the two plugin archives, and the jars of the command in {@code lib}
  */
 record PreviousRelease(Path directory) {
-  /** Release 1.1.0. */
-  private static final String COMMIT = "037abbee1238714f94a94a86a4d1ca5b16321527";
+  /** Release 1.2.0. */
+  private static final String COMMIT = "e2ffd7ca324eaee9c2b254687d8f64c560bf34f8";
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PLUGINS =

@@ -13,6 +13,7 @@ import io.picsou.cli.PicsouProcess;
 import io.picsou.local.LocalPorts;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -88,14 +89,14 @@ class UpgradeIT {
       KeyValue snapshotMarker = stored(a, "picsou/applied/snapshot/a");
       client.writeTo(a);
       client.awaitReplicationTo(b);
+      awaitNewHeartbeat(b);
 
       upgradeWorker(0, kafka);
       await("each connector runs on both releases")
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofSeconds(1))
           .until(() -> spreadConnectors() == CONNECTORS);
-      // Old replicas must carry the heartbeats that the upgraded sources write.
-      awaitKey(a, "picsou/applied/heartbeat/a");
+      awaitNewHeartbeat(b);
       client.awaitReplicationTo(b);
       upgradeWorker(1, kafka);
       String pair = pairFile(sides);
@@ -104,7 +105,7 @@ class UpgradeIT {
       assertThat(stored(a, "picsou/applied/snapshot/a"))
           .as("nothing was copied again")
           .isEqualTo(snapshotMarker);
-      awaitKey(b, "picsou/applied/!leases/a/source/time");
+      awaitNewHeartbeat(b);
 
       switchClients(b, "connect", "failover", pair, "b", rescueOption());
       client.awaitReplicationTo(a);
@@ -272,8 +273,16 @@ class UpgradeIT {
         .map(setting -> name + "." + setting);
   }
 
-  private static void awaitKey(EtcdCluster cluster, String key) {
-    await(key).atMost(TIMEOUT).until(() -> stored(cluster, key).getVersion() > 0);
+  /**
+   * Both releases write heartbeats, so only one from after this call shows that they still flow.
+   */
+  private static void awaitNewHeartbeat(EtcdCluster standby) {
+    long now = System.currentTimeMillis();
+    await("a new heartbeat")
+        .atMost(TIMEOUT)
+        .until(
+            () -> stored(standby, "picsou/applied/!leases/a/source/time"),
+            time -> time.getVersion() > 0 && SourceFact.decode(time.getValue()) >= now);
   }
 
   private static KeyValue stored(EtcdCluster cluster, String key) {

@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeySet;
 import io.picsou.rsm.etcd.internal.history.MirrorHistory;
 import io.picsou.rsm.etcd.internal.history.OffsetDigest;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.lease.Heartbeat;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
@@ -198,6 +199,26 @@ class GoldenKeysTest {
 
     assertThat(RoleRecord.parse(role).branch()).isEqualTo(Samples.RESTORED_ROLE.branch());
     assertThat(OffsetDigest.parse(digest, Samples.REVISION)).isEqualTo(Samples.RESTORED_DIGEST);
+    String history = last(values(release, "restored", LOG.history())).toStringUtf8();
+    assertThat(RaftPosition.parse(history.replace("v1 raft=", "")))
+        .isEqualTo(new RaftPosition(2, 517, 515));
+    assertThat(SinkKeys.parseRevision(last(values(release, "restored", LOG.adopted()))))
+        .isEqualTo(Samples.REVISION);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void theEndOfHeartbeatsAndTheFactsOfASourceAreRead(Path release) throws IOException {
+    LeaseKeys target = LeaseKeys.of(LOG.checkpoint(), APPLIED);
+
+    long size = SourceFact.decode(last(values(release, "quiet-a", bytes(APPLIED + "size/a"))));
+
+    assertThat(last(values(release, "quiet-a", LOG.ttls())).toStringUtf8())
+        .endsWith(" " + Heartbeat.encode(Heartbeat.OFF));
+    assertThat(SourceFact.decode(last(values(release, "quiet-b", target.fact(SourceFact.TIME)))))
+        .isEqualTo(Heartbeat.OFF);
+    assertThat(SourceFact.decode(last(values(release, "quiet-b", target.fact(SourceFact.SIZE)))))
+        .isEqualTo(size);
   }
 
   /** Parses role records, and asserts that storing them again would keep all of their fields. */

@@ -70,6 +70,26 @@ class GoldenWireTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void aNewZstdFrameReplacesAnUnfinishedOne(Path release) throws IOException {
+    try (BatchDecompressor decompressor = new BatchDecompressor(1 << 20, true)) {
+      assertHasTheSamples(decompressor.expand(batch(release.resolve("compact.batch"))));
+      assertHasTheSamples(decompressor.expand(batch(release.resolve("restart.batch"))));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_2_0)
+  void stripesAreNegotiatedAndAssignedAlike(Path release) throws IOException {
+    Wire.Hello hello = batch(release.resolve("hello.batch")).getHello();
+
+    assertThat(hello.getStripeVersion()).isEqualTo(2);
+    assertThat(hello.getCompact()).isTrue();
+    assertThat(batch(release.resolve("stripe-version.batch")).getStripeVersion()).isEqualTo(2);
+    assertThat(Samples.stripes()).isEqualTo(Files.readAllLines(release.resolve("stripes.txt")));
+  }
+
   private static void assertHasTheSamples(Wire.Batch batch) {
     BatchCodec.Decoded decoded = BatchCodec.decode(batch);
 

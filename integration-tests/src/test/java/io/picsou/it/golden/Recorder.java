@@ -1,5 +1,6 @@
 package io.picsou.it.golden;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,10 +10,13 @@ import io.picsou.connect.source.EtcdCdcSourceTask;
 import io.picsou.connect.source.EtcdSourceTask;
 import io.picsou.connect.source.FileSourceTask;
 import io.picsou.connect.source.ResilientDbSourceTask;
+import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.protocol.Peer;
 import io.picsou.rsm.algorand.FakeAlgod;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.internal.history.RaftPosition;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
@@ -27,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceTask;
 
@@ -65,6 +70,69 @@ public final class Recorder {
     recorder.withKeysOf("link", recorder::link);
     recorder.segmentsAndText();
     recorder.evidenceOfRestores();
+    recorder.stripesAndRestarts();
+    recorder.keysAfterRestores();
+    recorder.withKeysOf("quiet", recorder::quiet);
+  }
+
+  private void keysAfterRestores() throws IOException {
+    SinkKeys keys = new SinkKeys("picsou/applied/", "a");
+    Files.write(
+        output.resolve("restored.keys"),
+        List.of(
+            keys.history().toStringUtf8() + "\tv1 raft=" + new RaftPosition(2, 517, 515),
+            keys.adopted().toStringUtf8()
+                + "\t"
+                + SinkKeys.revision(Samples.REVISION).toStringUtf8()));
+  }
+
+  private void stripesAndRestarts() throws IOException {
+    Files.write(output.resolve("stripes.txt"), Samples.stripes());
+    Files.write(
+        output.resolve("stripe-version.batch"),
+        Wire.Batch.newBuilder().setStripeVersion(2).build().toByteArray());
+    // The level rises once enough bytes have compressed well, which restarts the zstd frame.
+    try (BatchCompressor compressor = new BatchCompressor(new CompressionPolicy(0), true)) {
+      Wire.Batch restart =
+          LongStream.range(0, 10_000)
+              .mapToObj(i -> compressor.compress(messages(), i * 1_000_000_000))
+              .filter(Wire.Batch::getZstdRestart)
+              .findFirst()
+              .orElseThrow();
+      Files.write(output.resolve("restart.batch"), restart.toByteArray());
+    }
+  }
+
+  /** A source that stores its database size, and whose heartbeats are turned off. */
+  private void quiet(Cluster a, Cluster b) throws IOException {
+    Map<String, String> settings = Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", a.endpoint);
+    settings.put("etcd.heartbeat.interval.ms", "1000");
+    settings.put("etcd.exclude.prefixes", "filler");
+    Samples.writeFirstRevisions(a.etcd);
+    for (int i = 0; i < 80; i++) {
+      a.etcd.put("filler", "x".repeat(1 << 20));
+    }
+    List<StoredRecord> log = new ArrayList<>();
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, null)) {
+      source.pollUntil(withHeader("picsou.lease.ttls"));
+      log.addAll(source.pollUntil(withHeader("picsou.source.size")));
+    }
+    settings.put("etcd.heartbeat.interval.ms", "0");
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, lastOffset(log))) {
+      log.addAll(
+          source.pollUntil(
+              each -> each.headers().containsValue(EntryHeaders.toText("0:1".getBytes(UTF_8)))));
+    }
+    Tasks.applyToEtcd(
+        b.endpoint,
+        log,
+        () ->
+            b.etcd
+                .get("picsou/applied/!leases/a/source/time")
+                .getValue()
+                .toStringUtf8()
+                .equals("v1 0"));
+    source("capture-settings", new EtcdCdcSourceTask(), Samples.capture(a.endpoint), 2);
   }
 
   private void segmentsAndText() throws IOException {

@@ -15,6 +15,9 @@ import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
+import io.picsou.core.schedule.Schedule;
+import io.picsou.core.schedule.StripeCutter;
+import io.picsou.core.schedule.Stripes;
 import io.picsou.rsm.algorand.MadeChain;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.internal.history.OffsetDigest;
@@ -28,8 +31,11 @@ import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 
 /** The inputs from which the golden files were recorded. Add to them, but do not change them. */
@@ -92,6 +98,60 @@ final class Samples {
       entries(version).forEach(entry -> log.apply(Frame.of(List.of(entry))));
       log.flush();
     }
+  }
+
+  /** Returns who sends which entries of a log of mixed sizes to whom, in both stripe versions. */
+  static List<String> stripes() {
+    Random random = new Random(1);
+    List<Integer> sizes = List.of(10, 50, 200, 1_800, 9_000, 100_000);
+    List<Entry> log = new ArrayList<>();
+    while (log.size() < 3_000) {
+      int size = sizes.get(random.nextInt(sizes.size()));
+      for (int count = 1 + random.nextInt(size > 2_000 ? 3 : 150); count > 0; count--) {
+        log.add(Entry.of(log.size() + 1L, new byte[size]));
+      }
+    }
+    EndpointIdentity sender = endpoint(Peer.sender(0));
+    Schedule schedule = new Schedule(sender.link());
+    List<String> lines = new ArrayList<>();
+    for (int version : List.of(1, 2)) {
+      new StripeCutter(
+              version,
+              Stripes.of(4, 1_024, 65_536, 65_536),
+              0,
+              stripe -> schedule.sender(stripe) == 0)
+          .cut(
+              Frame.of(log),
+              (run, stripe) ->
+                  lines.add(
+                      "version=%s entries=%s-%s stripe=%s sender=%s receiver=%s"
+                          .formatted(
+                              version,
+                              run.first(),
+                              run.last(),
+                              stripe,
+                              schedule.sender(stripe),
+                              schedule.receiver(stripe))));
+    }
+    return lines;
+  }
+
+  /** Returns the settings of a capture that uses every field of its recorded settings. */
+  static Map<String, String> capture(String endpoint) {
+    Map<String, String> settings =
+        new HashMap<>(
+            Map.of("etcd.endpoints", endpoint, "topic", "log", "heartbeat.topic", "heartbeats"));
+    settings.put("etcd.include.prefixes", "/shop/");
+    settings.put("etcd.exclude.prefixes", "/shop/x y/");
+    settings.put("etcd.exclude.keys", "/shop/%FF");
+    settings.put("snapshot.mode", "no_data");
+    settings.put("key.converter", "org.apache.kafka.connect.storage.StringConverter");
+    settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
+    settings.put("transforms", "after, site");
+    settings.put("transforms.after.type", "org.apache.kafka.connect.transforms.ExtractField$Value");
+    settings.put("transforms.after.field", "after");
+    settings.put("transforms.site.type", "org.apache.kafka.connect.transforms.InsertHeader");
+    return settings;
   }
 
   /** Returns an Algorand node's responses for rounds 0 to 3, with and without transactions. */
