@@ -194,7 +194,7 @@ class FileLogReaderTest {
     try (FileLogReader reader = FileLogReader.open(log, 0)) {
       Logs.readAll(reader, 10_000);
       Files.move(other, log, StandardCopyOption.REPLACE_EXISTING);
-      assertFatal(reader, "has other content now");
+      assertFatal(reader, "rotated, truncated or replaced");
     }
     try (FileLogReader reader = FileLogReader.open(log, 0)) {
       Logs.readAll(reader, 10_000);
