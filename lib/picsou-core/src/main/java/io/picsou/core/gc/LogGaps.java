@@ -2,6 +2,8 @@ package io.picsou.core.gc;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Frames;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -17,7 +19,7 @@ public final class LogGaps {
   static final int MAX_UNAVAILABLE = 1 << 8;
 
   private final TreeSet<Long> starts = new TreeSet<>();
-  private final TreeSet<Long> unavailable = new TreeSet<>();
+  private final Set<Long> unavailable = new LinkedHashSet<>();
 
   /** The last gap in the sender's own log, both ends included. */
   private long gapFirst = 1;
@@ -66,7 +68,7 @@ public final class LogGaps {
   public void onUnavailable(long sequence, long[] laterStarts) {
     unavailable.add(sequence);
     if (unavailable.size() > MAX_UNAVAILABLE) {
-      unavailable.pollFirst();
+      unavailable.remove(unavailable.iterator().next());
     }
     if (laterStarts.length > 0 && laterStarts[0] > sequence) {
       starts.subSet(sequence, laterStarts[0]).clear();

@@ -32,7 +32,6 @@ public final class SentLog {
 
   private long unquackedBytes;
   private long retainedBytes;
-  private long reservedBytes;
 
   /**
    * @param after the sequence number after which this log starts
@@ -72,13 +71,6 @@ public final class SentLog {
     release(offered, Long.MAX_VALUE, run -> {});
     offered = after;
     released = after;
-  }
-
-  /**
-   * Sets how much of the retention buffer is in use for other entries, from the next release on.
-   */
-  public void reserve(long bytes) {
-    reservedBytes = bytes;
   }
 
   /** Returns the size of the runs that are not QUACKed. */
@@ -154,7 +146,7 @@ public final class SentLog {
     while (retainedBytes > 0) {
       Frame oldest = runs.firstEntry().getValue().frame();
       if (oldest.last() > quacked
-          || (oldest.last() > neededAfter && retainedBytes + reservedBytes <= retentionBytes)) {
+          || (oldest.last() > neededAfter && retainedBytes <= retentionBytes)) {
         return;
       }
       runs.pollFirstEntry();

@@ -6,8 +6,7 @@ import io.picsou.core.quack.CopyCounter;
 
 /**
  * Limits the old entries that one receiver can obtain from this sender. A Byzantine receiver could
- * otherwise report rollbacks and losses forever. The limits apply to all senders together, and each
- * has a share by its stake. Not thread-safe.
+ * otherwise report rollbacks and losses forever. Not thread-safe.
  */
 final class CatchUpQuota {
 
@@ -25,14 +24,24 @@ final class CatchUpQuota {
   private final CopyCounter sent = new CopyCounter();
   private long nextNanos = Long.MIN_VALUE;
 
-  CatchUpQuota(SenderSetup setup, int receiver) {
-    Cluster receivers = setup.link().receiving();
-    Cluster senders = setup.link().sending();
+  private CatchUpQuota(Cluster receivers, int receiver, double share) {
     this.mayBeByzantine = receivers.stake(receiver) < receivers.honestStake();
-    this.share = (double) senders.stake(setup.self()) / senders.totalStake();
+    this.share = share;
   }
 
-  void onSent(Frame piece, long nowNanos) {
+  /** The limits apply to all senders together, so each has a share by its stake. */
+  static CatchUpQuota forSending(SenderSetup setup, int receiver) {
+    Cluster senders = setup.link().sending();
+    double share = (double) senders.stake(setup.self()) / senders.totalStake();
+    return new CatchUpQuota(setup.link().receiving(), receiver, share);
+  }
+
+  /** Every sender reads and hashes all entries, also those that it never has to send. */
+  static CatchUpQuota forReading(SenderSetup setup, int receiver) {
+    return new CatchUpQuota(setup.link().receiving(), receiver, 1);
+  }
+
+  void charge(Frame piece, long nowNanos) {
     if (isExceeded()) {
       long costNanos =
           (long) Math.min((double) Backoff.MAX_NANOS, piece.sizeBytes() / (THROTTLED_RATE * share));

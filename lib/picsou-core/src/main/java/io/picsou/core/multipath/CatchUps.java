@@ -135,18 +135,36 @@ public final class CatchUps {
 
   /** Returns the next entry that must be reread from the source log, or 0. */
   public long historyWanted() {
+    Receiver reader = reader();
+    return reader == null ? 0 : reader.wanted();
+  }
+
+  /** Returns the receiver for which the log is reread next, or null. */
+  private Receiver reader() {
     for (Receiver receiver : active) {
       long next = receiver.wanted();
       if (next > 0 && next < log.first()) {
-        return next;
+        return receiver;
       }
     }
-    return 0;
+    return null;
+  }
+
+  /** Reports that a read has found nothing. The next one serves another receiver. */
+  public void onUnavailable() {
+    Receiver reader = reader();
+    if (reader != null) {
+      reader.moveToEnd();
+    }
   }
 
   /** Passes reread entries to all catch-ups that need them next. */
   public void history(Frame run, long nowNanos) {
     this.nowNanos = nowNanos;
+    long wanted = historyWanted();
+    if (wanted < run.first() || wanted > run.last()) {
+      onUnavailable();
+    }
     for (Receiver receiver : List.copyOf(active)) {
       long next = receiver.wanted();
       if (run.first() <= next && next <= run.last()) {
@@ -154,15 +172,6 @@ public final class CatchUps {
       }
     }
     tick(nowNanos);
-  }
-
-  /** Returns the size of the entries that all catch-ups hold. */
-  public long bytes() {
-    long bytes = 0;
-    for (Receiver receiver : active) {
-      bytes += receiver.catchUp.bytes();
-    }
-    return bytes;
   }
 
   /** Returns whether new entries can reach a quorum only after a catch-up. */
@@ -178,6 +187,7 @@ public final class CatchUps {
     private final int id;
     private final ReceiverProgress progress;
     private final CatchUpQuota quota;
+    private final CatchUpQuota readQuota;
 
     /** Null unless it is catching up. */
     private CatchUp catchUp;
@@ -201,7 +211,8 @@ public final class CatchUps {
     Receiver(int id) {
       this.id = id;
       this.progress = feedback.receiver(id);
-      this.quota = new CatchUpQuota(setup, id);
+      this.quota = CatchUpQuota.forSending(setup, id);
+      this.readQuota = CatchUpQuota.forReading(setup, id);
     }
 
     void onAck() {
@@ -264,23 +275,30 @@ public final class CatchUps {
     long wanted() {
       long next = catchUp.next();
       boolean needed = next <= end && !progress.ack().showsAll(next, end);
-      return needed && catchUp.hasRoom(bufferBytes) && !gaps.isUnavailable(next) ? next : 0;
+      boolean allowed = catchUp.hasRoom(bufferBytes) && !readQuota.isThrottled(nowNanos);
+      return needed && allowed && !gaps.isUnavailable(next) ? next : 0;
     }
 
     void append(Frame run) {
-      catchUp.append(run.slice(run.first(), Math.min(run.last(), end)), bufferBytes, nowNanos);
+      Frame needed = run.slice(run.first(), Math.min(run.last(), end));
+      readQuota.charge(needed, nowNanos);
+      catchUp.append(needed, bufferBytes, nowNanos);
       readBytes += run.sizeBytes();
       if (readBytes >= bufferBytes) {
-        // A receiver that acknowledges as fast as the log is read must not starve the others.
-        readBytes = 0;
-        active.remove(this);
-        active.add(this);
+        moveToEnd();
       }
+    }
+
+    /** Keeps a receiver that always wants more entries from starving the others. */
+    void moveToEnd() {
+      readBytes = 0;
+      active.remove(this);
+      active.add(this);
     }
 
     @Override
     public void send(Frame piece, int receiver, boolean resend) {
-      quota.onSent(piece, nowNanos);
+      quota.charge(piece, nowNanos);
       recent.add(piece.first(), piece.last(), nowNanos);
       output.send(receiver, piece);
     }

@@ -358,7 +358,6 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
         neededAfter = Math.min(neededAfter, durable);
       }
     }
-    log.reserve(catchUps.bytes());
     log.release(quacked(), neededAfter, run -> {});
   }
 
@@ -386,11 +385,11 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     this.nowNanos = nowNanos;
     backfill.history(run);
     catchUps.history(run, nowNanos);
-    discardQuacked();
   }
 
   @Override
   public void historyGone(long sequence, long[] starts, long nowNanos) {
+    catchUps.onUnavailable();
     backfill.onUnavailable(sequence, starts);
   }
 

@@ -103,6 +103,7 @@ public final class QuackTracker {
     ReceiverProgress best = latest;
     for (ReceiverProgress receiver : receivers) {
       if (receiver.ack().held() > best.ack().held()
+          && receiver.hasReportedRecently(nowNanos)
           && !receiver.isSilent(nowNanos)
           && !receiver.mayHaveRolledBack()) {
         best = receiver;

@@ -38,13 +38,13 @@ class CatchUpQuotaTest {
     Link link =
         new Link("link", Fixtures.cluster("A", SENDERS), Fixtures.cluster("B", 4, thresholds));
     CatchUpQuota quota =
-        new CatchUpQuota(new SenderSetup(link, 0, LinkOptions.defaults(), 2, 2), 0);
+        CatchUpQuota.forSending(new SenderSetup(link, 0, LinkOptions.defaults(), 2, 2), 0);
     long now = 0;
     for (int i = 0; i < copies * ENTRIES; i += SENDERS) {
       while (quota.isThrottled(now)) {
         now += 1_000_000;
       }
-      quota.onSent(Frame.of(List.of(Entry.of(1 + i % ENTRIES, new byte[ENTRY_BYTES]))), now);
+      quota.charge(Frame.of(List.of(Entry.of(1 + i % ENTRIES, new byte[ENTRY_BYTES]))), now);
     }
     return now / 1e9;
   }

@@ -69,6 +69,22 @@ class RetentionTest {
     assertThat(offerNext()).isTrue();
   }
 
+  @Test
+  void aReceiverThatKeepsAskingForDeletedEntriesDoesNotStarveAnother() {
+    PicsouSender restarted = new PicsouSender(Fixtures.link(1, 3), 0, Fixtures.options(4, 64), 900);
+    long now = 0;
+    for (; now <= Backfill.START_DELAY_NANOS; now += 100_000_000) {
+      has(restarted, 1, 0, now);
+      has(restarted, 2, 500, now);
+    }
+    assertThat(restarted.historyWanted()).isEqualTo(1);
+
+    restarted.historyGone(1, new long[0], now);
+    has(restarted, 1, 1, now);
+
+    assertThat(restarted.historyWanted()).isEqualTo(501);
+  }
+
   private boolean offerNext() {
     return sender.offer(Frame.of(List.of(Fixtures.entry(sender.offered() + 1))), 0);
   }
@@ -89,6 +105,10 @@ class RetentionTest {
   }
 
   private void has(int receiver, long upTo, long nowNanos) {
+    has(sender, receiver, upTo, nowNanos);
+  }
+
+  private static void has(PicsouSender sender, int receiver, long upTo, long nowNanos) {
     Message told = new Message.Acknowledge(new Ack(upTo, upTo, new long[0]));
     sender.handle(new Envelope(Peer.receiver(receiver), EPOCHS, told), nowNanos);
   }

@@ -67,9 +67,9 @@ public final class MemoryChecker extends Checker {
   private long windowBytes(Side side) {
     LinkOptions options = history.options();
     if (side == Side.SENDING && history.strategy() == Strategy.PICSOU) {
-      // Catch-ups use the retention buffer for up to one send window, even if it is smaller.
+      // The buffers of all catch-ups together have the size of one more send window.
       long catchUpBytes = options.sendWindowBytes() + history.receivers().size() * frameBytes;
-      return options.sendWindowBytes() + Math.max(options.retentionBytes(), catchUpBytes);
+      return options.sendWindowBytes() + options.retentionBytes() + catchUpBytes;
     }
     return options.retentionBytes()
         + (side == Side.SENDING ? options.sendWindowBytes() : options.receiveWindowBytes());

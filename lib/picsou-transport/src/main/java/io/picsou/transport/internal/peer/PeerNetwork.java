@@ -363,14 +363,19 @@ public final class PeerNetwork {
    * <p>The endpoint pauses for receivers that are merely slow, because letting them fall behind and
    * catch up later costs everyone more. A receiver that stays congested may be faulty, so its
    * messages are dropped and repaired later. The pause is unlimited only if congested receivers
-   * have a stake above u, or if the strategy repairs no losses.
+   * have a stake above u, or if the strategy repairs no losses. A Picsou receiver does not wait for
+   * frozen peers, because it may be a quorum on its own.
    */
   public boolean congested(long nowNanos) {
+    boolean skipsStuckPeers =
+        identity.self().side() == Side.RECEIVING
+            && identity.options().strategy() == Strategy.PICSOU;
     Cluster receiving = identity.link().receiving();
     Tally slow = new Tally(receiving);
     Tally waitedFor = new Tally(receiving);
     for (RemotePeer remote : busy) {
-      if (remote.congested() && remote.peer().side() == Side.RECEIVING) {
+      boolean skipped = skipsStuckPeers && remote.isStuck(nowNanos);
+      if (remote.congested() && !skipped && remote.peer().side() == Side.RECEIVING) {
         slow.add(remote.peer().replica());
       }
       if (remote.warrantsPause(nowNanos) && remote.peer().side() == Side.RECEIVING) {

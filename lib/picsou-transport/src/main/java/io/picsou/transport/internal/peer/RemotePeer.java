@@ -37,6 +37,10 @@ public final class RemotePeer {
   private long challengedAtNanos;
   private boolean arrivalReported;
   private long arrivalReportedAtNanos;
+
+  /** When the queue last drained or was not congested. */
+  private long movedAtNanos;
+
   private long batchesSent;
   private long plainBytesSent;
   private long wireBytesSent;
@@ -186,6 +190,9 @@ public final class RemotePeer {
       plainBytesSent += batch.getSerializedSize();
       batchesSent++;
     }
+    if (!congestion.lasts() || outbox.entryBytes() < before) {
+      movedAtNanos = nowNanos;
+    }
     congestion.observe(outbox.congested(), before - outbox.entryBytes(), nowNanos);
     queuedBytes = outbox.entryBytes();
     dropped = outbox.dropped() + droppedWhileDown;
@@ -198,6 +205,11 @@ public final class RemotePeer {
    */
   long deadlineNanos(long nowNanos) {
     return congestion.deadlineNanos(outbox.congested(), nowNanos);
+  }
+
+  /** Returns whether the peer is congested, and has accepted nothing for a whole pause. */
+  boolean isStuck(long nowNanos) {
+    return congestion.lasts() && nowNanos - movedAtNanos >= CongestionTimer.MAX_PAUSE_NANOS;
   }
 
   /** Returns whether the peer's queue is more than half full. */

@@ -96,8 +96,8 @@ public final class HistoryReplay {
    */
   private List<Long> lastLoggedGap = List.of();
 
-  /** The last entry at the head when the latest replay began. */
-  private long headAtStart = Long.MAX_VALUE;
+  /** The last entry that the sender had accepted when the latest replay began. */
+  private long takenAtStart;
 
   /** Whether new entries were read and sent between the previous replay and this one. */
   private boolean delaysNewEntries;
@@ -179,8 +179,8 @@ public final class HistoryReplay {
     next = wanted;
     offsetsPerEntry = 1;
     budget = BUDGET_BYTES;
-    delaysNewEntries = log.last() > headAtStart && !isBlocked();
-    headAtStart = log.last();
+    delaysNewEntries = sender.taken() > takenAtStart;
+    takenAtStart = sender.taken();
     startedNanos = nowNanos;
     lastRecordNanos = nowNanos;
     if (snapshots.isInProgress(wanted)) {
