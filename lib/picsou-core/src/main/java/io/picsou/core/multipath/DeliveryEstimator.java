@@ -161,8 +161,10 @@ final class DeliveryEstimator {
     // A sender that is held up can send no later piece.
     boolean known = heldUp ? isRateCurrent(sinceNanos) : isRateConfirmed(sinceNanos);
     boolean covered = known && peakRttNanos < LONG_QUEUE_NANOS;
-    return allowedNanos(
-        covered ? bytes : Math.max(bytes, Math.min(BATCH_BYTES, flightBytes)), factor, known);
+    long messageBytes = covered ? 0 : Math.min(BATCH_BYTES, flightBytes);
+    // The lowest rate needs no further tolerance, which would only help a sender that trickles.
+    return Math.max(
+        allowedNanos(bytes, factor, known), allowedNanos(messageBytes, known ? factor : 1, known));
   }
 
   private long allowedNanos(long bytes, double factor, boolean rateKnown) {

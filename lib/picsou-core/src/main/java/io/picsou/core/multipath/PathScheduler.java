@@ -374,8 +374,11 @@ public final class PathScheduler {
       long deadline = piece.sentAtNanos() + timeoutNanos();
       if (mayBeQueued(path, deadline, nowNanos)) {
         int factor = TOLERANCE * paths.length;
+        // The last report of a receiver that has just died still lists this sender.
+        boolean alive =
+            feedback.receiver(path.receiver).hasReportedAfter(nowNanos - timeoutNanos());
         deadline +=
-            isActive(path, nowNanos)
+            alive && isActive(path, nowNanos)
                 ? estimator.activeTransferNanos(
                     queuedBytes, path.window.inFlightBytes(), factor, piece.sentAtNanos())
                 : estimator.transferNanos(queuedBytes, factor, piece.sentAtNanos());

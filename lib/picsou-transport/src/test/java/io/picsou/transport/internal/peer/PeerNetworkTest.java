@@ -193,15 +193,24 @@ class PeerNetworkTest {
   }
 
   @Test
-  void waitsForMoreThanUPeersIndefinitely() {
+  void waitsForMoreThanUPeersOnlyWhileTheyAcceptData() {
     congest();
     fill(FAST);
     receive(sender, 1);
     network.flush(START);
 
-    network.flush(START + 100 * CongestionTimer.MAX_PAUSE_NANOS);
-
+    long later = START + 100 * CongestionTimer.MAX_PAUSE_NANOS;
+    toSlow.room = 1;
+    toFast.room = 1;
+    for (Peer peer : List.of(SLOW, FAST)) {
+      network.remote(peer).flush(later);
+      fill(peer);
+    }
+    network.flush(later + CongestionTimer.MAX_PAUSE_NANOS - 1);
     assertThat(listener.handled).isEmpty();
+
+    network.flush(later + CongestionTimer.MAX_PAUSE_NANOS);
+    assertThat(listener.handled).containsExactly(1L);
   }
 
   @Test
