@@ -17,15 +17,24 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Remembers the last change that a reader has seen, and the {@link Heartbeats} since. A backup that
- * contains any of these revisions contains all changes that were read. Not thread-safe.
+ * Remembers the last changes that a reader has seen, and the {@link Heartbeats} since. A backup
+ * that contains one of those heartbeats contains all changes that were read. One change alone
+ * proves less, because a restored cluster can repeat it at the same revision, as when a lease
+ * expires again. Not thread-safe.
  */
 public final class HeartbeatTrail {
   /** More than a day at the default interval. */
   private static final int MAX_HEARTBEATS = 20_000;
 
+  private static final int MAX_COMPARED_REVISIONS = 32;
   private static final int MAX_COMPARED_KEYS = 16;
   private static final String WHAT = "looking for the last replicated write";
+
+  private record Write(ByteString key, LastRevision identity, boolean deletes) {
+    static Write of(KeyValue kv) {
+      return new Write(kv.getKey(), HeartbeatTrail.identity(kv), kv.getVersion() == 0);
+    }
+  }
 
   private final ReservedKeys reserved;
 
@@ -34,8 +43,14 @@ public final class HeartbeatTrail {
 
   private final Set<ByteString> timeKeys = new HashSet<>();
 
-  /** The revision after which only heartbeats were read, or null. */
-  private RevisionEvents start;
+  /** The revisions from the heartbeat before {@link #lastChange} up to it, newest first. */
+  private final Deque<List<Write>> recent = new ArrayDeque<>();
+
+  /** The revision after which only heartbeats were read, or 0. */
+  private long lastChange;
+
+  /** The last of those heartbeats, or null. */
+  private RevisionEvents lastHeartbeat;
 
   public HeartbeatTrail(ReservedKeys reserved) {
     this.reserved = reserved;
@@ -47,11 +62,17 @@ public final class HeartbeatTrail {
       return;
     }
     List<ByteString> keys = Lists.transform(revision.events(), each -> each.getKv().getKey());
-    if (start == null || !Heartbeats.isHeartbeat(keys, reserved)) {
-      clear();
-      start = revision;
+    if (lastChange == 0 || !Heartbeats.isHeartbeat(keys, reserved)) {
+      RevisionEvents before = lastHeartbeat;
+      if (before != null) {
+        clear();
+        remember(before);
+      }
+      remember(revision);
+      lastChange = revision.revision();
       return;
     }
+    lastHeartbeat = revision;
     for (Event event : revision.events()) {
       if (event.getKv().getVersion() > 0
           && Heartbeats.isTimeKey(event.getKv().getKey(), reserved)) {
@@ -64,8 +85,21 @@ public final class HeartbeatTrail {
     }
   }
 
+  private void remember(RevisionEvents revision) {
+    recent.addFirst(
+        revision.events().stream()
+            .limit(MAX_COMPARED_KEYS)
+            .map(each -> Write.of(each.getKv()))
+            .toList());
+    if (recent.size() > MAX_COMPARED_REVISIONS) {
+      recent.removeLast();
+    }
+  }
+
   public void clear() {
-    start = null;
+    lastChange = 0;
+    lastHeartbeat = null;
+    recent.clear();
     heartbeats.clear();
     timeKeys.clear();
   }
@@ -81,28 +115,29 @@ public final class HeartbeatTrail {
         return stored.getModRevision();
       }
     }
-    if (start == null) {
-      return 0;
-    }
-    for (Event event : Iterables.limit(start.events(), MAX_COMPARED_KEYS)) {
-      if (!has(cluster, event.getKv())) {
+    Set<ByteString> compared = new HashSet<>();
+    for (Write write : Iterables.concat(recent)) {
+      if (compared.add(write.key()) && !has(cluster, write)) {
         return 0;
       }
     }
-    return start.revision();
+    return lastChange;
   }
 
-  /** The key of a deletion has version 0. Once that is compacted, nothing proves it. */
-  private static boolean has(EtcdCaller cluster, KeyValue change) throws InterruptedException {
-    ByteString key = change.getKey();
+  private boolean has(EtcdCaller cluster, Write write) throws InterruptedException {
+    ByteString key = write.key();
+    long revision = write.identity().revision();
     try {
-      KeyValue then = cluster.get(WHAT, key, change.getModRevision());
-      return change.getVersion() > 0
-          ? identity(then).equals(identity(change))
-          : then.getVersion() == 0
-              && cluster.get(WHAT, key, change.getModRevision() - 1).getVersion() > 0;
+      KeyValue then = cluster.get(WHAT, key, revision);
+      return write.deletes()
+          ? then.getVersion() == 0 && cluster.get(WHAT, key, revision - 1).getVersion() > 0
+          : identity(then).equals(write.identity());
     } catch (HistoryUnavailableException e) {
-      return identity(cluster.get(WHAT, key, 0)).equals(identity(change));
+      KeyValue now = cluster.get(WHAT, key, 0);
+      // An absent key agrees with a compacted deletion, but only a later write can prove that.
+      return write.deletes()
+          ? now.getVersion() == 0 && revision < lastChange
+          : identity(now).equals(write.identity());
     }
   }
 

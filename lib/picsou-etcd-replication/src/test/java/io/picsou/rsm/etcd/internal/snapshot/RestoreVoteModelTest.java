@@ -131,4 +131,37 @@ class RestoreVoteModelTest {
     }
     assertThat(acceptances).isBetween(HISTORIES / 5, HISTORIES * 4 / 5);
   }
+
+  /** A lease expires again after a restore, and a client may write the same value again. */
+  @Test
+  void aRepeatedLastChangeDoesNotHideALostOne() throws InterruptedException {
+    ByteString lock = ByteString.copyFromUtf8("lock");
+    ByteString order = ByteString.copyFromUtf8("order");
+    for (ByteString repeated : List.of(ByteString.EMPTY, ByteString.copyFromUtf8("free"))) {
+      for (int heartbeats = 0; heartbeats < 3; heartbeats++) {
+        Cluster cluster = new Cluster();
+        cluster.write(lock, lock);
+        cluster.write(order, order);
+        for (int i = 0; i < heartbeats; i++) {
+          cluster.write(KEYS.heartbeat(), ByteString.copyFromUtf8("v1 " + i));
+        }
+        cluster.write(lock, repeated);
+        cluster.write(KEYS.heartbeat(), ByteString.copyFromUtf8("v1 9"));
+        RestoreVote vote = new RestoreVote(cluster, KEYS, 0, 1, Duration.ZERO);
+        for (KeyValue each : cluster.history) {
+          vote.onRead(
+              new RevisionEvents(
+                  each.getModRevision(), List.of(Event.newBuilder().setKv(each).build())),
+              0);
+        }
+        cluster.history.subList(1, cluster.history.size()).clear();
+        for (int i = 0; i <= heartbeats; i++) {
+          cluster.write(ByteString.copyFromUtf8("other"), order);
+        }
+        cluster.write(lock, repeated);
+
+        assertThat(vote.poll(0)).isEqualTo(RestoreVote.Result.REJECTED);
+      }
+    }
+  }
 }
