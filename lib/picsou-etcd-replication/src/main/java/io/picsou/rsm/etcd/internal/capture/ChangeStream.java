@@ -180,7 +180,7 @@ public final class ChangeStream {
       history.verify(resumed, current);
       if (resumed.revision() < position.revision()) {
         LOG.warn(
-            "etcd was restored, but has all captured changes of {}. The capture resumes after revision {}.",
+            "etcd was restored, but has all captured changes of {}. The capture resumes after revision {}. If you have instead raised the offset to skip changes, set one that has only the field revision.",
             name,
             resumed.revision());
       }
@@ -203,7 +203,6 @@ public final class ChangeStream {
   }
 
   private List<Change> onResponse(WatchResponse response) {
-
     if (!WatchStream.isFromCluster(response)) {
       throw RsmException.fatal(
           ("The watch of %s runs through a gRPC proxy that has merged it with another client's, and"
@@ -239,7 +238,6 @@ public final class ChangeStream {
   }
 
   private List<Change> onEvents(WatchResponse response) {
-
     List<Event> events = response.getEventsList();
     List<Change> changes = new ArrayList<>(events.size());
     for (int i = 0; i < events.size(); i++) {

@@ -33,7 +33,6 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
    * @throws HistoryUnavailableException if it was restored or wiped
    */
   void verify(Position position, ResponseHeader current) {
-
     if (current.getRevision() < position.revision()) {
       throw restored(
           "it is at revision %d, but was read up to revision %d"
@@ -81,7 +80,7 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
     return response == null ? null : Requests.firstKey(response);
   }
 
-  private static HistoryUnavailableException restored(String evidence) {
+  static HistoryUnavailableException restored(String evidence) {
     return new HistoryUnavailableException(
         HistoryUnavailableException.REWRITTEN,
         "etcd was " + HistoryUnavailableException.REWRITTEN + ": " + evidence);

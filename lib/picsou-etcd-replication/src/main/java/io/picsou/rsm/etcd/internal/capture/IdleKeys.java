@@ -1,15 +1,20 @@
 package io.picsou.rsm.etcd.internal.capture;
 
 import io.grpc.StatusRuntimeException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.watch.Connection;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Proves that the captured keys are still those that were delivered, when a compaction or a restore
  * has removed revisions of other keys, such as heartbeats. Not thread-safe.
  */
 final class IdleKeys {
+  private static final Logger LOG = LoggerFactory.getLogger(IdleKeys.class);
+
   private final Connection connection;
   private final KeyIntervals keys;
 
@@ -88,6 +93,9 @@ final class IdleKeys {
   /**
    * Returns where a new watch must start. That is before the position if a restore has lost only
    * revisions of other keys, because etcd uses their numbers again.
+   *
+   * @throws HistoryUnavailableException if the keys contradict a digest that this stream has
+   *     computed, and no revision has it
    */
   Position resumeFrom(Position position, long clusterRevision) throws InterruptedException {
     scan = null;
@@ -104,6 +112,16 @@ final class IdleKeys {
         digest = new KeyDigest(Math.min(revision, digest.revision()), digest.hash());
         return revision == position.completed() ? position : position.at(revision, Position.WHOLE);
       }
+    }
+    if (latest == position.completed() && !connection.isCompactedAfter(latest)) {
+      if (computed) {
+        throw HistoryCheck.restored(
+            "its keys at revision " + latest + " are not those that were read");
+      }
+      LOG.warn(
+          "The captured keys at revision {} do not have their stored digest. Unless you have changed the offset or the exclusions, etcd was restored, and the topic lacks changes.",
+          latest);
+      onChange();
     }
     return position;
   }

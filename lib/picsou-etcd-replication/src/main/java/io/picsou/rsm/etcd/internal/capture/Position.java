@@ -43,9 +43,12 @@ public record Position(
     return new Position(newClusterId, revision, index, snapshot, lastChange);
   }
 
-  /** Returns this position with a snapshot that begins here. */
+  /**
+   * Returns this position with a snapshot that begins here. It covers all of a partly delivered
+   * revision, whose first events the watch does not repeat.
+   */
   public Position withNewSnapshot() {
-    return withSnapshot(new Snapshot(completed(), ByteString.EMPTY));
+    return withSnapshot(new Snapshot(revision, ByteString.EMPTY));
   }
 
   Position withSnapshot(Snapshot newSnapshot) {

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -452,5 +453,75 @@ class ChangeStreamModelTest {
       assertThat(KeyDigest.parse(text)).isEqualTo(digest);
       assertThat(KeyDigest.parse(text.substring(0, random.nextInt(text.length())))).isNull();
     }
+  }
+
+  @Test
+  void aNewTopicGetsAllKeysOfAPartlyDeliveredRevision() throws InterruptedException {
+    for (long seed = 0; seed < HISTORIES; seed++) {
+      Run run = new Run(seed, SnapshotMode.INITIAL);
+      run.catchUp();
+      run.write(10);
+      run.step(true);
+      run.topic.clear();
+      run.stored = run.stored.withNewSnapshot();
+      run.restart();
+      run.catchUp();
+
+      assertThat(run.compactedTopic()).as("seed %d", seed).isEqualTo(run.capturedKeys());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"INITIAL", "NO_DATA"})
+  void aRunningCaptureNeverPassesAWriteAtAReusedRevision(SnapshotMode mode) throws Exception {
+    Run run = new Run(1, mode);
+    run.heartbeats(5);
+    run.idle();
+    run.etcd.restore(run.etcd.revision() - 3, true);
+    run.etcd.write(Map.of("a/new", "after the restore"));
+    run.etcd.compact(mode == SnapshotMode.INITIAL ? run.etcd.revision() : 0);
+    run.heartbeats(5);
+
+    assertThatThrownBy(run::catchUp).hasMessageContaining("restored");
+  }
+
+  @Test
+  void anOffsetThatWasRaisedPastACompactionIsAccepted() throws InterruptedException {
+    Run run = new Run(1, SnapshotMode.INITIAL);
+    run.idle();
+    run.etcd.write(Map.of("a/skipped", "v"));
+    run.etcd.compact(run.etcd.revision());
+    run.stored = run.stored.at(run.etcd.revision(), Position.WHOLE);
+    run.restart();
+    run.etcd.write(Map.of("a/later", "v"));
+    run.catchUp();
+
+    assertThat(run.compactedTopic()).containsKey(ByteString.copyFromUtf8("a/later"));
+  }
+
+  @Test
+  void aCompactionDoesNotHideAnotherValueAtTheSameRevision() throws InterruptedException {
+    Run run = new Run(1, SnapshotMode.INITIAL);
+    run.etcd.write(Map.of("a/x", "lost"));
+    run.idle();
+    run.etcd.restore(run.etcd.revision() - 1, true);
+    run.etcd.write(Map.of("a/x", "other"));
+    run.heartbeats(3);
+    run.etcd.compact(run.etcd.revision());
+    run.heartbeats(1);
+
+    assertThatThrownBy(run::catchUp).hasMessageContaining("restored");
+  }
+
+  /** Offsets keep a digest across an upgrade, so its definition must not change. */
+  @Test
+  void storedDigestsKeepTheirMeaning() throws InterruptedException {
+    ByteString prefix = ByteString.copyFromUtf8("a/");
+    ModelEtcd etcd = new ModelEtcd(new Random(1), prefix);
+    etcd.write(Map.of("a/x", "v"));
+    Fingerprint last = Fingerprint.of(etcd.events(2).get(0).getKv());
+
+    assertThat(new KeyDigest.Scan(etcd, KeyIntervals.ofPrefixes(List.of(prefix)), last, 2).next())
+        .hasToString("2:c9ea2875ce20ee43");
   }
 }
