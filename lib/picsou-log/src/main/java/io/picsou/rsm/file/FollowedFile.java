@@ -6,6 +6,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -208,6 +209,29 @@ final class FollowedFile implements AutoCloseable {
   /** Returns whether the path had stopped naming this file before the last read. */
   boolean isGone() {
     return Stamp.GONE.equals(stamp);
+  }
+
+  /** Fails if the file that has replaced this one differs in any byte that was read from it. */
+  void verifyReplacement() throws IOException {
+    if (Files.isDirectory(path)) {
+      return; // The file has become the first segment.
+    }
+    long end = Math.min(position(), channel.size());
+    ByteBuffer before = ByteBuffer.allocate(FileBytes.PIECE_BYTES);
+    ByteBuffer now = ByteBuffer.allocate(FileBytes.PIECE_BYTES);
+    try (FileChannel replacement = FileChannel.open(path, READ)) {
+      for (long at = format.headerBytes(); at < end; at += FileBytes.PIECE_BYTES) {
+        int length = (int) Math.min(FileBytes.PIECE_BYTES, end - at);
+        FileBytes.read(channel, before.clear().limit(length), at);
+        FileBytes.read(replacement, now.clear().limit(length), at);
+        int differing = before.flip().mismatch(now.flip());
+        if (differing >= 0) {
+          throw anotherLog(path, "has other content at byte " + (at + differing) + " now", last);
+        }
+      }
+    } catch (NoSuchFileException e) {
+      // A trim has deleted the segment, so only the offset's checksum identifies the log.
+    }
   }
 
   static RsmException removed(Path path, long read) {

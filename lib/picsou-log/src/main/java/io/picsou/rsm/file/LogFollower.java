@@ -51,6 +51,10 @@ final class LogFollower implements ResumableFileReader {
 
   private volatile long position;
   private volatile FollowedFile file;
+
+  /** The file that its path has stopped naming, until it is compared with the new one, or null. */
+  private volatile FollowedFile replaced;
+
   private volatile boolean segmented;
   private boolean missing;
   private long nextListingNanos;
@@ -120,7 +124,11 @@ final class LogFollower implements ResumableFileReader {
         offset = file.end().orElse(offset);
         Frame frame = segmented ? nextInSegment(maxBytes) : file.next(maxBytes);
         position = file.position();
-        if (frame == null && (file.isGone() || (segmented && hasNextSegment()))) {
+        verifyReplacement();
+        if (frame == null && file.isGone()) {
+          replaced = file;
+          file = null;
+        } else if (frame == null && segmented && hasNextSegment()) {
           closeFile();
         } else {
           recognized = true;
@@ -141,10 +149,12 @@ final class LogFollower implements ResumableFileReader {
       }
       return null;
     } catch (ClosedByInterruptException e) {
+      closeReplaced();
       closeFile();
       Thread.interrupted();
       throw (InterruptedException) new InterruptedException("while reading " + path).initCause(e);
     } catch (IOException e) {
+      closeReplaced(); // On NFS, a deleted file cannot be read any more.
       closeFile();
       if (isClosed()) {
         return null;
@@ -152,6 +162,20 @@ final class LogFollower implements ResumableFileReader {
       throw new RsmException(
           "cannot read %s after entry %d: %s".formatted(path, offset.sequence(), e), true, e);
     }
+  }
+
+  /** An offset's checksum leaves out the middle of a file, which an editor may have changed. */
+  private void verifyReplacement() throws IOException {
+    if (replaced != null) {
+      replaced.verifyReplacement();
+      closeReplaced();
+    }
+  }
+
+  private void closeReplaced() {
+    FollowedFile open = replaced;
+    replaced = null;
+    release(open);
   }
 
   /** Reads the current segment, and fails if a later one exists that its end does not lead to. */
@@ -308,6 +332,7 @@ final class LogFollower implements ResumableFileReader {
   public void close() {
     closed.countDown();
     release(file);
+    release(replaced);
   }
 
   private void closeFile() {

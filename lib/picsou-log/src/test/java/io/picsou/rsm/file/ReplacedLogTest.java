@@ -187,4 +187,25 @@ class ReplacedLogTest {
     assertThat(log).isDirectoryNotContaining("glob:**.new");
     assertThat(LogFiles.verify(log).entries()).isOne();
   }
+
+  @ParameterizedTest
+  @EnumSource(FileFormat.class)
+  void aReplacementThatDiffersOnlyInTheMiddleIsRefused(FileFormat format) throws Exception {
+    String filler = "x".repeat(300_000);
+    Path log = write("log", format, 0, filler, "old", filler);
+    try (LogFollower running = reader(log, format, FileOffset.after(0))) {
+      Logs.readAll(running, 1000);
+      Files.move(
+          write("edited", format, 0, filler, "new", filler, "more"),
+          log,
+          StandardCopyOption.ATOMIC_MOVE);
+      assertThatThrownBy(() -> running.read(1000, Logs.NOW)).hasMessageContaining("other content");
+
+      Files.move(
+          write("copy", format, 0, filler, "old", filler, "more"),
+          log,
+          StandardCopyOption.ATOMIC_MOVE);
+      assertThat(Logs.readAll(running, 1000)).map(Entry::sequence).containsExactly(4L);
+    }
+  }
 }
