@@ -97,7 +97,10 @@ public final class ProducerShim implements AutoCloseable {
     return ClientBytes.received(producer.metrics());
   }
 
-  /** Returns true if Kafka has acknowledged all entries that were sent. */
+  /**
+   * Returns true if Kafka has acknowledged all entries that were sent, apart from heartbeats of
+   * etcd at their end.
+   */
   public boolean drained() {
     return publisher.drained();
   }

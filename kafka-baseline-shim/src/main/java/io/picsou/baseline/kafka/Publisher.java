@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
@@ -43,8 +45,11 @@ final class Publisher {
   private volatile ShimException failure;
   private final LogActivity log = new LogActivity();
 
-  /** How many entries were sent, apart from the heartbeats at their end. */
-  private volatile long required;
+  /** Heartbeats are counted apart, because partitions acknowledge in any order. */
+  private final AtomicLong sentChanges = new AtomicLong();
+
+  private final NavigableSet<Long> pendingHeartbeats = new ConcurrentSkipListSet<>();
+  private final AtomicLong ackedChanges = new AtomicLong();
 
   /**
    * @param published maps each of this sender's partitions to the last entry that it already has.
@@ -86,7 +91,9 @@ final class Publisher {
       size = EntryCodec.sizeAt(bytes, position);
       if (sequence > published.getOrDefault(partitions.of(sequence), Long.MAX_VALUE)) {
         if (active) {
-          required = sentEntries.get() + 1;
+          sentChanges.incrementAndGet();
+        } else {
+          pendingHeartbeats.add(sequence);
         }
         send(sequence, bytes, position, size);
       }
@@ -149,6 +156,9 @@ final class Publisher {
     public void onCompletion(RecordMetadata metadata, Exception problem) {
       if (problem == null) {
         acked.accumulateAndGet(sequence, Math::max);
+        if (!pendingHeartbeats.remove(sequence)) {
+          ackedChanges.incrementAndGet();
+        }
         ackedEntries.incrementAndGet();
         ackedBytes.addAndGet(size);
         lastResponseNanos = System.nanoTime();
@@ -185,10 +195,11 @@ final class Publisher {
   }
 
   boolean drained() {
-    return ackedEntries.get() >= required;
+    return ackedChanges.get() == sentChanges.get()
+        && pendingHeartbeats.floor(log.lastActive()) == null;
   }
 
   long activity() {
-    return log.lastActive() + Math.min(ackedEntries.get(), required);
+    return log.lastActive() + ackedChanges.get();
   }
 }

@@ -3,13 +3,23 @@ package io.picsou.baseline.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.generator.GeneratorReader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -117,5 +127,55 @@ class PublisherTest {
 
   private static long sequence(ProducerRecord<byte[], byte[]> record) {
     return EntryCodec.sequenceAt(ByteBuffer.wrap(record.value()), 0);
+  }
+
+  @Test
+  void anAcknowledgedHeartbeatDoesNotStandInForAChange() throws InterruptedException {
+    List<Callback> callbacks = new ArrayList<>();
+    MockProducer<byte[], byte[]> unordered =
+        new MockProducer<>() {
+          @Override
+          public synchronized Future<RecordMetadata> send(
+              ProducerRecord<byte[], byte[]> record, Callback callback) {
+            callbacks.add(callback);
+            return new CompletableFuture<>();
+          }
+        };
+    byte[] snapshotChunk = {2};
+    byte[] heartbeat = {1};
+    Iterator<Entry> entries =
+        List.of(Entry.of(1, snapshotChunk), Entry.of(2, heartbeat), Entry.of(3, heartbeat))
+            .iterator();
+    CommittedLogReader reader =
+        new CommittedLogReader() {
+          @Override
+          public Frame read(int maxBytes, Duration timeout) {
+            return entries.hasNext() ? Frame.of(List.of(entries.next())) : null;
+          }
+
+          @Override
+          public void close() {}
+        };
+    CommonSettings settings =
+        ProducerSettings.of(
+                Map.of(
+                    "bootstrap.servers",
+                    "h:1",
+                    "topic",
+                    "t",
+                    "replicas",
+                    "1",
+                    "replica",
+                    "0",
+                    "partitions.per.replica",
+                    "2"))
+            .common();
+    Publisher publisher = new Publisher(unordered, reader, settings, Map.of(0, 0L, 1, 0L), 1000);
+    publishAll(publisher);
+
+    callbacks.get(1).onCompletion(null, null);
+    assertThat(publisher.drained()).isFalse();
+    callbacks.get(0).onCompletion(null, null);
+    assertThat(publisher.drained()).isTrue();
   }
 }

@@ -80,4 +80,9 @@ public final class EtcdSourceTask extends LogSourceTask {
     }
     return offset;
   }
+
+  @Override
+  boolean mayHaveHeartbeats() {
+    return true;
+  }
 }

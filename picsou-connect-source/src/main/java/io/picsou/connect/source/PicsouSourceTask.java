@@ -219,4 +219,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
       LOG.info("link {}: stopped receiving\n{}", link.link().id(), current.status());
     }
   }
+
+  @Override
+  boolean mayHaveHeartbeats() {
+    return true;
+  }
 }

@@ -84,7 +84,12 @@ abstract class ReplicaSourceTask extends SourceTask implements SourceHealth {
 
   @Override
   public final boolean polledOnlyHeartbeats() {
-    return encoder.lastActive() == lastActiveBeforePoll;
+    return mayHaveHeartbeats() && encoder.lastActive() == lastActiveBeforePoll;
+  }
+
+  /** Returns whether the log can come from etcd. In others, any entry is a change. */
+  boolean mayHaveHeartbeats() {
+    return false;
   }
 
   private List<SourceRecord> nextCheckedRecords() throws InterruptedException {

@@ -3,6 +3,8 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
 import io.picsou.rsm.file.FileLogAppender;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -132,5 +134,17 @@ class FileSourceTaskTest {
 
   private static Object[] range(long first, long last) {
     return java.util.stream.LongStream.rangeClosed(first, last).boxed().toArray();
+  }
+
+  @Test
+  void anEntryThatLooksLikeAnEmptyRevisionIsNoHeartbeat() throws Exception {
+    path = directory.resolve("flags.log");
+    try (FileLogAppender log = FileLogAppender.open(path)) {
+      log.append(Frame.of(List.of(Entry.of(1, new byte[] {1}))));
+    }
+    start(new StoredOffsets(), 100);
+
+    assertThat(task.poll()).hasSize(1);
+    assertThat(task.polledOnlyHeartbeats()).isFalse();
   }
 }

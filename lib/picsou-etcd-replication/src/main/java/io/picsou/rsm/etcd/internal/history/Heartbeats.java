@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.List;
 
@@ -57,6 +58,21 @@ public final class Heartbeats {
       return keys.isEmpty() || isHeartbeat(keys, DEFAULT_KEYS);
     } catch (IllegalArgumentException e) {
       return false; // It is a snapshot chunk, or does not come from etcd.
+    }
+  }
+
+  /** Returns whether an entry has a form that an etcd log can have. */
+  static boolean mayBeOfEtcd(Entry entry) {
+    if (entry.key() != null) {
+      return false;
+    }
+    try {
+      if (!SnapshotChunk.isChunk(entry.payload())) {
+        var unused = EtcdRevision.decode(entry.payload());
+      }
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
     }
   }
 }

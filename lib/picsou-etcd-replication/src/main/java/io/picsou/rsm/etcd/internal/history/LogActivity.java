@@ -14,6 +14,9 @@ public final class LogActivity {
   /** Larger frames are not decoded. */
   private static final int MAX_HEARTBEAT_BYTES = 64 << 10;
 
+  /** Whether a sampled entry has shown that the log is not from etcd, and so has no heartbeats. */
+  private boolean otherKind;
+
   private long windowStartNanos;
   private long windowEntries;
   private volatile long lastActive;
@@ -23,10 +26,15 @@ public final class LogActivity {
     if (windowEntries == 0 || nowNanos - windowStartNanos >= WINDOW_NANOS) {
       windowStartNanos = nowNanos;
       windowEntries = 0;
+      otherKind =
+          otherKind
+              || !Heartbeats.mayBeOfEtcd(
+                  frame.slice(frame.first(), frame.first()).entries().get(0));
     }
     windowEntries += frame.count();
     boolean active =
-        windowEntries > Heartbeats.MAX_STEP
+        otherKind
+            || windowEntries > Heartbeats.MAX_STEP
             || frame.sizeBytes() > MAX_HEARTBEAT_BYTES
             || !frame.entries().stream().allMatch(Heartbeats::isHeartbeat);
     if (active) {

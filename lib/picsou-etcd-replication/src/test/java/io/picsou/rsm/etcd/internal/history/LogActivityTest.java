@@ -57,4 +57,11 @@ class LogActivityTest {
     }
     assertThat(log.add(frame(List.of()), Duration.ofSeconds(5).toNanos())).isFalse();
   }
+
+  @Test
+  void aLogOfAnotherKindHasNoHeartbeats() {
+    log.add(Frame.of(List.of(Entry.of(1, new byte[] {0}))), 0);
+
+    assertThat(log.add(frame(List.of()), Duration.ofSeconds(5).toNanos())).isTrue();
+  }
 }
