@@ -29,8 +29,8 @@ import java.util.function.Consumer;
  *
  * <p>The target may be written by a mirror, or by a sink with the default {@code
  * etcd.applied.prefix}. If a cluster compacts the revision that is being read, the comparison
- * continues at a newer checkpoint. Only {@link #revision} and {@link #left} may be called from
- * other threads.
+ * continues with the current keys as long as they are unchanged, and then at a newer checkpoint.
+ * Only {@link #revision} and {@link #left} may be called from other threads.
  */
 public final class MirrorCheck implements AutoCloseable {
   /** How long to wait for a newer checkpoint if the current one cannot be compared. */
@@ -39,6 +39,7 @@ public final class MirrorCheck implements AutoCloseable {
   private static final ByteString APPLIED_PREFIX =
       ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX);
 
+  private static final long CURRENT_REVISION = 0;
   private static final long PAUSE_MILLIS = 200;
   private static final long PROGRESS_INTERVAL_KEYS = 1_000;
 
@@ -79,19 +80,17 @@ public final class MirrorCheck implements AutoCloseable {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       long before = keys;
-      try {
-        compare(differences);
+      if (compare(revision, differences) || compare(CURRENT_REVISION, differences)) {
         return;
-      } catch (HistoryUnavailableException e) {
-        if (keys > before) {
-          deadline = System.nanoTime() + TIMEOUT.toNanos();
-        }
-        pause(
-            deadline,
-            "revision %d of the source or revision %d of the target was compacted, and no mirror is running"
-                .formatted(revision(), targetRevision));
-        awaitRevisions();
       }
+      if (keys > before) {
+        deadline = System.nanoTime() + TIMEOUT.toNanos();
+      }
+      pause(
+          deadline,
+          "revision %d of the source or revision %d of the target was compacted, and no mirror is running"
+              .formatted(revision(), targetRevision));
+      awaitRevisions();
     }
   }
 
@@ -182,14 +181,28 @@ public final class MirrorCheck implements AutoCloseable {
     }
   }
 
-  /** Continues after the last key that was compared. */
-  private void compare(Consumer<Difference> differences) throws InterruptedException {
+  /** Continues after the last key that was compared, and returns whether it has reached the end. */
+  private boolean compare(long sourceRevision, Consumer<Difference> differences)
+      throws InterruptedException {
+    try {
+      return compareKeys(sourceRevision, differences);
+    } catch (HistoryUnavailableException e) {
+      return false;
+    }
+  }
+
+  private boolean compareKeys(long sourceRevision, Consumer<Difference> differences)
+      throws InterruptedException {
     MergeCursor comparison =
         new MergeCursor(
-            source.pages(revision, nextSuffix, range::containsSuffix),
+            source.pages(sourceRevision, nextSuffix, range::containsSuffix),
             target.pages(targetRevision, nextSuffix, range::containsSuffix));
     while (comparison.advance()) {
       context.checkStopped();
+      if (sourceRevision == CURRENT_REVISION
+          && (comparison.sourceItem() == null || comparison.sourceItem().revision() > revision)) {
+        return false; // The key may have changed since the checkpoint.
+      }
       if (!comparison.same()) {
         String key = KeyText.of(range.targetKey(comparison.suffix()));
         differences.accept(new Difference(key, kind(comparison)));
@@ -200,6 +213,7 @@ public final class MirrorCheck implements AutoCloseable {
       }
       nextSuffix = KeyInterval.after(comparison.suffix());
     }
+    return true;
   }
 
   private static Difference.Kind kind(MergeCursor comparison) {

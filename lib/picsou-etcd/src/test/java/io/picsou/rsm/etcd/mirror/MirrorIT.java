@@ -339,4 +339,15 @@ class MirrorIT {
     }
     return found;
   }
+
+  @Test
+  void aStoppedMirrorIsCheckedAfterItsSourceHasCompactedOtherKeys() throws Exception {
+    fill("stopped/", 10);
+    MirrorRun.sync(both.below("stopped/"));
+    both.source.compact(both.source.put("elsewhere", "1"));
+    assertThat(differences("stopped/")).isEmpty();
+
+    both.target.delete("stopped/8");
+    assertThat(differences("stopped/")).containsExactly("stopped/8 is missing in the target");
+  }
 }
