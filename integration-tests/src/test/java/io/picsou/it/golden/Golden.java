@@ -13,6 +13,8 @@ final class Golden {
 
   static final String SINCE_1_2_0 = "io.picsou.it.golden.Golden#releasesSince120";
 
+  static final String SINCE_1_3_0 = "io.picsou.it.golden.Golden#releasesSince130";
+
   static final Path ROOT = Path.of("src", "test", "resources", "golden");
 
   private Golden() {}
@@ -27,6 +29,10 @@ final class Golden {
     return releases().stream()
         .filter(release -> !release.endsWith("1.0.0") && !release.endsWith("1.1.0"))
         .toList();
+  }
+
+  static List<Path> releasesSince130() throws IOException {
+    return releasesSince120().stream().filter(release -> !release.endsWith("1.2.0")).toList();
   }
 
   /** Returns the files of a directory, without locks and settings. */

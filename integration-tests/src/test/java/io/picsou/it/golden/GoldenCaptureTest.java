@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.connect.source.internal.capture.CaptureConfig;
+import io.picsou.connect.source.internal.capture.KeyDigests;
 import io.picsou.connect.source.internal.capture.PrefixList;
 import io.picsou.connect.source.internal.capture.StartPlan;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +35,28 @@ class GoldenCaptureTest {
     assertThat(plan(settings, stored).starts().get(0).position().snapshot()).isNull();
     settings.put("transforms.after.field", "before");
     assertThatThrownBy(() -> plan(settings, stored)).hasMessageContaining("transforms has changed");
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_3_0)
+  void digestsAndEffectsAreReadAndWrittenAlike(Path release) throws IOException {
+    List<StoredRecord> stored = StoredRecord.read(release.resolve("capture-digests.jsonl"));
+    Map<String, Object> list =
+        stored.stream()
+            .map(StoredRecord::offset)
+            .filter(each -> each.containsKey("digests"))
+            .findFirst()
+            .orElseThrow();
+    Map<String, Object> content =
+        new HashMap<>(PrefixList.content(plan(Samples.capture("localhost:1"), stored)));
+    content.put("revision", list.get("revision"));
+    List<SourceRecord> polled =
+        new ArrayList<>(
+            List.of(new SourceRecord(PrefixList.PARTITION, content, "heartbeats", null, null)));
+
+    new KeyDigests(list).addTo(polled, List.of());
+
+    assertThat(polled.get(0).sourceOffset()).isEqualTo(list);
   }
 
   private static StartPlan plan(Map<String, String> settings, List<StoredRecord> stored) {

@@ -221,6 +221,13 @@ class GoldenKeysTest {
         .isEqualTo(size);
   }
 
+  /** Replicas read only the mod revision of each other's votes, so the key is what must agree. */
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_3_0)
+  void theVoteOfAReplicaIsFound(Path release) throws IOException {
+    assertThat(values(release, "restored", LOG.restoreVote(2))).hasSize(1);
+  }
+
   /** Parses role records, and asserts that storing them again would keep all of their fields. */
   private static List<RoleRecord> roles(List<ByteString> values) {
     List<RoleRecord> roles = new ArrayList<>();

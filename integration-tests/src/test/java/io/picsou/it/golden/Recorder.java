@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -73,6 +74,20 @@ public final class Recorder {
     recorder.stripesAndRestarts();
     recorder.keysAfterRestores();
     recorder.withKeysOf("quiet", recorder::quiet);
+    recorder.captureDigests();
+  }
+
+  private void captureDigests() throws IOException {
+    try (EtcdCluster cluster = EtcdCluster.start(work.resolve("digests"), 1);
+        EtcdClient etcd = cluster.client(0)) {
+      etcd.put("/shop/stock", "10");
+      try (Tasks.Source source =
+          new Tasks.Source(new EtcdCdcSourceTask(), Samples.capture(cluster.endpoint(0)), null)) {
+        StoredRecord.write(
+            output.resolve("capture-digests.jsonl"),
+            source.pollUntil(each -> each.offset().containsKey("digests")));
+      }
+    }
   }
 
   private void keysAfterRestores() throws IOException {
@@ -81,6 +96,7 @@ public final class Recorder {
         output.resolve("restored.keys"),
         List.of(
             keys.history().toStringUtf8() + "\tv1 raft=" + new RaftPosition(2, 517, 515),
+            keys.restoreVote(2).toStringUtf8() + "\tv1 " + new UUID(1, 2),
             keys.adopted().toStringUtf8()
                 + "\t"
                 + SinkKeys.revision(Samples.REVISION).toStringUtf8()));
