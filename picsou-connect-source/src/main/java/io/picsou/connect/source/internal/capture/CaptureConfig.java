@@ -144,7 +144,8 @@ public final class CaptureConfig {
             ConfigDef.Range.atLeast(0),
             LOW,
             "Time between two heartbeats of an idle prefix. One is written earlier if"
-                + " etcd compacts the revision of its offset. With 0, none are written.");
+                + " etcd compacts the revision of its offset, or after its keys have become idle."
+                + " With 0, none are written.");
   }
 
   private void check() {
