@@ -75,6 +75,7 @@
     <slf4j.version>1.7.36</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.7</jackson.version>
+    <msgpack.version>0.9.12</msgpack.version>
     <prometheus.version>1.4.3</prometheus.version>
     <progressbar.version>0.10.1</progressbar.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -336,6 +337,11 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-simple</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.msgpack</groupId>
+        <artifactId>msgpack-core</artifactId>
+        <version>${msgpack.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -33,7 +33,7 @@ final class TransactionCommitment {
     }
   }
 
-  private static byte[] flat(List<byte[]> transactions) {
+  private static byte[] flat(List<byte[]> transactions) throws IOException {
     List<byte[]> parts = new ArrayList<>();
     parts.add(transactions.isEmpty() ? NIL : MessagePack.arrayHead(transactions.size()));
     parts.addAll(transactions);

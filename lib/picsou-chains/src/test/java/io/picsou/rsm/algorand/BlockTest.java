@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
@@ -47,6 +49,17 @@ class BlockTest {
     byte[] start = Arrays.copyOf(answer, answer.length * part / 1000);
 
     assertThatThrownBy(() -> Block.parse(start)).isInstanceOf(EOFException.class);
+  }
+
+  /** The values are maps, arrays, binaries, strings and extensions that claim gigabytes. */
+  @ParameterizedTest
+  @ValueSource(strings = {"df", "dd", "c6", "db", "c9"})
+  void trustsNoLengthBeyondTheInput(String type) {
+    for (String length : List.of("40000000", "7fffffff", "80000000", "ffffffff")) {
+      byte[] value = HexFormat.of().parseHex(type + length + "00");
+      assertThatThrownBy(new MessagePack(value)::skip).isInstanceOf(EOFException.class);
+      assertThatThrownBy(new MessagePack(value)::bytes).isInstanceOf(IOException.class);
+    }
   }
 
   /** Corrupt input fails a check, or throws an exception that the reader handles. */
