@@ -5,6 +5,7 @@ import io.picsou.bench.compare.CompareResult.SystemResult;
 import io.picsou.bench.net.NetworkMeasurement;
 import io.picsou.bench.net.NetworkShape;
 import io.picsou.bench.net.WireBytes;
+import io.picsou.cli.status.Table;
 import io.picsou.core.cluster.Thresholds;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -20,21 +21,21 @@ public final class CompareText {
   /** Prints the parameters, all tables and the verdict. */
   public static void print(CompareResult result, PrintWriter out) {
     header(result, out);
-    table(throughput(result), out);
+    Table.print(throughput(result), 1, out);
     if (result.parameters().workload().source() == CompareOptions.Source.ETCD
         || result.parameters().workload().openLoop()) {
       out.println();
-      table(committed(result), out);
+      Table.print(committed(result), 1, out);
     }
     out.println();
-    table(cost(result), out);
+    Table.print(cost(result), 1, out);
     if (result.network() != null) {
       out.println();
-      table(betweenSites(result), out);
+      Table.print(betweenSites(result), 1, out);
     }
     if (result.parameters().workload().openLoop()) {
       out.println();
-      table(latency(result), out);
+      Table.print(latency(result), 1, out);
     }
     out.println();
     verdict(result, out);
@@ -44,7 +45,7 @@ public final class CompareText {
   public static void printBrief(CompareResult result, PrintWriter out) {
     out.println(summary(result));
     out.println();
-    table(brief(result), out);
+    Table.print(brief(result), 1, out);
     out.println();
     verdict(result, out);
   }
@@ -270,22 +271,6 @@ public final class CompareText {
             ? "OK: in every round each correct receiver had what its system guarantees"
                 + " (digests)."
             : "FAILED: see above.");
-  }
-
-  private static void table(List<List<String>> rows, PrintWriter out) {
-    int[] widths = new int[rows.get(0).size()];
-    for (List<String> row : rows) {
-      for (int i = 0; i < row.size(); i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
-      }
-    }
-    for (List<String> row : rows) {
-      StringBuilder line = new StringBuilder(text("%-" + widths[0] + "s", row.get(0)));
-      for (int i = 1; i < row.size(); i++) {
-        line.append(text("  %" + widths[i] + "s", row.get(i)));
-      }
-      out.println(line);
-    }
   }
 
   private static String number(double value) {
