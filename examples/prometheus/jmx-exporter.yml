@@ -4,7 +4,8 @@
 # If the worker already has an exporter, insert all rules but the last before its own.
 # A worker has thousands of metrics, so each rule that ignores the value caches its matches.
 rules:
-  - pattern: 'io.picsou<type=(source|sink), connector="(.*)", partition=(\d+)><>(\w+): .*'
+  # `make docs` generates the rules for Picsou's metrics.
+  - pattern: 'io.picsou<type=(source|sink|stall), connector="(.*)", partition=(\d+)><>(last_entry|lag_entries|lag_seconds|lag_bytes|last_revision|seconds_since_success|copy_age_seconds|revision_gap|target_database_bytes|source_database_bytes|seconds): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4
@@ -12,17 +13,7 @@ rules:
     labels:
       connector: $2
       partition: $3
-
-  - pattern: 'io.picsou<type=stall, connector="(.*)", partition=(\d+)><>[Ss]econds: .*'
-    cache: true
-    name: picsou_stall_seconds
-    type: GAUGE
-    labels:
-      connector: $1
-      partition: $2
-
-  # Gauges first, then counters.
-  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(lag_\w+|last_entry|entries_in_flight|compression_ratio|encrypted|stripe_version|senders_avoided|peers_\w+): .*'
+  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(last_entry|lag_entries|lag_bytes|lag_seconds|entries_in_flight|peers_connected|peers_away|stripe_version|senders_avoided|compression_ratio|encrypted): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4
@@ -30,7 +21,7 @@ rules:
     labels:
       link: $2
       replica: $3
-  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(\w+): .*'
+  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(reconnects|entries_sent|bytes_sent|entries_resent|entries_from_history|acks_received|probes_sent|throttled_seconds|entries_received|entries_from_peers|duplicates|entries_dropped|entries_forwarded|fetches|acks_sent|batches_sent|batches_received|bytes_received|bytes_from_peers|bytes_before_compression|bytes_after_compression|dropped|corrupt|evidence|connections|refusals): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4
@@ -38,7 +29,6 @@ rules:
     labels:
       link: $2
       replica: $3
-
   - pattern: 'io.picsou<type=(sender|receiver)-peer, link="(.*)", replica=(\d+), peer=([\w-]+)><>(connected|queued_bytes|window_bytes|bytes_in_flight|avoided): .*'
     cache: true
     attrNameSnakeCase: true
@@ -48,16 +38,27 @@ rules:
       link: $2
       replica: $3
       peer: $4
-  - pattern: 'io.picsou<type=sender-peer, link="(.*)", replica=(\d+), peer=([\w-]+)><>round_trip_micros: .*'
+  - pattern: 'io.picsou<type=(sender|receiver)-peer, link="(.*)", replica=(\d+), peer=([\w-]+)><>(round_trip)_micros: .*'
     cache: true
     attrNameSnakeCase: true
-    name: picsou_sender_peer_round_trip_seconds
+    name: picsou_$1_peer_$5_seconds
     type: GAUGE
     valueFactor: 0.000001
     labels:
-      link: $1
-      replica: $2
-      peer: $3
+      link: $2
+      replica: $3
+      peer: $4
+  # End of the generated rules.
+
+  # Metrics that your own code adds to a task.
+  - pattern: 'io.picsou<type=(source|sink), connector="(.*)", partition=(\d+)><>(\w+): .*'
+    cache: true
+    attrNameSnakeCase: true
+    name: picsou_$1_$4
+    type: GAUGE
+    labels:
+      connector: $2
+      partition: $3
 
   - pattern: 'kafka.connect<type=connect-worker-metrics, connector="?(.+?)"?><>connector-failed-task-count: .*'
     cache: true

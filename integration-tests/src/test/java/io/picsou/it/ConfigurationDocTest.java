@@ -9,16 +9,25 @@ import org.junit.jupiter.api.Test;
 
 class ConfigurationDocTest {
   private static final Path DOC = Path.of("..", "docs", "configuration.md");
+  private static final Path RULES = Path.of("..", "examples", "prometheus", "jmx-exporter.yml");
 
   @Test
   void thePageMatchesTheConnectorDefinitions() throws IOException {
-    String text = ConfigurationDoc.text();
+    assertUpToDate(DOC, ConfigurationDoc.text());
+  }
+
+  @Test
+  void theExporterRulesMatchTheMetricDescriptions() throws IOException {
+    assertUpToDate(RULES, ExporterRules.update(Files.readString(RULES)));
+  }
+
+  private static void assertUpToDate(Path file, String text) throws IOException {
     if (Boolean.getBoolean("picsou.docs.write")) {
-      Files.writeString(DOC, text);
+      Files.writeString(file, text);
     }
 
-    assertThat(Files.readString(DOC))
-        .as("docs/configuration.md is out of date: run 'make docs'")
+    assertThat(Files.readString(file))
+        .as("%s is out of date: run 'make docs'", file)
         .isEqualTo(text);
   }
 }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -41,6 +40,23 @@ class DashboardTest {
     assertThat(metricNames(alerts.substring(0, alerts.indexOf("- name: picsou-mirror"))))
         .hasSizeGreaterThan(4)
         .isSubsetOf(exported());
+  }
+
+  @Test
+  void everyMetricIsExportedAsItsKind() throws IOException {
+    Set<String> exported = exported();
+    for (MetricDescription each : MetricDescription.ALL) {
+      for (String type : each.types()) {
+        String name =
+            "picsou_" + type.replace('-', '_') + "_" + ExporterRules.snakeCase(each.name());
+        switch (each.kind()) {
+          case GAUGE -> assertThat(exported).contains(name);
+          case COUNTER -> assertThat(exported).contains(name + "_total");
+          case MICROS -> assertThat(exported).contains(name.replace("_micros", "_seconds"));
+          case UNTYPED -> assertThat(exported).doesNotContain(name + "_total");
+        }
+      }
+    }
   }
 
   private static Set<String> metricNames(String text) {
@@ -95,7 +111,7 @@ class DashboardTest {
           case "sender", "receiver" -> "link=\"l\", replica=0";
           default -> "link=\"l\", replica=0, peer=receiver-1";
         };
-    String name = metric.replaceAll("(?<=[a-z0-9])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+    String name = ExporterRules.snakeCase(metric);
     return "io.picsou<type=%s, %s><>%s: 0".formatted(type, labels, name);
   }
 }
