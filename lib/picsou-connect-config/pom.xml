@@ -14,6 +14,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
       <scope>provided</scope>

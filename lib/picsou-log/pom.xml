@@ -24,7 +24,8 @@
     <dependency>
       <groupId>io.picsou</groupId>
       <artifactId>picsou-common</artifactId>
-      <scope>test</scope>
+      <!-- Only ServerSettings needs it, whose callers have it. Other users do not inherit gRPC. -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

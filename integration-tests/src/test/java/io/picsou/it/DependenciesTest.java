@@ -95,7 +95,14 @@ class DependenciesTest {
         .mayOnlyBeAccessedByLayers("source", "sink", "command", "measurements")
         .whereLayer("common")
         .mayOnlyBeAccessedByLayers(
-            "transport", "rsm", "kafka baseline", "source", "sink", "command", "measurements")
+            "transport",
+            "rsm",
+            "config",
+            "kafka baseline",
+            "source",
+            "sink",
+            "command",
+            "measurements")
         .check(CLASSES);
   }
 

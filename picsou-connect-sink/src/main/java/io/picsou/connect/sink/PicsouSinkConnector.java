@@ -10,11 +10,11 @@ import io.picsou.core.protocol.Side;
 import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.transport.endpoint.LinkConfig;
+import io.picsou.transport.internal.settings.Setting;
 import java.time.Duration;
 import java.util.Locale;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
@@ -34,45 +34,38 @@ public final class PicsouSinkConnector extends AbstractSinkConnector {
           RecordSettings.sink(),
           new SettingsGroup("Link", LinkConfig.define(new ConfigDef()), PicsouSinkConnector::link),
           new SettingsGroup(
-              "Quorum",
-              new ConfigDef()
-                  .define(
-                      ACK_QUORUM,
-                      ConfigDef.Type.STRING,
-                      "standard",
-                      ConfigDef.CaseInsensitiveValidString.in("standard", "one"),
-                      Importance.MEDIUM,
-                      "Which receivers must have an entry durably before the sender commits its"
-                          + " offset. standard: receivers with a stake of u + 1. one: any receiver,"
-                          + " so that the link continues while one is left. Use one only if all"
-                          + " receivers write to replicated topics that feed the same target."),
-              PicsouSinkConnector::ackQuorum),
-          new SettingsGroup(
-              "Supervision",
-              new ConfigDef()
-                  .define(
-                      ON_STALL,
-                      ConfigDef.Type.STRING,
-                      RETRY,
-                      ConfigDef.CaseInsensitiveValidString.in(RETRY, FAIL),
-                      Importance.MEDIUM,
-                      "What the task does while too few receivers acknowledge entries. retry: wait for"
-                          + " them and log warnings. fail: stop with an error after "
-                          + STALL_TIMEOUT
-                          + ".")
-                  .define(
-                      STALL_TIMEOUT,
-                      ConfigDef.Type.LONG,
-                      300_000L,
-                      atLeast(0),
-                      Importance.MEDIUM,
-                      "Time without progress after which the task fails, if "
-                          + ON_STALL
-                          + " is fail. 0 disables the timeout.")));
+              "Quorum", defineQuorum(new ConfigDef()), PicsouSinkConnector::ackQuorum),
+          new SettingsGroup("Supervision", defineSupervision(new ConfigDef())));
 
   /** Called by the worker. */
   public PicsouSinkConnector() {
     super(SETTINGS, PicsouSinkTask.class, PicsouSinkTasks.class);
+  }
+
+  private static ConfigDef defineQuorum(ConfigDef def) {
+    return Setting.inPlace(def, ACK_QUORUM, ConfigDef.Type.STRING, "standard")
+        .valid(ConfigDef.CaseInsensitiveValidString.in("standard", "one"))
+        .documentedAs(
+            "Which receivers must have an entry durably before the sender commits its"
+                + " offset. standard: receivers with a stake of u + 1. one: any receiver,"
+                + " so that the link continues while one is left. Use one only if all"
+                + " receivers write to replicated topics that feed the same target.");
+  }
+
+  private static ConfigDef defineSupervision(ConfigDef def) {
+    Setting.inPlace(def, ON_STALL, ConfigDef.Type.STRING, RETRY)
+        .valid(ConfigDef.CaseInsensitiveValidString.in(RETRY, FAIL))
+        .documentedAs(
+            "What the task does while too few receivers acknowledge entries. retry: wait for"
+                + " them and log warnings. fail: stop with an error after "
+                + STALL_TIMEOUT
+                + ".");
+    return Setting.inPlace(def, STALL_TIMEOUT, ConfigDef.Type.LONG, 300_000L)
+        .valid(atLeast(0))
+        .documentedAs(
+            "Time without progress after which the task fails, if "
+                + ON_STALL
+                + " is fail. 0 disables the timeout.");
   }
 
   @Override

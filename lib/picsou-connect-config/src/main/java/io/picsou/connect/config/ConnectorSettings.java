@@ -1,5 +1,6 @@
 package io.picsou.connect.config;
 
+import io.picsou.transport.internal.settings.Setting;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -208,18 +209,12 @@ public final class ConnectorSettings {
     int order = 0;
     for (ConfigKey key : group.definition().configKeys().values()) {
       definition.define(
-          key.name,
-          key.type,
-          key.defaultValue,
-          key.validator,
-          key.importance,
-          key.documentation,
-          key.group == null ? group.name() : key.group,
-          key.group == null ? ++order : key.orderInGroup,
-          KeyDisplay.width(key),
-          KeyDisplay.name(key),
-          key.dependents,
-          key.recommender);
+          Setting.displayed(
+              key,
+              key.group == null ? group.name() : key.group,
+              key.group == null ? ++order : key.orderInGroup,
+              KeyDisplay.width(key),
+              KeyDisplay.name(key)));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.picsou.connect.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.picsou.transport.internal.settings.Setting;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -36,64 +37,46 @@ public final class RecordSettings {
 
   /** Returns the settings for the topic that a source writes, and for its batches. */
   public static SettingsGroup source() {
-    ConfigDef def =
-        new ConfigDef()
-            .define(
-                TOPIC,
-                ConfigDef.Type.STRING,
-                ConfigDef.NO_DEFAULT_VALUE,
-                ConfigDef.LambdaValidator.with(RecordSettings::checkTopic, () -> "a topic name"),
-                Importance.HIGH,
-                "The topic to write to. It needs one partition per replica, and no other"
-                    + " producer may write to it.")
-            .define(
-                MAX_BYTES,
-                ConfigDef.Type.INT,
-                4 << 20,
-                Range.atLeast(1),
-                Importance.LOW,
-                "Approximate maximum number of bytes that one poll returns to Connect.")
-            .define(
-                MAX_RECORDS,
-                ConfigDef.Type.INT,
-                10_000,
-                Range.atLeast(1),
-                Importance.LOW,
-                "Approximate maximum number of entries that one poll returns to Connect.")
-            .define(
-                PACKED,
-                ConfigDef.Type.BOOLEAN,
-                false,
-                Importance.MEDIUM,
-                "Packs small entries into records of up to 512 kB, which raises their"
-                    + " throughput several times. Only Picsou's sinks can read the topic, and"
-                    + " only in releases that have this setting.")
-            .define(
-                WORKER_INSPECTION,
-                ConfigDef.Type.BOOLEAN,
-                true,
-                Importance.LOW,
-                "Whether a task may read the stack of its worker's thread, and interrupt that"
-                    + " thread. It does so to reject a default converter that would damage"
-                    + " records, and to fail when its producer is permanently blocked. If false,"
-                    + " name the converters in the connector's configuration, and monitor the"
-                    + " stall metric.");
+    ConfigDef def = new ConfigDef();
+    Setting.handover(def, TOPIC, ConfigDef.Type.STRING, ConfigDef.NO_DEFAULT_VALUE)
+        .valid(ConfigDef.LambdaValidator.with(RecordSettings::checkTopic, () -> "a topic name"))
+        .documentedAs(
+            "The topic to write to. It needs one partition per replica, and no other"
+                + " producer may write to it.");
+    Setting.inPlace(def, MAX_BYTES, ConfigDef.Type.INT, 4 << 20)
+        .valid(Range.atLeast(1))
+        .importance(Importance.LOW)
+        .documentedAs("Approximate maximum number of bytes that one poll returns to Connect.");
+    Setting.inPlace(def, MAX_RECORDS, ConfigDef.Type.INT, 10_000)
+        .valid(Range.atLeast(1))
+        .importance(Importance.LOW)
+        .documentedAs("Approximate maximum number of entries that one poll returns to Connect.");
+    Setting.inPlace(def, PACKED, ConfigDef.Type.BOOLEAN, false)
+        .documentedAs(
+            "Packs small entries into records of up to 512 kB, which raises their"
+                + " throughput several times. Only Picsou's sinks can read the topic, and"
+                + " only in releases that have this setting.");
+    Setting.inPlace(def, WORKER_INSPECTION, ConfigDef.Type.BOOLEAN, true)
+        .importance(Importance.LOW)
+        .documentedAs(
+            "Whether a task may read the stack of its worker's thread, and interrupt that"
+                + " thread. It does so to reject a default converter that would damage"
+                + " records, and to fail when its producer is permanently blocked. If false,"
+                + " name the converters in the connector's configuration, and monitor the"
+                + " stall metric.");
     return new SettingsGroup(
         GROUP, defineLinkId(defineMinInterval(def)), RecordSettings::checkOutput);
   }
 
   /** Adds the setting that limits the rate of a source task's transactions. */
   public static ConfigDef defineMinInterval(ConfigDef def) {
-    return def.define(
-        MIN_INTERVAL,
-        ConfigDef.Type.INT,
-        100,
-        Range.between(0, 1_000),
-        Importance.MEDIUM,
-        "With exactly-once support, each poll is a Kafka transaction. A poll collects records until"
-            + " this time has passed since the previous one, or until it is full. That saves CPU"
-            + " time, and delays a record by at most this time. A record that follows a pause is"
-            + " not delayed.");
+    return Setting.inPlace(def, MIN_INTERVAL, ConfigDef.Type.INT, 100)
+        .valid(Range.between(0, 1_000))
+        .documentedAs(
+            "With exactly-once support, each poll is a Kafka transaction. A poll collects records until"
+                + " this time has passed since the previous one, or until it is full. That saves CPU"
+                + " time, and delays a record by at most this time. A record that follows a pause is"
+                + " not delayed.");
   }
 
   /**
@@ -105,15 +88,13 @@ public final class RecordSettings {
   }
 
   private static ConfigDef defineLinkId(ConfigDef def) {
-    return def.define(
-        LINK_ID,
-        ConfigDef.Type.STRING,
-        "",
-        Importance.LOW,
-        "Allows a new link to reuse a topic. A source writes this id into the header "
-            + LINK_HEADER
-            + " of each record, and a sink skips the records of other links. Give the source and"
-            + " the sink of a topic the same value, and each new link another one.");
+    return Setting.handover(def, LINK_ID, ConfigDef.Type.STRING, "")
+        .importance(Importance.LOW)
+        .documentedAs(
+            "Allows a new link to reuse a topic. A source writes this id into the header "
+                + LINK_HEADER
+                + " of each record, and a sink skips the records of other links. Give the source and"
+                + " the sink of a topic the same value, and each new link another one.");
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.picsou.connect.config;
 
+import io.picsou.transport.internal.settings.Setting;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigDef.Importance;
 
 /** Settings that connectors to a replicated state machine (RSM) share. */
 public final class RsmSettings {
@@ -13,13 +13,9 @@ public final class RsmSettings {
   public static SettingsGroup source() {
     return new SettingsGroup(
         "Replicated state machine",
-        new ConfigDef()
-            .define(
-                ID,
-                ConfigDef.Type.STRING,
-                ConfigDef.NO_DEFAULT_VALUE,
-                new ConfigDef.NonEmptyString(),
-                Importance.HIGH,
+        Setting.fixed(new ConfigDef(), ID, ConfigDef.Type.STRING, ConfigDef.NO_DEFAULT_VALUE)
+            .valid(new ConfigDef.NonEmptyString())
+            .documentedAs(
                 "Name of the log. It must be the same for all replicas of the cluster. With a"
                     + " new name, a source starts again from the first entry."));
   }
@@ -28,12 +24,8 @@ public final class RsmSettings {
   public static SettingsGroup sink() {
     return new SettingsGroup(
         "Replicated state machine",
-        new ConfigDef()
-            .define(
-                ID,
-                ConfigDef.Type.STRING,
-                "",
-                Importance.MEDIUM,
+        Setting.fixed(new ConfigDef(), ID, ConfigDef.Type.STRING, "")
+            .documentedAs(
                 "Name of the log to apply. Records of other logs are rejected. If empty, the"
                     + " name is taken from the first record."));
   }

@@ -2,7 +2,6 @@ package io.picsou.rsm.etcd;
 
 import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
-import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
@@ -10,13 +9,13 @@ import io.picsou.rsm.etcd.internal.config.EtcdEndpoint;
 import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.internal.ServerSettings;
 import io.picsou.transport.internal.pem.TlsSource;
+import io.picsou.transport.internal.settings.Setting;
 import io.picsou.transport.internal.tls.StoreSettings;
 import io.picsou.transport.settings.SettingList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigDef.NonEmptyString;
 import org.apache.kafka.common.config.ConfigDef.Type;
@@ -39,60 +38,42 @@ final class EtcdConfigDefinition {
   private static final Validator PREFIXES =
       LambdaValidator.with(EtcdConfigDefinition::items, () -> "key prefixes, separated by commas");
 
-  private final ConfigDef def;
-
-  private EtcdConfigDefinition(ConfigDef def) {
-    this.def = def;
-  }
-
-  /** A setting whose definition is completed by its documentation. */
-  private interface Setting {
-    void documentedAs(String documentation);
-  }
-
-  private Setting add(Importance importance, String key, Type type, Object defaultValue) {
-    return add(importance, key, type, defaultValue, null);
-  }
-
-  private Setting add(
-      Importance importance, String key, Type type, Object defaultValue, Validator validator) {
-    return documentation ->
-        def.define(key, type, defaultValue, validator, importance, documentation);
-  }
+  private EtcdConfigDefinition() {}
 
   static ConfigDef addConnection(ConfigDef def) {
-    EtcdConfigDefinition settings = new EtcdConfigDefinition(def);
-    settings.addMembers();
-    settings.addTls();
-    settings.addRetries();
+    addMembers(def);
+    addTls(def);
+    addRetries(def);
     return def;
   }
 
-  private void addMembers() {
-    add(HIGH, EtcdConfig.ENDPOINTS, Type.LIST, ConfigDef.NO_DEFAULT_VALUE, ENDPOINTS)
+  private static void addMembers(ConfigDef def) {
+    Setting.inPlace(def, EtcdConfig.ENDPOINTS, Type.LIST, ConfigDef.NO_DEFAULT_VALUE)
+        .valid(ENDPOINTS)
         .documentedAs(
             "Client endpoints of the cluster's members, each as host:port, http://host:port"
                 + " or https://host:port. A source runs one task per endpoint. A sink uses"
                 + " one endpoint, and switches to the next when it fails. The JVM's"
                 + " https.proxyHost is ignored.");
-    add(MEDIUM, EtcdConfig.USER, Type.STRING, "")
+    Setting.inPlace(def, EtcdConfig.USER, Type.STRING, "")
         .documentedAs("Name of the etcd user. Leave it empty if authentication is disabled.");
-    add(MEDIUM, EtcdConfig.PASSWORD, Type.PASSWORD, "")
+    Setting.inPlace(def, EtcdConfig.PASSWORD, Type.PASSWORD, "")
         .documentedAs("Password of " + EtcdConfig.USER + ".");
   }
 
-  private void addTls() {
+  private static void addTls(ConfigDef def) {
     StoreSettings.define(
-        PREFIX, (key, type, value, doc) -> add(MEDIUM, key, type, value).documentedAs(doc));
-    add(MEDIUM, EtcdConfig.SSL_CA, Type.STRING, "")
+        PREFIX,
+        (key, type, value, doc) -> Setting.inPlace(def, key, type, value).documentedAs(doc));
+    Setting.inPlace(def, EtcdConfig.SSL_CA, Type.STRING, "")
         .documentedAs(
             "PEM file with the CA certificates to trust for https. If neither it nor a trust"
                 + " store is set, the JVM's trust store is used.");
-    add(MEDIUM, EtcdConfig.SSL_CERTIFICATE, Type.STRING, "")
+    Setting.inPlace(def, EtcdConfig.SSL_CERTIFICATE, Type.STRING, "")
         .documentedAs(
             "PEM file with the client certificate, followed by any intermediate certificates."
                 + " Set it, or a key store, if etcd requires client certificates.");
-    add(MEDIUM, EtcdConfig.SSL_KEY, Type.STRING, "")
+    Setting.inPlace(def, EtcdConfig.SSL_KEY, Type.STRING, "")
         .documentedAs(
             "PEM file with the private key of "
                 + EtcdConfig.SSL_CERTIFICATE
@@ -100,67 +81,82 @@ final class EtcdConfigDefinition {
                 + " be the same file.");
   }
 
-  private void addRetries() {
+  private static void addRetries(ConfigDef def) {
     SERVER.define(def, "etcd");
-    add(LOW, EtcdConfig.MAX_MESSAGE, Type.INT, 64 << 20, atLeast(1 << 20))
+    Setting.inPlace(def, EtcdConfig.MAX_MESSAGE, Type.INT, 64 << 20)
+        .valid(atLeast(1 << 20))
+        .importance(LOW)
         .documentedAs("Largest message that the connector accepts from etcd.");
   }
 
   static ConfigDef addReader(ConfigDef def) {
-    EtcdConfigDefinition settings = new EtcdConfigDefinition(def);
-    settings.addFilter();
-    settings.addReading();
-    settings.addLeases();
-    settings.addHeartbeat();
+    addFilter(def);
+    addReading(def);
+    addLeases(def);
+    addHeartbeat(def);
     return def;
   }
 
-  private void addFilter() {
-    add(HIGH, EtcdConfig.INCLUDE, Type.LIST, "", PREFIXES)
+  private static void addFilter(ConfigDef def) {
+    Setting.fixed(def, EtcdConfig.INCLUDE, Type.LIST, "")
+        .valid(PREFIXES)
+        .importance(HIGH)
         .documentedAs(
             "Comma-separated prefixes of the keys to replicate. If empty, all keys are"
                 + " replicated.");
-    add(MEDIUM, EtcdConfig.EXCLUDE, Type.LIST, "", PREFIXES)
+    Setting.fixed(def, EtcdConfig.EXCLUDE, Type.LIST, "")
+        .valid(PREFIXES)
         .documentedAs(
             "Prefixes of the keys to leave out. They take precedence over "
                 + EtcdConfig.INCLUDE
                 + ".");
     addAppliedPrefix(
+        def,
         "Prefix of the keys in which sinks store their checkpoints. Sources never replicate"
             + " them. Give all connectors of a cluster the same value.");
-    add(LOW, EtcdConfig.FORWARD_APPLIED, Type.BOOLEAN, false)
+    Setting.inPlace(def, EtcdConfig.FORWARD_APPLIED, Type.BOOLEAN, false)
+        .importance(LOW)
         .documentedAs(
             "Whether to replicate the changes that a sink has applied to this cluster. In a"
                 + " chain from A to B to C, set it to true at B. For two-way replication,"
                 + " leave it false.");
   }
 
-  private void addAppliedPrefix(String documentation) {
+  private static void addAppliedPrefix(ConfigDef def, String documentation) {
     String defaultValue = EtcdConfig.DEFAULT_APPLIED_PREFIX;
-    add(LOW, EtcdConfig.APPLIED_PREFIX, Type.STRING, defaultValue, new NonEmptyString())
+    Setting.fixed(def, EtcdConfig.APPLIED_PREFIX, Type.STRING, defaultValue)
+        .valid(new NonEmptyString())
+        .importance(LOW)
         .documentedAs(documentation);
   }
 
-  private void addReading() {
-    add(MEDIUM, EtcdConfig.BASE_REVISION, Type.LONG, 1L, atLeast(1))
+  private static void addReading(ConfigDef def) {
+    Setting.fixed(def, EtcdConfig.BASE_REVISION, Type.LONG, 1L)
+        .valid(atLeast(1))
         .documentedAs(
             "The etcd revision before entry 1. The default replicates the whole history. Use"
                 + " the same value for every replica, and never change it.");
-    add(LOW, EtcdConfig.STALL_TIMEOUT, Type.LONG, 5_000L, atLeast(1))
+    Setting.inPlace(def, EtcdConfig.STALL_TIMEOUT, Type.LONG, 5_000L)
+        .valid(atLeast(1))
+        .importance(LOW)
         .documentedAs(
             "Time without a watch response after which the connector checks whether it has"
                 + " missed any revision.");
-    add(LOW, EtcdConfig.CATCH_UP_STREAMS, Type.INT, 8, between(1, 64))
+    Setting.inPlace(def, EtcdConfig.CATCH_UP_STREAMS, Type.INT, 8)
+        .valid(between(1, 64))
+        .importance(LOW)
         .documentedAs(
             "Number of parallel watches that read old revisions while the connector catches"
                 + " up. More watches are faster, but put more load on the member.");
     ValidString choices = ValidString.in(SettingValues.SNAPSHOT, "fail");
-    add(MEDIUM, EtcdConfig.ON_COMPACTION, Type.STRING, SettingValues.SNAPSHOT, choices)
+    Setting.inPlace(def, EtcdConfig.ON_COMPACTION, Type.STRING, SettingValues.SNAPSHOT)
+        .valid(choices)
         .documentedAs(
             "What to do when etcd no longer has revisions that the connector"
                 + " needs. snapshot: resume with a snapshot of all keys. fail: stop with an"
                 + " error. Use fail until all connectors of the log can read snapshots.");
-    add(MEDIUM, EtcdConfig.ON_RESTORE, Type.STRING, SettingValues.SNAPSHOT, choices)
+    Setting.inPlace(def, EtcdConfig.ON_RESTORE, Type.STRING, SettingValues.SNAPSHOT)
+        .valid(choices)
         .documentedAs(
             "What to do when etcd was restored from a backup or wiped. snapshot: resume with a"
                 + " snapshot, so that the target loses what the source has lost. fail: stop with an"
@@ -169,7 +165,9 @@ final class EtcdConfigDefinition {
                 + ". With "
                 + EtcdConfig.ON_COMPACTION
                 + "=fail, the connector stops in any case.");
-    add(LOW, EtcdConfig.SNAPSHOT_INTERVAL, Type.LONG, 0L, atLeast(0))
+    Setting.inPlace(def, EtcdConfig.SNAPSHOT_INTERVAL, Type.LONG, 0L)
+        .valid(atLeast(0))
+        .importance(LOW)
         .documentedAs(
             "Time between snapshots of all keys, so that topics may delete older entries."
                 + " With 0, a snapshot is taken only when history is missing. Needs "
@@ -177,9 +175,10 @@ final class EtcdConfigDefinition {
                 + "=snapshot.");
   }
 
-  private void addLeases() {
+  private static void addLeases(ConfigDef def) {
     ValidString choices = ValidString.in(SettingValues.LEASES_AUTO, "true", "false");
-    add(MEDIUM, EtcdConfig.LEASES, Type.STRING, SettingValues.LEASES_AUTO, choices)
+    Setting.inPlace(def, EtcdConfig.LEASES, Type.STRING, SettingValues.LEASES_AUTO)
+        .valid(choices)
         .documentedAs(
             "Whether the log replicates leases, so that picsou promote can restore them. auto: a"
                 + " new log does, an existing log stays as it is. true: switch them on, with a"
@@ -192,10 +191,11 @@ final class EtcdConfigDefinition {
                 + ".");
   }
 
-  private void addHeartbeat() {
+  private static void addHeartbeat(ConfigDef def) {
     Validator interval =
         LambdaValidator.with(EtcdConfigDefinition::checkHeartbeat, () -> "0, or at least 1000");
-    add(MEDIUM, EtcdConfig.HEARTBEAT_INTERVAL, Type.LONG, null, interval)
+    Setting.inPlace(def, EtcdConfig.HEARTBEAT_INTERVAL, Type.LONG, null)
+        .valid(interval)
         .documentedAs(
             "Time between the heartbeats that the source writes to its cluster, from which the"
                 + " standby knows the age of its copy. 0 turns them off. If it is not set, a log"
@@ -210,31 +210,36 @@ final class EtcdConfigDefinition {
   }
 
   static ConfigDef addApplier(ConfigDef def) {
-    EtcdConfigDefinition settings = new EtcdConfigDefinition(def);
     if (!def.names().contains(EtcdConfig.APPLIED_PREFIX)) {
-      settings.addAppliedPrefix(
+      addAppliedPrefix(
+          def,
           "Prefix of the key in which the sink stores its checkpoint. The log's name is"
               + " appended to it.");
     }
-    settings.addWriting();
+    addWriting(def);
     return def;
   }
 
-  private void addWriting() {
-    add(LOW, EtcdConfig.TXN_OPS, Type.INT, 128, atLeast(16))
+  private static void addWriting(ConfigDef def) {
+    Setting.inPlace(def, EtcdConfig.TXN_OPS, Type.INT, 128)
+        .valid(atLeast(16))
+        .importance(LOW)
         .documentedAs("The target's --max-txn-ops. The sink nests larger transactions.");
-    add(LOW, EtcdConfig.TXN_BYTES, Type.INT, 1280 << 10, atLeast(1))
+    Setting.inPlace(def, EtcdConfig.TXN_BYTES, Type.INT, 1280 << 10)
+        .valid(atLeast(1))
+        .importance(LOW)
         .documentedAs(
             "Maximum size of a transaction that batches several entries. The sink exceeds 512 KiB"
                 + " only if the connection is fast, and the target's --max-request-bytes allows"
                 + " this size.");
-    add(MEDIUM, EtcdConfig.MERGE_WHEN_LAGGING, Type.BOOLEAN, true)
+    Setting.inPlace(def, EtcdConfig.MERGE_WHEN_LAGGING, Type.BOOLEAN, true)
         .documentedAs(
             "Whether a sink that lags writes only the last of several changes of one key. With"
                 + " false, watchers of the target see every change, but a key that changes often"
                 + " makes the lag grow without bound.");
     ValidString choices = ValidString.in("fail", SettingValues.REPLACE);
-    add(MEDIUM, EtcdConfig.FOREIGN_KEYS, Type.STRING, "fail", choices)
+    Setting.inPlace(def, EtcdConfig.FOREIGN_KEYS, Type.STRING, "fail")
+        .valid(choices)
         .documentedAs(
             "What to do before the log changes foreign keys, which other clients have written"
                 + " to the target. fail: stop with an error that lists some of them. replace:"

@@ -2,6 +2,7 @@ package io.picsou.rsm.internal;
 
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
+import io.picsou.transport.internal.settings.Setting;
 import java.time.Duration;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -27,36 +28,29 @@ public record ServerSettings(String prefix) {
    * @param server what the descriptions call the server
    */
   public ConfigDef define(ConfigDef def, String server) {
-    return def.define(
-            prefix + REQUEST_TIMEOUT,
-            Type.LONG,
-            5_000L,
-            atLeast(1),
-            Importance.LOW,
-            "Timeout of one request to " + server + ". Raise it if the server is slow or far away.")
-        .define(
-            prefix + UNREACHABLE_TIMEOUT,
-            Type.LONG,
-            120_000L,
-            atLeast(1),
-            Importance.MEDIUM,
+    Setting.inPlace(def, prefix + REQUEST_TIMEOUT, Type.LONG, 5_000L)
+        .valid(atLeast(1))
+        .importance(Importance.LOW)
+        .documentedAs(
+            "Timeout of one request to "
+                + server
+                + ". Raise it if the server is slow or far away.");
+    Setting.inPlace(def, prefix + UNREACHABLE_TIMEOUT, Type.LONG, 120_000L)
+        .valid(atLeast(1))
+        .documentedAs(
             "Time without a response from "
                 + server
-                + " after which the connector logs an error. It keeps retrying.")
-        .define(
-            prefix + BACKOFF,
-            Type.LONG,
-            50L,
-            atLeast(1),
-            Importance.LOW,
-            "Backoff before the first retry. It doubles with each retry, with random jitter.")
-        .define(
-            prefix + BACKOFF_MAX,
-            Type.LONG,
-            2_000L,
-            atLeast(1),
-            Importance.LOW,
-            "Maximum backoff between retries.");
+                + " after which the connector logs an error. It keeps retrying.");
+    Setting.inPlace(def, prefix + BACKOFF, Type.LONG, 50L)
+        .valid(atLeast(1))
+        .importance(Importance.LOW)
+        .documentedAs(
+            "Backoff before the first retry. It doubles with each retry, with random jitter.");
+    Setting.inPlace(def, prefix + BACKOFF_MAX, Type.LONG, 2_000L)
+        .valid(atLeast(1))
+        .importance(Importance.LOW)
+        .documentedAs("Maximum backoff between retries.");
+    return def;
   }
 
   /**

@@ -11,7 +11,6 @@ import io.picsou.transport.BatchOptions;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.TlsFiles;
-import io.picsou.transport.internal.config.LinkDefinition;
 import io.picsou.transport.internal.config.LinkKeys;
 import io.picsou.transport.internal.config.ReplicaList;
 import io.picsou.transport.internal.config.SigningKeys;
@@ -63,7 +62,7 @@ public class LinkConfig {
 
   /** Adds the settings of a link to a definition. */
   public static ConfigDef define(ConfigDef definition) {
-    return LinkDefinition.addTo(definition);
+    return LinkKeys.Definition.addTo(definition);
   }
 
   /** The link, with both of its clusters. */
@@ -301,7 +300,7 @@ public class LinkConfig {
         millis(LinkKeys.RECONNECT_MAX),
         config.getInt(LinkKeys.FLOW_WINDOW),
         config.getInt(LinkKeys.MAX_MESSAGE),
-        config.getString(LinkKeys.COMPRESSION).equalsIgnoreCase(LinkDefinition.ZSTD),
+        config.getString(LinkKeys.COMPRESSION).equalsIgnoreCase(LinkKeys.ZSTD),
         readBandwidthLimit());
   }
 

@@ -28,18 +28,30 @@ class SettingKindTest {
   void everySettingHasAKind() {
     assertThat(allSettings())
         .filteredOn(setting -> SettingKind.of(setting).isEmpty())
-        .as("settings to add to SettingKind, and to docs/operations.md unless they change in place")
+        .as("settings to declare with Setting, or to add to SettingKind if they are Connect's")
         .isEmpty();
   }
 
   @Test
-  void noSettingHasTwoKindsAndNoneIsMisspelled() {
+  void noSettingHasTwoKinds() {
     List<String> entries =
         Arrays.stream(SettingKind.values()).flatMap(kind -> kind.entries().stream()).toList();
     assertThat(entries).doesNotHaveDuplicates();
-    assertThat(entries)
-        .filteredOn(entry -> entry.startsWith("etcd.") || entry.startsWith("picsou."))
-        .isSubsetOf(allSettings());
+    for (ConnectorRole role : ConnectorRole.values()) {
+      assertThat(entries).doesNotContainAnyElementsOf(role.settingNames());
+      for (String setting : role.settingNames()) {
+        assertThat(SettingKind.declaredBy(role, setting))
+            .as("%s of %s", setting, role)
+            .isEqualTo(SettingKind.of(setting));
+      }
+    }
+  }
+
+  @Test
+  void aConnectorsOwnSettingHasTheKindOfItsDeclaration() {
+    assertThat(SettingKind.of("picsou.ack.quorum")).contains(SettingKind.IN_PLACE);
+    assertThat(SettingKind.of("picsou.sending.replicas")).contains(SettingKind.HANDOVER);
+    assertThat(SettingKind.of("etcd.base.revision")).contains(SettingKind.REFUSED);
   }
 
   @Test
