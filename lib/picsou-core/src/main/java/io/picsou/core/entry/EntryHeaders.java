@@ -32,8 +32,8 @@ public final class EntryHeaders {
   /**
    * On the first record after a gap in this replica's copy of the log: the sequence number of the
    * last entry before the gap. Only {@link Entry#isStart snapshot starts} may have it, except on
-   * links that do not resend. It is not a header of the entry itself, because each replica has
-   * different gaps.
+   * links that do not resend, and on the first entry of a trimmed log. It is not a header of the
+   * entry itself, because each replica has different gaps.
    */
   public static final String GAP = "picsou.gap";
 

@@ -10,7 +10,8 @@ public interface ReceiverProtocol extends Protocol {
    *
    * <p>Sequence numbers are consecutive, with two exceptions. A receiver may skip entries that no
    * replica has any more, directly before a {@link io.picsou.core.entry.Entry#isStart snapshot
-   * start}. And OST delivers only the entries that reached this receiver, in ascending order.
+   * start} or the first entry of a trimmed log. And OST delivers only the entries that reached this
+   * receiver, in ascending order.
    *
    * <p>The driver calls this only when it has room for a frame. Undelivered entries count against
    * the receive window.
