@@ -1,10 +1,11 @@
 package io.picsou.bench.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static io.picsou.cli.connect.pair.ConnectCluster.isTemporary;
+
+import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.ConnectClient;
-import io.picsou.cli.rest.ConnectClient.Request;
-import io.picsou.cli.rest.RestResponse;
+import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.testkit.ConnectWorkers;
@@ -14,10 +15,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The Connect workers of one side of a benchmark, and the requests that a round sends them. Not
@@ -34,7 +33,7 @@ final class ConnectCluster {
           /* login= */ null, /* authorities= */ null, /* certificate= */ null, /* key= */ null);
 
   private final ConnectWorkers workers;
-  private final ConnectClient client;
+  private final io.picsou.cli.connect.pair.ConnectCluster rest;
 
   /** Configures one worker on each host, without starting it. Use {@link #workers()} for that. */
   ConnectCluster(
@@ -49,7 +48,12 @@ final class ConnectCluster {
     settings.put("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled");
     workers = new ConnectWorkers(directory, hosts, jvm, settings);
     List<WorkerAddress> addresses = workers.urls().stream().map(WorkerAddress::parse).toList();
-    client = new ConnectClient(addresses, NO_SECURITY, REQUEST_TIMEOUT);
+    ConnectClient client = new ConnectClient(addresses, NO_SECURITY, REQUEST_TIMEOUT);
+    rest =
+        new io.picsou.cli.connect.pair.ConnectCluster(
+            new Side(name, Map.of()),
+            (request, limit) ->
+                client.retry(request, START_TIMEOUT, each -> isTemporary(each), reason -> {}));
   }
 
   private static Map<String, String> settings(String name, String bootstrapServers, Path plugins) {
@@ -77,57 +81,23 @@ final class ConnectCluster {
 
   /** Creates or updates a connector, without waiting for its tasks. */
   void create(Replicator.Connector connector) throws IOException, InterruptedException {
-    JsonNode config = new ObjectMapper().valueToTree(connector.settings());
-    Request request =
-        new Request("PUT", ConnectClient.connectorPath(connector.name()) + "/config", config);
-    requireSuccess(request, sendUntilAccepted(request));
+    rest.change(connector.name(), connector.settings());
   }
 
   /** Pauses a connector, and waits until all its tasks are paused. */
   void pause(Replicator.Connector connector) throws IOException, InterruptedException {
-    changeState(connector, "/pause");
+    rest.pause(connector.name());
     awaitTasks(connector, "PAUSED");
   }
 
   /** Resumes a connector without waiting for its tasks. */
   void resume(Replicator.Connector connector) throws IOException, InterruptedException {
-    changeState(connector, "/resume");
-  }
-
-  private void changeState(Replicator.Connector connector, String action)
-      throws IOException, InterruptedException {
-    Request request =
-        new Request(
-            "PUT", ConnectClient.connectorPath(connector.name()) + action, /* body= */ null);
-    requireSuccess(request, sendUntilAccepted(request));
+    rest.resume(connector.name());
   }
 
   /** Deletes a connector if it exists. */
   void delete(String connector) throws IOException, InterruptedException {
-    Request request =
-        new Request("DELETE", ConnectClient.connectorPath(connector), /* body= */ null);
-    RestResponse response = sendUntilAccepted(request);
-    if (response.status() != RestResponse.NOT_FOUND) {
-      requireSuccess(request, response);
-    }
-  }
-
-  /**
-   * Sends a request, and retries while the workers reject it because their group is rebalancing or
-   * its leader is starting.
-   */
-  private RestResponse sendUntilAccepted(Request request) throws IOException, InterruptedException {
-    return client.retry(
-        request,
-        START_TIMEOUT,
-        response -> response.status() == RestResponse.CONFLICT || response.isServerError(),
-        reason -> {});
-  }
-
-  private static void requireSuccess(Request request, RestResponse response) throws IOException {
-    if (!response.isSuccess()) {
-      throw new IOException(request + " failed: " + response.error());
-    }
+    rest.remove(connector);
   }
 
   /**
@@ -138,14 +108,13 @@ final class ConnectCluster {
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (true) {
-      JsonNode status = checkHealthy(connector.name());
-      Set<String> workersInState = new HashSet<>();
-      for (JsonNode task : status.path("tasks")) {
-        if (task.path("state").asText().equals(state)) {
-          workersInState.add(task.path("worker_id").asText());
-        }
-      }
-      if (workersInState.size() == connector.tasks()) {
+      List<Task> status = checkHealthy(connector.name());
+      if (status.stream()
+              .filter(task -> task.state().equals(state))
+              .map(Task::worker)
+              .distinct()
+              .count()
+          == connector.tasks()) {
         return;
       }
       if (System.nanoTime() - deadline > 0) {
@@ -157,17 +126,16 @@ final class ConnectCluster {
   }
 
   /**
-   * Returns the status of a connector.
+   * Returns the tasks of a connector.
    *
    * @throws IOException if a worker has exited, or the connector or one of its tasks has failed
    */
-  JsonNode checkHealthy(String connector) throws IOException, InterruptedException {
+  List<Task> checkHealthy(String connector) throws IOException, InterruptedException {
     workers.requireAlive();
-    JsonNode status =
-        client.send(Request.get(ConnectClient.connectorPath(connector) + "/status")).json();
-    if (status.findValuesAsText("state").contains("FAILED")) {
-      throw new IOException("connector " + connector + " failed: " + status);
+    RegisteredConnector found = rest.connectors().get(connector);
+    if (found != null && !found.failures().isEmpty()) {
+      throw new IOException(String.join(" ", found.failures()));
     }
-    return status;
+    return found == null ? List.of() : found.tasks();
   }
 }

@@ -1,11 +1,9 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.time.Duration;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -56,7 +55,7 @@ final class ConnectorDrain {
    *
    * @param found the link's connectors at the sides whose workers answer
    */
-  void begin(Map<ConnectorRole, JsonNode> found) throws InterruptedException {
+  void begin(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
     begin(found, link.settings(ConnectorRole.ETCD_SINK), Side::isEtcdConnection);
   }
 
@@ -66,7 +65,9 @@ final class ConnectorDrain {
    * @param changes selects the settings that get their wanted value, or are removed
    */
   void begin(
-      Map<ConnectorRole, JsonNode> found, Map<String, String> wanted, Predicate<String> changes)
+      Map<ConnectorRole, RegisteredConnector> found,
+      Map<String, String> wanted,
+      Predicate<String> changes)
       throws InterruptedException {
     isHandingOver = Handover.isUnfinished(link, found);
     if (isHandingOver) {
@@ -88,12 +89,13 @@ final class ConnectorDrain {
     }
   }
 
-  private void reconfigureSink(JsonNode sink, Map<String, String> wanted, Predicate<String> changes)
+  private void reconfigureSink(
+      RegisteredConnector sink, Map<String, String> wanted, Predicate<String> changes)
       throws InterruptedException {
-    Map<String, String> settings = ConnectCluster.settings(sink);
-    settings.keySet().removeIf(changes.or("name"::equals));
+    Map<String, String> settings = new TreeMap<>(sink.settings());
+    settings.keySet().removeIf(changes);
     wanted.keySet().stream().filter(changes).forEach(key -> settings.put(key, wanted.get(key)));
-    if (ConnectCluster.hasSettings(sink, settings)) {
+    if (sink.settings().equals(settings)) {
       return;
     }
     try {
@@ -143,10 +145,10 @@ final class ConnectorDrain {
    * @return false if the link has stopped making progress before that
    */
   boolean awaitRevision(long revision, Position applied) throws InterruptedException {
-    JsonNode newest =
-        workers.offsets(link, ConnectorRole.ETCD_SOURCE).values().stream()
+    Map<String, Object> newest =
+        workers.offsets(link, ConnectorRole.ETCD_SOURCE).stream()
             .max(Comparator.comparingLong(SourceOffsets::sequence))
-            .orElse(NullNode.instance);
+            .orElse(Map.of());
     return awaitLink(revision + SourceOffsets.shift(newest, link.baseRevision()), applied);
   }
 
@@ -186,7 +188,7 @@ final class ConnectorDrain {
       }
       if (!restarted) {
         // An idle sink rarely checkpoints entries without changes, but a restarted task soon does.
-        workers.restartTasks(link, ConnectorRole.ETCD_SINK);
+        workers.restart(link, ConnectorRole.ETCD_SINK, /* onlyFailed= */ false);
         restarted = true;
         progressNanos = System.nanoTime();
         continue;
@@ -200,8 +202,8 @@ final class ConnectorDrain {
   }
 
   private List<String> sinkFailures() throws InterruptedException {
-    JsonNode sink = workers.find(link, link.to()::equals).get(ConnectorRole.ETCD_SINK);
-    return sink == null ? List.of() : PairWorkers.failures(Map.of(ConnectorRole.ETCD_SINK, sink));
+    RegisteredConnector sink = workers.find(link, link.to()::equals).get(ConnectorRole.ETCD_SINK);
+    return sink == null ? List.of() : sink.failures();
   }
 
   private String unapplied(long entries, List<String> failures) {

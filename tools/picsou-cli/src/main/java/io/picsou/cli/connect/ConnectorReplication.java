@@ -1,11 +1,11 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.cli.connect.check.MemberCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.Replication;
@@ -146,7 +146,7 @@ final class ConnectorReplication implements Replication {
     boolean wentBack = false;
     if (has(sending, ConnectorRole.ETCD_SOURCE)) {
       long checkpoint = target.checkpoint() == null ? 0 : target.checkpoint().position();
-      for (JsonNode offset : offsetsOfLostSource()) {
+      for (Map<String, Object> offset : offsetsOfLostSource()) {
         revision = Math.max(revision, SourceOffsets.revision(offset, link.baseRevision()));
         wentBack |= SourceOffsets.wentBack(offset, checkpoint, link.baseRevision());
       }
@@ -176,11 +176,10 @@ final class ConnectorReplication implements Replication {
   }
 
   /** Returns no offsets if the lost side's workers do not report them. */
-  private Collection<JsonNode> offsetsOfLostSource() throws InterruptedException {
+  private Collection<Map<String, Object>> offsetsOfLostSource() throws InterruptedException {
     try {
       return PairSession.askLostSide(
-              link.from(), () -> workers.offsets(link, ConnectorRole.ETCD_SOURCE))
-          .values();
+          link.from(), () -> workers.offsets(link, ConnectorRole.ETCD_SOURCE));
     } catch (RsmException e) {
       return List.of();
     }
@@ -217,8 +216,8 @@ final class ConnectorReplication implements Replication {
   }
 
   /** The connectors of the link at the last observation, at the sides whose workers answer. */
-  private Map<ConnectorRole, JsonNode> observedLink() {
-    Map<ConnectorRole, JsonNode> found = new EnumMap<>(ConnectorRole.class);
+  private Map<ConnectorRole, RegisteredConnector> observedLink() {
+    Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
     registered.stream()
         .filter(each -> each.direction().from().equals(link.from()))
         .filter(each -> each.link().equals(link.id()))
@@ -354,7 +353,7 @@ final class ConnectorReplication implements Replication {
         workers.resume(link, role);
       }
     } else {
-      Map<ConnectorRole, JsonNode> found = workers.find(link);
+      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       if (!update.wasPlannedFor(found)) {
         return false;
       }
@@ -388,13 +387,13 @@ final class ConnectorReplication implements Replication {
     workers.awaitAllReplicas(link, handedOverAfter);
     long deadline = System.nanoTime() + session.timeout().plus(PROBATION).toNanos();
     while (true) {
-      Map<ConnectorRole, JsonNode> found = workers.find(link);
+      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       if (!restartedWithin(STALE_STATUS)) {
         refuseFailures(found);
       }
       boolean running =
           found.size() == ConnectorRole.values().length
-              && found.values().stream().allMatch(ConnectorReplication::isRunning);
+              && found.values().stream().allMatch(RegisteredConnector::runsAllTasks);
       if (running && !restartedWithin(PROBATION)) {
         break;
       }
@@ -415,16 +414,11 @@ final class ConnectorReplication implements Replication {
     }
   }
 
-  private static boolean isRunning(JsonNode connector) {
-    List<String> states = connector.path("status").path("tasks").findValuesAsText("state");
-    return !states.isEmpty() && states.stream().allMatch("RUNNING"::equals);
-  }
-
   private boolean restartedWithin(Duration time) {
     return restarted && System.nanoTime() - restartedNanos < time.toNanos();
   }
 
-  private void refuseFailures(Map<ConnectorRole, JsonNode> found) {
+  private void refuseFailures(Map<ConnectorRole, RegisteredConnector> found) {
     List<String> failures = PairWorkers.failures(found);
     if (!failures.isEmpty()) {
       throw RsmException.fatal(

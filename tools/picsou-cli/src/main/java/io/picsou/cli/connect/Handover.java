@@ -1,10 +1,9 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.SettingKind;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
@@ -45,12 +44,12 @@ record Handover(
     boolean canReplayAfter(long revision) throws InterruptedException;
   }
 
-  private record Start(long checkpoint, JsonNode sourceOffset) {}
+  private record Start(long checkpoint, Map<String, Object> sourceOffset) {}
 
   /** Whether some connectors of a link show that a handover was interrupted. */
-  static boolean isUnfinished(ConnectMirror link, Map<ConnectorRole, JsonNode> found) {
+  static boolean isUnfinished(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found) {
     return found.entrySet().stream()
-            .map(each -> link.generationOf(each.getKey(), ConnectCluster.settings(each.getValue())))
+            .map(each -> link.generationOf(each.getKey(), each.getValue().settings()))
             .distinct()
             .count()
         > 1;
@@ -62,7 +61,7 @@ record Handover(
    * @param found the four connectors
    * @return the entry after which the new topics begin
    */
-  long run(Map<ConnectorRole, JsonNode> found) throws InterruptedException {
+  long run(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
     ConnectMirror link = update.link();
     workers.say("Handing the link over to %s.".formatted(update.goal()));
     update.warnOfReverseTopics();
@@ -88,12 +87,10 @@ record Handover(
     return start.checkpoint();
   }
 
-  private Start stopAtCheckpoint(ConnectMirror link, Map<ConnectorRole, JsonNode> found)
+  private Start stopAtCheckpoint(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
     workers.stop(link, ConnectorRole.ETCD_SOURCE);
-    boolean hasFailed =
-        !PairWorkers.failures(Map.of(ConnectorRole.ETCD_SINK, found.get(ConnectorRole.ETCD_SINK)))
-            .isEmpty();
+    boolean hasFailed = !found.get(ConnectorRole.ETCD_SINK).failures().isEmpty();
     drain.begin(
         found, update.settings(ConnectorRole.ETCD_SINK), key -> suitsOldTopic(key, hasFailed));
     Optional<String> unapplied = drain.finish(applied);
@@ -104,9 +101,8 @@ record Handover(
       workers.stop(link, role);
     }
     long checkpoint = applied.read();
-    Optional<JsonNode> offset =
-        SourceOffsets.ofEtcdSource(
-            checkpoint, workers.offsets(link, ConnectorRole.ETCD_SOURCE).values());
+    Optional<Map<String, Object>> offset =
+        SourceOffsets.ofEtcdSource(checkpoint, workers.offsets(link, ConnectorRole.ETCD_SOURCE));
     if (offset.isEmpty()) {
       throw failure(
           link,

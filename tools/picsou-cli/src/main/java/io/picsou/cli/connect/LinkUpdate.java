@@ -1,14 +1,13 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.check.LinkEndsCheck;
 import io.picsou.cli.connect.check.TopicCheck;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Secrets;
 import io.picsou.cli.connect.pair.SettingKind;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.records.Scope;
@@ -66,7 +65,7 @@ final class LinkUpdate {
    * @param found its four connectors
    */
   static LinkUpdate plan(
-      PairWorkers workers, ConnectMirror link, Map<ConnectorRole, JsonNode> found)
+      PairWorkers workers, ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
     Map<ConnectorRole, Map<String, String>> registered = settingsOf(found);
     int generation = 0;
@@ -80,15 +79,15 @@ final class LinkUpdate {
   }
 
   private static Map<ConnectorRole, Map<String, String>> settingsOf(
-      Map<ConnectorRole, JsonNode> found) {
+      Map<ConnectorRole, RegisteredConnector> found) {
     Map<ConnectorRole, Map<String, String>> all = new EnumMap<>(ConnectorRole.class);
-    found.forEach((role, connector) -> all.put(role, ConnectCluster.settings(connector)));
-    all.values().forEach(settings -> settings.remove("name"));
+    found.forEach((role, connector) -> all.put(role, connector.settings()));
+
     return all;
   }
 
   /** Whether the connectors still have the settings that were compared. */
-  boolean wasPlannedFor(Map<ConnectorRole, JsonNode> found) {
+  boolean wasPlannedFor(Map<ConnectorRole, RegisteredConnector> found) {
     return registered.equals(settingsOf(found));
   }
 
@@ -237,7 +236,7 @@ final class LinkUpdate {
    *
    * @return false if all connectors were current and running
    */
-  boolean applyInPlace(Map<ConnectorRole, JsonNode> found) throws InterruptedException {
+  boolean applyInPlace(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
     boolean restarted = false;
     for (ConnectorRole role : ConnectorRole.values()) {
       if (!registered.get(role).equals(wanted.get(role))) {

@@ -1,10 +1,9 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +17,8 @@ import java.util.stream.Collectors;
  *
  * @param found the connectors by role, with their settings and status
  */
-record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, JsonNode> found) {
+record PairConnectors(
+    ConnectMirror direction, Side side, Map<ConnectorRole, RegisteredConnector> found) {
   /**
    * The etcd connector identifies the pair that owns a side's connectors, so it is created first.
    */
@@ -61,9 +61,7 @@ record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, Jso
 
   /** A setting of a connector; empty if either is missing. */
   String setting(ConnectorRole role, String key) {
-    return found.containsKey(role)
-        ? ConnectCluster.settings(found.get(role)).getOrDefault(key, "")
-        : "";
+    return found.containsKey(role) ? found.get(role).setting(key) : "";
   }
 
   /**
@@ -80,7 +78,7 @@ record PairConnectors(ConnectMirror direction, Side side, Map<ConnectorRole, Jso
         || (!receivers.isEmpty() && !overlap(receivers, direction.to().receiverAddresses()));
   }
 
-  private static boolean overlap(String addresses, String others) {
+  static boolean overlap(String addresses, String others) {
     return !Collections.disjoint(withoutSchemes(addresses), withoutSchemes(others));
   }
 

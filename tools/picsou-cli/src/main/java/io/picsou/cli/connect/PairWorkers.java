@@ -1,7 +1,5 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import io.picsou.cli.connect.check.AcceptedSettings;
 import io.picsou.cli.connect.check.Finding;
 import io.picsou.cli.connect.check.Preflight;
@@ -10,18 +8,18 @@ import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RestLogin;
-import io.picsou.cli.status.StackTraces;
+import io.picsou.cli.rest.RestResponse.Offset;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -63,17 +61,18 @@ final class PairWorkers {
    *
    * @param where selects the sides whose workers are queried
    */
-  Map<ConnectorRole, JsonNode> find(ConnectMirror mirror, Predicate<Side> where)
+  Map<ConnectorRole, RegisteredConnector> find(ConnectMirror mirror, Predicate<Side> where)
       throws InterruptedException {
-    Map<Side, Map<String, JsonNode>> all = new HashMap<>();
+    Map<Side, Map<String, RegisteredConnector>> all = new HashMap<>();
     for (Map.Entry<Side, ConnectCluster> each : workers.entrySet()) {
       if (where.test(each.getKey())) {
         all.put(each.getKey(), each.getValue().connectors());
       }
     }
-    Map<ConnectorRole, JsonNode> found = new EnumMap<>(ConnectorRole.class);
+    Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
     for (ConnectorRole role : ConnectorRole.values()) {
-      JsonNode connector = all.getOrDefault(mirror.sideOf(role), Map.of()).get(mirror.name(role));
+      RegisteredConnector connector =
+          all.getOrDefault(mirror.sideOf(role), Map.of()).get(mirror.name(role));
       if (connector != null) {
         found.put(role, connector);
       }
@@ -81,29 +80,18 @@ final class PairWorkers {
     return found;
   }
 
-  Map<ConnectorRole, JsonNode> find(ConnectMirror mirror) throws InterruptedException {
+  Map<ConnectorRole, RegisteredConnector> find(ConnectMirror mirror) throws InterruptedException {
     return find(mirror, side -> true);
   }
 
   /** Returns the names of other connectors that write to a side's etcd cluster. */
   List<String> otherEtcdSinks(ConnectMirror mirror, Side side) throws InterruptedException {
-    List<String> names = new ArrayList<>();
-    List<String> members = addresses(side.settings());
-    for (Map.Entry<String, JsonNode> each : workers.get(side).connectors().entrySet()) {
-      Map<String, String> settings = ConnectCluster.settings(each.getValue());
-      boolean isSink = settings.getOrDefault("connector.class", "").contains("EtcdSink");
-      if (isSink
-          && !each.getKey().equals(mirror.name(ConnectorRole.ETCD_SINK))
-          && !Collections.disjoint(members, addresses(settings))) {
-        names.add(each.getKey());
-      }
-    }
-    return names;
-  }
-
-  private static List<String> addresses(Map<String, String> settings) {
-    return Side.items(settings.getOrDefault(EtcdConfig.ENDPOINTS, "")).stream()
-        .map(each -> each.replaceFirst("^https?://", ""))
+    String members = side.settings().get(EtcdConfig.ENDPOINTS);
+    return workers.get(side).connectors().values().stream()
+        .filter(each -> each.setting("connector.class").contains("EtcdSink"))
+        .filter(each -> PairConnectors.overlap(members, each.setting(EtcdConfig.ENDPOINTS)))
+        .map(RegisteredConnector::name)
+        .filter(name -> !name.equals(mirror.name(ConnectorRole.ETCD_SINK)))
         .toList();
   }
 
@@ -114,7 +102,7 @@ final class PairWorkers {
       workers
           .get(mirror.sideOf(source))
           .connectors()
-          .forEach((name, each) -> registered.put(name, ConnectCluster.settings(each)));
+          .forEach((name, each) -> registered.put(name, each.settings()));
       Neighbors.check(mirror, source, registered);
     }
   }
@@ -155,40 +143,40 @@ final class PairWorkers {
 
   /** The highest entry sequence in the committed offsets of a source connector; 0 if none. */
   long lastSequence(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    long last = 0;
-    for (JsonNode offset : offsets(mirror, role).values()) {
-      last = Math.max(last, SourceOffsets.sequence(offset));
-    }
-    return last;
+    return offsets(mirror, role).stream().mapToLong(SourceOffsets::sequence).max().orElse(0);
   }
 
-  /** The committed offsets of a source connector, by source partition. */
-  Map<JsonNode, JsonNode> offsets(ConnectMirror mirror, ConnectorRole role)
+  /** The committed offsets of a source connector's replicas. */
+  List<Map<String, Object>> offsets(ConnectMirror mirror, ConnectorRole role)
       throws InterruptedException {
-    Map<JsonNode, JsonNode> offsets = new LinkedHashMap<>();
-    for (JsonNode each : workers.get(mirror.sideOf(role)).offsets(mirror.name(role))) {
-      if (each.path("offset").isObject()) {
-        offsets.put(each.path("partition"), each.path("offset"));
-      }
-    }
-    return offsets;
+    return stored(mirror, role).orElse(List.of()).stream().map(Offset::offset).toList();
+  }
+
+  private Optional<List<Offset>> stored(ConnectMirror mirror, ConnectorRole role)
+      throws InterruptedException {
+    return workers.get(mirror.sideOf(role)).offsets(mirror.name(role));
   }
 
   /**
    * Gives every replica of a stopped source connector the same offset, and deletes the offsets of
    * former replicas.
    *
-   * @param offset JSON's null to start at the beginning of the log
+   * @param offset empty to start at the beginning of the log
    */
-  void moveReplicas(ConnectMirror mirror, ConnectorRole role, JsonNode offset)
+  void moveReplicas(ConnectMirror mirror, ConnectorRole role, Map<String, Object> offset)
       throws InterruptedException {
-    Map<JsonNode, JsonNode> offsets = new LinkedHashMap<>();
+    List<Offset> offsets = new ArrayList<>();
     Map<String, String> settings = mirror.settings(role);
     String log = settings.getOrDefault("rsm.id", settings.get("picsou.sending.cluster"));
     for (int replica = 0; replica < mirror.sideOf(role).replicas(); replica++) {
-      offsets.put(SourceOffsets.partition(log, replica), offset);
+      offsets.add(
+          new Offset(SourceOffsets.partition(log, replica), offset.isEmpty() ? null : offset));
     }
-    offsets(mirror, role).keySet().forEach(each -> offsets.putIfAbsent(each, NullNode.instance));
+    for (Offset old : stored(mirror, role).orElse(List.of())) {
+      if (offsets.stream().noneMatch(each -> each.partition().equals(old.partition()))) {
+        offsets.add(new Offset(old.partition(), null));
+      }
+    }
     workers.get(mirror.sideOf(role)).alterOffsets(mirror.name(role), offsets);
     say("set the offsets of", mirror, role);
   }
@@ -217,21 +205,17 @@ final class PairWorkers {
 
   private boolean haveWritten(ConnectMirror mirror, ConnectorRole source, long after)
       throws InterruptedException {
-    Side side = mirror.sideOf(source);
-    if (side.replicas() == 1) {
-      return true;
-    }
-    JsonNode offsets = workers.get(side).offsets(mirror.name(source));
-    return !offsets.isArray()
-        || offsets.findValues("offset").stream()
-                .filter(offset -> SourceOffsets.sequence(offset) > after)
-                .count()
-            >= side.replicas();
+    int replicas = mirror.sideOf(source).replicas();
+    Predicate<Offset> isNew = each -> SourceOffsets.sequence(each.offset()) > after;
+    return replicas == 1
+        || stored(mirror, source).stream()
+            .allMatch(all -> all.stream().filter(isNew).count() >= replicas);
   }
 
-  /** Restarts all tasks of a connector, not only those that have failed. */
-  void restartTasks(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    workers.get(mirror.sideOf(role)).restart(mirror.name(role), false);
+  /** Restarts a connector and its tasks, or only those that have failed. */
+  void restart(ConnectMirror mirror, ConnectorRole role, boolean onlyFailed)
+      throws InterruptedException {
+    workers.get(mirror.sideOf(role)).restart(mirror.name(role), onlyFailed);
     say("restarted", mirror, role);
   }
 
@@ -257,12 +241,12 @@ final class PairWorkers {
   }
 
   /** Starts a connector that is stopped or has failed. Returns false if it runs already. */
-  boolean start(ConnectMirror mirror, ConnectorRole role, JsonNode connector)
+  boolean start(ConnectMirror mirror, ConnectorRole role, RegisteredConnector connector)
       throws InterruptedException {
-    if (ConnectCluster.isStopped(connector)) {
+    if (connector.isStopped()) {
       resume(mirror, role);
-    } else if (!failures(Map.of(role, connector)).isEmpty()) {
-      restart(mirror, role);
+    } else if (!connector.failures().isEmpty()) {
+      restart(mirror, role, /* onlyFailed= */ true);
     } else {
       return false;
     }
@@ -273,12 +257,6 @@ final class PairWorkers {
   void resume(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     workers.get(mirror.sideOf(role)).resume(mirror.name(role));
     say("started", mirror, role);
-  }
-
-  /** Restarts a connector and its tasks, but only those that have failed. */
-  private void restart(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    workers.get(mirror.sideOf(role)).restart(mirror.name(role), true);
-    say("restarted", mirror, role);
   }
 
   /** Stops a connector, and waits until its tasks have ended. It keeps its offsets. */
@@ -312,23 +290,7 @@ final class PairWorkers {
   }
 
   /** Returns one line for each distinct failure of the connectors and their tasks. */
-  static List<String> failures(Map<ConnectorRole, JsonNode> found) {
-    List<String> failures = new ArrayList<>();
-    found.forEach(
-        (role, connector) -> {
-          JsonNode status = connector.path("status");
-          List<JsonNode> parts = new ArrayList<>(List.of(status.path("connector")));
-          status.path("tasks").forEach(parts::add);
-          for (JsonNode part : parts) {
-            if (part.path("state").asText().equals("FAILED")) {
-              failures.add(
-                  "%s has failed: %s"
-                      .formatted(
-                          status.path("name").asText(),
-                          StackTraces.summary(part.path("trace").asText())));
-            }
-          }
-        });
-    return failures.stream().distinct().toList();
+  static List<String> failures(Map<ConnectorRole, RegisteredConnector> found) {
+    return found.values().stream().flatMap(each -> each.failures().stream()).toList();
   }
 }

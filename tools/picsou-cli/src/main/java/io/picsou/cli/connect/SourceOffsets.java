@@ -1,11 +1,10 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The source offsets of a link's connectors, in the form that docs/records.md describes. */
@@ -21,42 +20,38 @@ final class SourceOffsets {
 
   private SourceOffsets() {}
 
-  static long sequence(JsonNode offset) {
-    return offset.path(SEQUENCE).asLong();
+  static long sequence(Map<String, Object> offset) {
+    return offset.get(SEQUENCE) instanceof Long sequence ? sequence : 0;
   }
 
   /** Returns the sequence number minus the revision, at an offset of an etcd source. */
-  static long shift(JsonNode offset, long baseRevision) {
-    return offset.path(SHIFT).asLong(-Math.max(1, baseRevision));
+  static long shift(Map<String, Object> offset, long baseRevision) {
+    return offset.get(SHIFT) instanceof Long shift ? shift : -Math.max(1, baseRevision);
   }
 
-  static long revision(JsonNode offset, long baseRevision) {
+  static long revision(Map<String, Object> offset, long baseRevision) {
     return sequence(offset) - shift(offset, baseRevision);
   }
 
   /** Returns whether an offset proves that its cluster has lost revisions up to a checkpoint. */
-  static boolean wentBack(JsonNode offset, long checkpoint, long baseRevision) {
+  static boolean wentBack(Map<String, Object> offset, long checkpoint, long baseRevision) {
     return checkpoint < RENUMBERED
         && sequence(offset) > checkpoint
         && revision(offset, baseRevision) <= checkpoint + baseRevision;
   }
 
-  static JsonNode partition(String log, int replica) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("rsm", replica == 0 ? log : log + "/" + replica);
+  static Map<String, Object> partition(String log, int replica) {
+    return Map.of("rsm", replica == 0 ? log : log + "/" + replica);
   }
 
   /** Returns the offset of a receiver that has all entries up to a sequence number. */
-  static JsonNode ofReceiver(long sequence) {
-    return sequence == 0
-        ? NullNode.instance
-        : JsonNodeFactory.instance.objectNode().put(SEQUENCE, sequence);
+  static Map<String, Object> ofReceiver(long sequence) {
+    return sequence == 0 ? Map.of() : Map.of(SEQUENCE, sequence);
   }
 
   /**
-   * Returns an offset from which an etcd source reads every entry after a checkpoint. It is JSON's
-   * null for the beginning of the log.
+   * Returns an offset from which an etcd source reads every entry after a checkpoint. It is empty
+   * for the beginning of the log.
    *
    * <p>A stored offset is preferred, because its digest detects a restored cluster. A later one is
    * moved back to the checkpoint only if the log's numbering there is certain.
@@ -64,24 +59,26 @@ final class SourceOffsets {
    * @param stored the offsets of the source's replicas
    * @return nothing if the log may have been renumbered since the checkpoint
    */
-  static Optional<JsonNode> ofEtcdSource(long checkpoint, Collection<JsonNode> stored) {
-    Comparator<JsonNode> bySequence = Comparator.comparingLong(SourceOffsets::sequence);
-    JsonNode before =
+  static Optional<Map<String, Object>> ofEtcdSource(
+      long checkpoint, Collection<Map<String, Object>> stored) {
+    Comparator<Map<String, Object>> bySequence = Comparator.comparingLong(SourceOffsets::sequence);
+    Map<String, Object> before =
         stored.stream()
             .filter(each -> sequence(each) <= checkpoint)
             .max(bySequence)
-            .orElse(NullNode.instance);
-    JsonNode after =
+            .orElse(Map.of());
+    Map<String, Object> after =
         stored.stream().filter(each -> sequence(each) > checkpoint).min(bySequence).orElse(null);
     if (after == null || sequence(before) == checkpoint) {
       return Optional.of(before);
     }
-    ObjectNode moved = after.<ObjectNode>deepCopy().put(SEQUENCE, checkpoint);
+    Map<String, Object> moved = new HashMap<>(after);
+    moved.put(SEQUENCE, checkpoint);
     moved.remove(DIGEST);
     if (checkpoint < RENUMBERED && sequence(after) >= RENUMBERED) {
       moved.remove(SHIFT);
-    } else if (checkpoint >= RENUMBERED && !before.path(SHIFT).equals(after.path(SHIFT))) {
-      return before.isNull() ? Optional.empty() : Optional.of(before);
+    } else if (checkpoint >= RENUMBERED && !Objects.equals(before.get(SHIFT), after.get(SHIFT))) {
+      return before.isEmpty() ? Optional.empty() : Optional.of(before);
     }
     return Optional.of(moved);
   }

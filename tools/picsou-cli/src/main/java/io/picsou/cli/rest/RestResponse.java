@@ -1,10 +1,17 @@
 package io.picsou.cli.rest;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.cli.rest.RegisteredConnector.Task;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 
-/** A response of a Connect worker, or of a gateway in front of it. */
+/** A response of a Connect worker or of its gateway. No other class parses their JSON. */
 public record RestResponse(int status, String body) {
   public static final int NOT_FOUND = 404;
   public static final int CONFLICT = 409;
@@ -12,7 +19,18 @@ public record RestResponse(int status, String body) {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
   private static final int MESSAGE_CHARACTERS = 1_000;
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON =
+      new ObjectMapper()
+          .enable(DeserializationFeature.USE_LONG_FOR_INTS)
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+  /** A committed offset. Each connector defines the fields of both maps. */
+  public record Offset(Map<String, Object> partition, Map<String, Object> offset) {}
+
+  public record Plugin(String type, String version) {}
+
+  /** What a worker says about itself. A value that it does not report is empty. */
+  public record Worker(String version, String kafkaCluster) {}
 
   /** Whether the status is 2xx. */
   public boolean isSuccess() {
@@ -30,7 +48,7 @@ public record RestResponse(int status, String body) {
   }
 
   /** The body; a missing node if it is not JSON. */
-  public JsonNode json() {
+  private JsonNode json() {
     try {
       return JSON.readTree(body);
     } catch (JsonProcessingException e) {
@@ -51,5 +69,65 @@ public record RestResponse(int status, String body) {
       case NOT_FOUND -> isConnectError() ? text : text + ". Check the path in the address";
       default -> text;
     };
+  }
+
+  public boolean isObject() {
+    return json().isObject();
+  }
+
+  public Worker worker() {
+    return new Worker(json().path("version").asText(), json().path("kafka_cluster_id").asText(""));
+  }
+
+  public Optional<List<Plugin>> plugins() {
+    return list(
+        json(), each -> new Plugin(each.path("class").asText(), each.path("version").asText()));
+  }
+
+  /** Returns the offsets without deleted ones, or nothing if the body has no such list. */
+  public Optional<List<Offset>> offsets() {
+    return list(json().path("offsets"), each -> JSON.convertValue(each, Offset.class))
+        .map(all -> all.stream().filter(each -> each.offset() != null).toList());
+  }
+
+  /** Returns the first error of each setting that has failed a validation. */
+  public Map<String, String> invalidSettings() {
+    Map<String, String> errors = new TreeMap<>();
+    for (JsonNode config : json().path("configs")) {
+      for (JsonNode error : config.at("/value/errors")) {
+        errors.putIfAbsent(config.at("/value/name").asText(), error.asText());
+      }
+    }
+    return errors;
+  }
+
+  /** Joins this list with {@code expand=info} and one with {@code expand=status}, by name. */
+  public Map<String, RegisteredConnector> connectors(RestResponse statusList) {
+    JsonNode statuses = statusList.json();
+    Map<String, RegisteredConnector> all = new TreeMap<>();
+    for (Map.Entry<String, JsonNode> each : json().properties()) {
+      String name = each.getKey();
+      Map<String, String> settings = new TreeMap<>();
+      for (Map.Entry<String, JsonNode> setting : each.getValue().at("/info/config").properties()) {
+        settings.put(setting.getKey(), setting.getValue().asText(""));
+      }
+      settings.remove("name");
+      JsonNode status = statuses.path(name).path("status");
+      List<Task> tasks = list(status.path("tasks"), RestResponse::task).orElse(List.of());
+      all.put(name, new RegisteredConnector(name, settings, task(status.path("connector")), tasks));
+    }
+    return all;
+  }
+
+  private static Task task(JsonNode task) {
+    String state = task.path("state").asText("UNASSIGNED");
+    String error = task.has("trace") ? StackTraces.summary(task.path("trace").asText()) : null;
+    return new Task(task.path("id").asInt(), task.path("worker_id").asText(), state, error);
+  }
+
+  private static <T> Optional<List<T>> list(JsonNode array, Function<JsonNode, T> parser) {
+    return Optional.of(array)
+        .filter(JsonNode::isArray)
+        .map(all -> all.valueStream().map(parser).toList());
   }
 }

@@ -1,28 +1,21 @@
 package io.picsou.cli.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import io.picsou.cli.rest.RestResponse.Offset;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /** The committed offsets of one connector, one per replica or partition. */
-record CommittedOffsets(JsonNode offsets) {
-  static final CommittedOffsets UNKNOWN = new CommittedOffsets(MissingNode.getInstance());
-
-  boolean known() {
-    return offsets.isArray();
-  }
+record CommittedOffsets(boolean known, List<Offset> offsets) {
+  static final CommittedOffsets UNKNOWN = new CommittedOffsets(false, List.of());
 
   private Stream<Long> numbers(String key) {
-    return StreamSupport.stream(offsets.spliterator(), false)
-        .map(each -> each.path("offset").path(key))
-        .filter(JsonNode::isNumber)
-        .map(JsonNode::asLong);
+    return offsets.stream()
+        .map(each -> each.offset().get(key))
+        .filter(Long.class::isInstance)
+        .map(Long.class::cast);
   }
 
   /** Returns the last entry of a source's fastest replica, or null if none has committed. */
@@ -42,14 +35,9 @@ record CommittedOffsets(JsonNode offsets) {
   /** Returns a capture's offsets without those of prefixes that its setting no longer lists. */
   CommittedOffsets ofPrefixes(String setting) {
     List<String> prefixes = Stream.of(setting.split(",")).map(String::strip).toList();
-    ArrayNode current = JsonNodeFactory.instance.arrayNode();
-    for (JsonNode each : offsets) {
-      JsonNode prefix = each.path("partition").path("prefix");
-      if (prefix.isTextual() && prefixes.contains(prefix.asText())) {
-        current.add(each);
-      }
-    }
-    return known() ? new CommittedOffsets(current) : this;
+    Predicate<Offset> isListed =
+        each -> each.partition().get("prefix") instanceof String key && prefixes.contains(key);
+    return new CommittedOffsets(known, offsets.stream().filter(isListed).toList());
   }
 
   /** Returns the revision of a capture's slowest prefix, or null if none has committed. */

@@ -1,16 +1,16 @@
 package io.picsou.cli.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RestResponse;
 import io.picsou.cli.rest.UnreachableException;
 import io.picsou.cli.status.ConnectorStatus.Flow;
-import io.picsou.cli.status.ConnectorStatus.Task;
 import io.picsou.transport.internal.handshake.LinkTls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -35,12 +35,12 @@ final class ConnectorReader {
   List<ConnectorStatus> connectors(boolean committed)
       throws IOException, InterruptedException, ExecutionException {
     RestResponse all = client.send(Request.get("/connectors?expand=status&expand=info"));
-    if (!all.isSuccess() || !all.json().isObject()) {
+    if (!all.isSuccess() || !all.isObject()) {
       throw new IOException(all.isSuccess() ? "it is not a Connect worker" : all.error());
     }
-    String kafka = client.send(Request.get("/")).json().path("kafka_cluster_id").asText();
+    String kafka = client.send(Request.get("/")).worker().kafkaCluster();
     List<Callable<ConnectorStatus>> reads = new ArrayList<>();
-    for (JsonNode each : all.json()) {
+    for (RegisteredConnector each : all.connectors(all).values()) {
       if (kind(each) != null) {
         reads.add(
             () -> connector(each, kafka, committed ? offsets(each) : CommittedOffsets.UNKNOWN));
@@ -59,57 +59,42 @@ final class ConnectorReader {
   }
 
   /** Fetches a connector's offsets. They are unavailable during a rebalance. */
-  private CommittedOffsets offsets(JsonNode connector)
+  private CommittedOffsets offsets(RegisteredConnector connector)
       throws UnreachableException, InterruptedException {
-    String path = ConnectClient.connectorPath(connector.path("status").path("name").asText());
-    return new CommittedOffsets(client.send(Request.get(path + "/offsets")).json().path("offsets"));
+    Request request = Request.get(ConnectClient.connectorPath(connector.name()) + "/offsets");
+    return client
+        .send(request)
+        .offsets()
+        .map(all -> new CommittedOffsets(true, all))
+        .orElse(CommittedOffsets.UNKNOWN);
   }
 
   /** Returns null for a connector that is not Picsou's. */
-  private static String kind(JsonNode connector) {
-    return ConnectorKinds.of(
-        connector.path("info").path("config").path("connector.class").asText());
+  private static String kind(RegisteredConnector connector) {
+    return ConnectorKinds.of(connector.setting("connector.class"));
   }
 
   private static ConnectorStatus connector(
-      JsonNode connector, String kafka, CommittedOffsets committed) {
-    JsonNode config = connector.path("info").path("config");
-    JsonNode status = connector.path("status");
+      RegisteredConnector connector, String kafka, CommittedOffsets committed) {
+    Map<String, String> config = connector.settings();
     String kind = kind(connector);
     boolean receives = kind.equals(ConnectorStatus.RECEIVER);
-    JsonNode replica = config.path("picsou.replica.id");
+    String replica = connector.setting("picsou.replica.id").strip();
     return new ConnectorStatus(
-        status.path("name").asText(),
+        connector.name(),
         kind,
-        status.path("connector").path("worker_id").asText(),
-        status.path("connector").path("state").asText(),
-        tasks(status),
+        connector.instance().worker(),
+        connector.instance().state(),
+        connector.tasks(),
         new Flow(
-            text(config.path(receives ? "picsou.sending.cluster" : "rsm.id")),
-            text(config.path("picsou.link.id")),
-            replica.isMissingNode() ? null : (Integer) replica.asInt(),
+            config.get(receives ? "picsou.sending.cluster" : "rsm.id"),
+            config.get("picsou.link.id"),
+            replica.matches("\\d{1,9}") ? Integer.valueOf(replica) : null,
             kafka,
-            text(config.path(kind.endsWith("Sink") ? "topics" : "topic")),
-            LinkTls.isOn(key -> text(config.path(key)))),
+            config.get(kind.endsWith("Sink") ? "topics" : "topic"),
+            LinkTls.isOn(config::get)),
         kind.equals(ConnectorStatus.CAPTURE)
-            ? committed.ofPrefixes(config.path("etcd.include.prefixes").asText())
+            ? committed.ofPrefixes(connector.setting("etcd.include.prefixes"))
             : committed);
-  }
-
-  private static List<Task> tasks(JsonNode status) {
-    List<Task> tasks = new ArrayList<>();
-    for (JsonNode task : status.path("tasks")) {
-      tasks.add(
-          new Task(
-              task.path("id").asInt(),
-              task.path("worker_id").asText(),
-              task.path("state").asText(),
-              task.has("trace") ? StackTraces.summary(task.path("trace").asText()) : null));
-    }
-    return tasks;
-  }
-
-  private static String text(JsonNode node) {
-    return node.isTextual() ? node.asText() : null;
   }
 }

@@ -1,5 +1,6 @@
 package io.picsou.cli.status;
 
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -20,16 +21,6 @@ record ConnectorStatus(
     List<Task> tasks,
     Flow flow,
     CommittedOffsets committed) {
-  /**
-   * One of its tasks.
-   *
-   * @param error why it failed, in one line; null if it did not
-   */
-  record Task(int id, String worker, String state, String error) {
-    boolean runs() {
-      return state.equals(RUNNING);
-    }
-  }
 
   /**
    * Identifies a connector's input and output, so that it can be matched with its upstream.

@@ -1,5 +1,6 @@
 package io.picsou.cli.status;
 
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.status.WorkerJmx.Bean;
 import java.util.Collection;
 import java.util.Comparator;
@@ -173,7 +174,7 @@ record Status(List<ConnectorStatus> connectors, List<Bean> metrics, List<String>
   }
 
   /** Whether the JMX of a task's worker has answered. */
-  boolean shows(ConnectorStatus connector, ConnectorStatus.Task task) {
+  boolean shows(ConnectorStatus connector, Task task) {
     Map<String, String> tags =
         Map.of("connector", connector.name(), "task", Integer.toString(task.id()));
     return metrics.stream()

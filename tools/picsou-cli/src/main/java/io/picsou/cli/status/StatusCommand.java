@@ -3,6 +3,7 @@ package io.picsou.cli.status;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.cli.rest.ConnectClient;
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.rest.RestLogin;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.cli.rest.WorkerAddress;
@@ -64,7 +65,7 @@ public final class StatusCommand implements Callable<Integer> {
       String kind,
       String worker,
       String state,
-      List<ConnectorStatus.Task> tasks,
+      List<Task> tasks,
       String log,
       String link,
       Integer replica,

@@ -1,5 +1,6 @@
 package io.picsou.cli.status;
 
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.status.WorkerJmx.Bean;
 import io.picsou.core.protocol.internal.MultipathSender;
 import java.io.PrintWriter;
@@ -77,7 +78,7 @@ final class StatusText {
 
   private static String worst(ConnectorStatus connector) {
     return connector.tasks().stream()
-        .map(ConnectorStatus.Task::state)
+        .map(Task::state)
         .filter(state -> !state.equals(ConnectorStatus.RUNNING))
         .findFirst()
         .orElse(connector.tasks().isEmpty() ? "no task" : connector.state());

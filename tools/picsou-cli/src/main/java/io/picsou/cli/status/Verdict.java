@@ -1,6 +1,6 @@
 package io.picsou.cli.status;
 
-import io.picsou.cli.status.ConnectorStatus.Task;
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.status.WorkerJmx.Bean;
 import java.util.ArrayList;
 import java.util.Comparator;

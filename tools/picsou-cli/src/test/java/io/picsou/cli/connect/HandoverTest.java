@@ -3,10 +3,10 @@ package io.picsou.cli.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -250,7 +250,7 @@ class HandoverTest {
           }
         });
     try {
-      Map<ConnectorRole, JsonNode> found = workers.find(link);
+      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       LinkUpdate update = LinkUpdate.plan(workers, link, found);
       if (update.needsHandover()) {
         new Handover(workers, update, drain(link), model::settle, primary).run(found);
@@ -281,7 +281,7 @@ class HandoverTest {
         PairConnectors.find(workers, link, side).stop(workers);
       }
     } else if (sequel == Sequel.DRAIN || sequel == Sequel.DRAIN_WITHOUT_PRIMARY) {
-      Map<ConnectorRole, JsonNode> found = workers.find(link);
+      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       found
           .keySet()
           .removeIf(role -> sequel != Sequel.DRAIN && link.sideOf(role).equals(link.from()));

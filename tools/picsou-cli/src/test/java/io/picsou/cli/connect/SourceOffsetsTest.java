@@ -2,11 +2,10 @@ package io.picsou.cli.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.picsou.connect.source.internal.records.OffsetFormat;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -16,11 +15,14 @@ import org.junit.jupiter.api.Test;
 class SourceOffsetsTest {
   private static final long MICROS = 1_800_000_000_000_000L;
 
-  private static ObjectNode offsetAt(int revision) {
+  private static Map<String, Object> offsetAt(int revision) {
     long shift = revision <= 10 ? -1 : MICROS + (revision - 1) / 10 * 1_000L;
-    ObjectNode offset = JsonNodeFactory.instance.objectNode().put("seq", revision + shift);
-    offset.put("cluster", "c").put("digest", "of " + revision);
-    return shift == -1 ? offset : offset.put("shift", shift);
+    Map<String, Object> offset =
+        new HashMap<>(Map.of("seq", revision + shift, "cluster", "c", "digest", "of " + revision));
+    if (shift != -1) {
+      offset.put("shift", shift);
+    }
+    return offset;
   }
 
   @Test
@@ -29,25 +31,27 @@ class SourceOffsetsTest {
     int unknown = 0;
     for (int round = 0; round < 20_000; round++) {
       int applied = 2 + random.nextInt(29);
-      List<JsonNode> stored =
+      List<Map<String, Object>> stored =
           IntStream.range(0, random.nextInt(4))
-              .<JsonNode>mapToObj(replica -> offsetAt(2 + random.nextInt(29)))
+              .mapToObj(replica -> offsetAt(2 + random.nextInt(29)))
               .toList();
       long checkpoint = SourceOffsets.sequence(offsetAt(applied));
 
-      Optional<JsonNode> chosen = SourceOffsets.ofEtcdSource(checkpoint, stored);
+      Optional<Map<String, Object>> chosen = SourceOffsets.ofEtcdSource(checkpoint, stored);
 
       if (stored.contains(offsetAt(applied))) {
         assertThat(chosen).contains(offsetAt(applied));
       } else if (chosen.isEmpty()) {
         unknown++;
         assertThat(applied).as("only a renumbered log is ambiguous").isGreaterThan(10);
-      } else if (chosen.get().isNull()) {
+      } else if (chosen.get().isEmpty()) {
         assertThat(stored).isEmpty();
       } else if (stored.contains(chosen.get())) {
         assertThat(SourceOffsets.sequence(chosen.get())).isLessThan(checkpoint);
       } else {
-        assertThat(chosen).contains(offsetAt(applied).without("digest"));
+        Map<String, Object> moved = offsetAt(applied);
+        moved.remove("digest");
+        assertThat(chosen).contains(moved);
       }
     }
     assertThat(unknown).isPositive();
@@ -56,7 +60,7 @@ class SourceOffsetsTest {
   @Test
   void partitionsAreThoseOfTheConnectors() {
     for (int replica = 0; replica < 3; replica++) {
-      assertThat(SourceOffsets.partition("a", replica).path(OffsetFormat.RSM).asText())
+      assertThat(SourceOffsets.partition("a", replica).get(OffsetFormat.RSM))
           .isEqualTo(OffsetFormat.partition("a", replica).get(OffsetFormat.RSM));
     }
   }
@@ -71,7 +75,7 @@ class SourceOffsetsTest {
             .isFalse();
       }
     }
-    JsonNode wiped = offsetAt(3).put("seq", MICROS + 3).put("shift", MICROS);
+    Map<String, Object> wiped = Map.of("seq", MICROS + 3, "shift", MICROS);
     assertThat(SourceOffsets.wentBack(wiped, 5, 1)).isTrue();
   }
 }

@@ -2,8 +2,8 @@ package io.picsou.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.status.ConnectorStatus.Flow;
-import io.picsou.cli.status.ConnectorStatus.Task;
 import io.picsou.cli.status.WorkerJmx.Bean;
 import java.io.PrintWriter;
 import java.io.StringWriter;

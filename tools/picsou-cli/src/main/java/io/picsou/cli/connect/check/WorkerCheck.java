@@ -1,6 +1,5 @@
 package io.picsou.cli.connect.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
@@ -49,10 +48,10 @@ final class WorkerCheck {
 
   private void check(String worker, ConnectClient client) throws InterruptedException {
     try {
-      checkVersion(worker, client.send(Request.get("/")).json());
+      checkVersion(worker, client.send(Request.get("/")).worker());
       RestResponse plugins = client.send(Request.get("/connector-plugins"));
-      if (plugins.json().isArray()) {
-        checkPlugins(worker, plugins.json());
+      if (plugins.plugins().isPresent()) {
+        checkPlugins(worker, plugins.plugins().get());
       } else {
         findings.add(Finding.unknown(worker + " does not list its plugins: " + plugins.error()));
       }
@@ -64,11 +63,11 @@ final class WorkerCheck {
     }
   }
 
-  private void checkVersion(String worker, JsonNode about) {
-    if (about.hasNonNull("kafka_cluster_id")) {
-      kafkaClusters.add(about.get("kafka_cluster_id").asText());
+  private void checkVersion(String worker, RestResponse.Worker about) {
+    if (!about.kafkaCluster().isEmpty()) {
+      kafkaClusters.add(about.kafkaCluster());
     }
-    String text = about.path("version").asText();
+    String text = about.version();
     Matcher version = VERSION.matcher(text);
     if (!version.matches()) {
       findings.add(Finding.unknown(worker + " does not report its version. It needs Kafka 3.7"));
@@ -88,18 +87,13 @@ final class WorkerCheck {
     return major < 3 || ((major == 3 || major == 7) && minor < 7);
   }
 
-  private void checkPlugins(String worker, JsonNode plugins) {
+  private void checkPlugins(String worker, List<RestResponse.Plugin> plugins) {
     Set<String> versions = new TreeSet<>();
     Set<String> missing = new TreeSet<>();
     for (ConnectorRole role : ConnectorRole.values()) {
-      boolean found = false;
-      for (JsonNode plugin : plugins) {
-        if (plugin.path("class").asText().equals(role.type())) {
-          found = true;
-          versions.add(plugin.path("version").asText());
-        }
-      }
-      if (!found) {
+      var found = plugins.stream().filter(each -> each.type().equals(role.type())).toList();
+      found.forEach(each -> versions.add(each.version()));
+      if (found.isEmpty()) {
         missing.add(role.isSource() ? "picsou-connect-source" : "picsou-connect-sink");
       }
     }

@@ -5,11 +5,12 @@ import static io.picsou.cli.rest.ConnectClient.connectorPath;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RestResponse;
+import io.picsou.cli.rest.RestResponse.Offset;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.cli.rest.UnreachableException;
 import io.picsou.cli.rest.WorkerAddress;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The operations on connectors that the commands need, at the Connect cluster of one side. */
@@ -66,20 +66,9 @@ public final class ConnectCluster {
    * All connectors by name, each with its info and status. It takes two requests, because Connect
    * omits a connector that has no status yet from a list that expands the status.
    */
-  public Map<String, JsonNode> connectors() throws InterruptedException {
+  public Map<String, RegisteredConnector> connectors() throws InterruptedException {
     awaitStartup();
-    JsonNode infos = get("/connectors?expand=info");
-    JsonNode statuses = get("/connectors?expand=status");
-    Map<String, JsonNode> connectors = new TreeMap<>();
-    for (Map.Entry<String, JsonNode> each : infos.properties()) {
-      String name = each.getKey();
-      JsonNode status = statuses.path(name).path("status");
-      ObjectNode connector = JSON.createObjectNode();
-      connector.set("info", each.getValue().path("info"));
-      connector.set("status", status.isObject() ? status : unassigned(name));
-      connectors.put(name, connector);
-    }
-    return connectors;
+    return get("/connectors?expand=info").connectors(get("/connectors?expand=status"));
   }
 
   /**
@@ -100,11 +89,6 @@ public final class ConnectCluster {
     }
   }
 
-  private static JsonNode unassigned(String name) {
-    return JSON.valueToTree(
-        Map.of("name", name, "connector", Map.of("state", "UNASSIGNED"), "tasks", List.of()));
-  }
-
   /**
    * The errors that the workers find in a connector's settings, by setting. Absent if a gateway
    * does not route validation requests.
@@ -118,45 +102,20 @@ public final class ConnectCluster {
     if (response.status() == RestResponse.NOT_FOUND) {
       return Optional.empty();
     }
-    Map<String, String> errors = new TreeMap<>();
-    for (JsonNode config : json(request, response).path("configs")) {
-      JsonNode value = config.path("value");
-      for (JsonNode error : value.path("errors")) {
-        errors.putIfAbsent(value.path("name").asText(), Secrets.redact(error.asText(), settings));
-      }
-    }
+    Map<String, String> errors = checked(request, response).invalidSettings();
+    errors.replaceAll((key, error) -> Secrets.redact(error, settings));
     return Optional.of(errors);
   }
 
   /** The committed offsets of a connector. */
-  public JsonNode offsets(String name) throws InterruptedException {
-    return get(connectorPath(name) + "/offsets").path("offsets");
-  }
-
-  /** Whether a connector in what {@link #connectors} returned has exactly these settings. */
-  public static boolean hasSettings(JsonNode connector, Map<String, String> wanted) {
-    Map<String, String> settings = settings(connector);
-    settings.remove("name");
-    return settings.equals(wanted);
+  public Optional<List<Offset>> offsets(String name) throws InterruptedException {
+    return get(connectorPath(name) + "/offsets").offsets();
   }
 
   /** Whether a connector is stopped or absent, and none of its tasks is still running. */
   public boolean isFullyStopped(String name) throws InterruptedException {
-    JsonNode connector = connectors().get(name);
-    return connector == null
-        || (isStopped(connector) && connector.path("status").path("tasks").isEmpty());
-  }
-
-  /** Returns true if a connector from {@link #connectors} is stopped or paused. */
-  public static boolean isStopped(JsonNode connector) {
-    String state = connector.path("status").path("connector").path("state").asText();
-    return state.equals("STOPPED") || state.equals("PAUSED");
-  }
-
-  /** The settings of a connector in what {@link #connectors} returned. */
-  public static Map<String, String> settings(JsonNode connector) {
-    return JSON.convertValue(
-        connector.path("info").path("config"), new TypeReference<TreeMap<String, String>>() {});
+    RegisteredConnector connector = connectors().get(name);
+    return connector == null || (connector.isStopped() && connector.tasks().isEmpty());
   }
 
   /** Creates a connector in the state STOPPED. */
@@ -169,8 +128,8 @@ public final class ConnectCluster {
       return;
     }
     // An existing connector counts as success only if this same request was delivered twice.
-    JsonNode existing = connectors().get(name);
-    if (existing == null || !hasSettings(existing, settings)) {
+    RegisteredConnector existing = connectors().get(name);
+    if (existing == null || !existing.settings().equals(settings)) {
       throw RsmException.fatal(
           "connector %s already exists at %s with other settings. Run this command again"
               .formatted(name, side.name()));
@@ -184,6 +143,10 @@ public final class ConnectCluster {
   /** Stops the connector's tasks. It keeps its offsets. */
   public void stop(String name) throws InterruptedException {
     apply("PUT", name, "/stop");
+  }
+
+  public void pause(String name) throws InterruptedException {
+    apply("PUT", name, "/pause");
   }
 
   public void resume(String name) throws InterruptedException {
@@ -200,18 +163,9 @@ public final class ConnectCluster {
     apply("DELETE", name, "/offsets");
   }
 
-  /**
-   * Changes offsets of a stopped source connector.
-   *
-   * @param offsets the offset of each source partition, or JSON's null to delete it
-   */
-  public void alterOffsets(String name, Map<JsonNode, JsonNode> offsets)
-      throws InterruptedException {
-    ObjectNode body = JSON.createObjectNode();
-    ArrayNode list = body.putArray("offsets");
-    offsets.forEach(
-        (partition, offset) ->
-            list.addObject().<ObjectNode>set("partition", partition).set("offset", offset));
+  /** Changes offsets of a stopped source connector. A null offset deletes that of its partition. */
+  public void alterOffsets(String name, List<Offset> offsets) throws InterruptedException {
+    JsonNode body = JSON.valueToTree(Map.of("offsets", offsets));
     apply(new Request("PATCH", connectorPath(name) + "/offsets", body));
   }
 
@@ -236,20 +190,19 @@ public final class ConnectCluster {
     }
   }
 
-  private JsonNode get(String path) throws InterruptedException {
+  private RestResponse get(String path) throws InterruptedException {
     Request request = Request.get(path);
-    return json(request, send(request, REBALANCE_TIMEOUT));
+    return checked(request, send(request, REBALANCE_TIMEOUT));
   }
 
-  private JsonNode json(Request request, RestResponse response) {
+  private RestResponse checked(Request request, RestResponse response) {
     requireSuccess(request, response);
-    JsonNode json = response.json();
-    if (!json.isObject()) {
+    if (!response.isObject()) {
       throw RsmException.fatal(
           "the response to %s is not Kafka Connect's. Check %s.workers"
               .formatted(request, side.name()));
     }
-    return json;
+    return response;
   }
 
   private void requireSuccess(Request request, RestResponse response) {
@@ -295,7 +248,7 @@ public final class ConnectCluster {
   }
 
   /** Whether the cluster is rebalancing, or the tasks of a stopped connector still run. */
-  private static boolean isTemporary(RestResponse response) {
+  public static boolean isTemporary(RestResponse response) {
     return !response.isSuccess()
         && ((response.status() == RestResponse.CONFLICT && !existsAlready(response))
             || response.isServerError()

@@ -1,10 +1,10 @@
-package io.picsou.cli.status;
+package io.picsou.cli.rest;
 
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** Extracts a one-line explanation from the stack trace of a failed task. */
-public final class StackTraces {
+final class StackTraces {
   private static final String CAUSE = "Caused by: ";
 
   /** Matches an exception's class name, unless it has no message to show instead. */
@@ -35,7 +35,7 @@ public final class StackTraces {
   private StackTraces() {}
 
   /** The outermost message, which names the entry, and the innermost, which has the reason. */
-  public static String summary(String trace) {
+  static String summary(String trace) {
     if (trace.contains(INTERRUPTED) && trace.contains(PRODUCER)) {
       return trace.contains(AWAITING_METADATA) ? MISSING_PARTITION : REJECTED_BATCH;
     }
