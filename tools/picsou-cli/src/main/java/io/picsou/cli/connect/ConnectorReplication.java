@@ -1,6 +1,5 @@
 package io.picsou.cli.connect;
 
-import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.cli.connect.check.MemberCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
@@ -8,6 +7,7 @@ import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.failover.LogSource;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
@@ -18,8 +18,6 @@ import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
-import io.picsou.rsm.etcd.internal.records.SinkKeys;
-import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -335,14 +333,7 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public List<RequestOp> resetCheckpointOperations(long savedRevision) {
-    SinkKeys keys = session.site(wanted, wanted.to()).sinkKeys();
-    return List.of(
-        Requests.put(keys.checkpoint(), ByteString.copyFromUtf8("0")),
-        Requests.put(keys.link(), new LinkId(link.id()).value()),
-        Requests.put(keys.state(), SinkKeys.INCOMPLETE),
-        Requests.put(keys.adopted(), SinkKeys.revision(savedRevision)),
-        Requests.put(keys.scanned(), SinkKeys.revision(savedRevision)),
-        Requests.delete(keys.foreignKeys()));
+    return session.site(wanted, wanted.to()).resetSinkOperations(link.id(), savedRevision);
   }
 
   @Override

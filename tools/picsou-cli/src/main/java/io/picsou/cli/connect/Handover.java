@@ -7,6 +7,7 @@ import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
+import io.picsou.rsm.etcd.internal.failover.Replication.Primary;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,15 +35,6 @@ record Handover(
   /** The settings by which a sink finds the records of its generation. */
   private static final Set<String> TOPIC_SETTINGS =
       Set.of("topics", RecordSettings.LINK_ID, "tasks.max");
-
-  /** What a handover needs of the primary's etcd cluster. */
-  interface Primary {
-    /** Asks the source for a snapshot, so that the new topics can refill a standby too. */
-    void requestSnapshot() throws InterruptedException;
-
-    /** Whether a source would read every later revision, and not skip to a snapshot. */
-    boolean canReplayAfter(long revision) throws InterruptedException;
-  }
 
   private record Start(long checkpoint, Map<String, Object> sourceOffset) {}
 

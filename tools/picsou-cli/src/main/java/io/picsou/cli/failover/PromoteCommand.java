@@ -1,7 +1,6 @@
 package io.picsou.cli.failover;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
@@ -12,13 +11,11 @@ import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
-import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.runner.InvalidConfigurationException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +125,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     try (KvClient target = new KvClient(to.config(), ETCD_TIMEOUT);
         KvClient source = planned ? new KvClient(from.config(), ETCD_TIMEOUT) : null) {
       Standbys standbys = new Standbys(standby, target, to.config(), to.addresses());
-      List<Site> ranges = select(standbys);
+      List<Site> ranges = standbys.select(prefixes, logs);
       List<Executor> executors = new ArrayList<>();
       for (Site range : ranges) {
         executors.add(executor(range, to, from, source));
@@ -150,46 +147,6 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     Map<String, String> settings = new HashMap<>(end.settings());
     settings.put(EtcdConfig.APPLIED_PREFIX, appliedPrefix);
     return new MirrorEnd(settings, end.names());
-  }
-
-  private List<Site> select(Standbys standbys) throws InterruptedException {
-    Scope wanted = Scope.of(prefixes, List.of());
-    List<Site> ranges = new ArrayList<>(standbys.find(wanted));
-    if (!logs.isEmpty()) {
-      List<String> found =
-          ranges.stream()
-              .filter(range -> !range.isMirror())
-              .map(range -> range.sinkKeys().log())
-              .toList();
-      if (!found.isEmpty() && Collections.disjoint(found, logs)) {
-        throw RsmException.fatal(
-            "%s is not a standby for --log %s. Its logs for %s are: %s"
-                .formatted(standby, String.join(", ", logs), wanted, String.join(", ", found)));
-      }
-      ranges.removeIf(range -> range.isMirror() || !logs.contains(range.sinkKeys().log()));
-    }
-    if (ranges.isEmpty()) {
-      throw RsmException.fatal(
-          "%s is not a standby for %s: this user sees no checkpoint and no role record there."
-              .formatted(standby, logs.isEmpty() ? wanted : "--log " + String.join(", ", logs)));
-    }
-    List<String> assumed = new ArrayList<>();
-    for (Site range : ranges) {
-      if (standbys.isAssumed(range)) {
-        assumed.add(range.sinkKeys().log());
-      }
-      if (!wanted.contains(range.scope())) {
-        throw RsmException.fatal(
-            "%s replicates %s as one, so --prefix cannot promote only a part of them."
-                .formatted(standby, range.scope()));
-      }
-    }
-    if (assumed.size() > 1 && logs.isEmpty() && !prefixes.isEmpty()) {
-      throw RsmException.fatal(
-          "%s has sinks for the logs %s, and does not record which of them write %s. Name them with --log."
-              .formatted(standby, String.join(", ", assumed), wanted));
-    }
-    return ranges;
   }
 
   private Executor executor(Site range, MirrorEnd to, MirrorEnd from, KvClient source)

@@ -8,6 +8,7 @@ import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.Replication;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +28,7 @@ class HandoverTest {
   private LinkModel model;
   private final FakePrimary primary = new FakePrimary();
 
-  private static final class FakePrimary implements Handover.Primary {
+  private static final class FakePrimary implements Replication.Primary {
     int snapshotRequests;
     long compacted;
 

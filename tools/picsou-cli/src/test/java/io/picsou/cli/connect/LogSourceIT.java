@@ -6,6 +6,7 @@ import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.failover.LogSource;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import java.nio.file.Path;
 import java.time.Duration;

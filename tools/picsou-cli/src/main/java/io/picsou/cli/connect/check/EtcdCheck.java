@@ -1,17 +1,12 @@
 package io.picsou.cli.connect.check;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.failover.Probes;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
-import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +14,6 @@ import java.util.List;
 /** Checks the login and the permissions at the etcd cluster of one side. Changes no key. */
 final class EtcdCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
-  private static final String OWN_KEYS = EtcdConfig.DEFAULT_APPLIED_PREFIX;
 
   private EtcdCheck() {}
 
@@ -32,13 +26,13 @@ final class EtcdCheck {
     boolean source = side.equals(mirror.from());
     List<Finding> findings = new ArrayList<>();
     try (KvClient etcd = new KvClient(side.etcd().config(), TIMEOUT)) {
-      etcd.range("reading all keys", interval("").request().setCountOnly(true).build());
-      probeWrite(etcd, OWN_KEYS);
+      Probes.count(etcd, "reading all keys", "");
+      Probes.write(etcd, EtcdConfig.DEFAULT_APPLIED_PREFIX);
       if (source) {
         addUnmatchedPrefixes(etcd, mirror, findings);
       } else {
         for (String prefix : mirror.prefixes().isEmpty() ? List.of("") : mirror.prefixes()) {
-          probeWrite(etcd, prefix);
+          Probes.write(etcd, prefix);
         }
         if (!Promotion.mayCompact(etcd)) {
           findings.add(Finding.warning(side.name() + ": " + Promotion.MAY_NOT_COMPACT));
@@ -62,8 +56,7 @@ final class EtcdCheck {
       KvClient etcd, ConnectMirror mirror, List<Finding> findings) throws InterruptedException {
     for (boolean included : List.of(true, false)) {
       for (String prefix : included ? mirror.prefixes() : mirror.excluded()) {
-        var count = interval(prefix).request().setCountOnly(true).build();
-        if (etcd.range("counting keys", count).getCount() == 0) {
+        if (Probes.count(etcd, "counting keys", prefix) == 0) {
           findings.add(
               Finding.warning(
                   "%s: no key has the prefix '%s'. Check %s"
@@ -74,33 +67,5 @@ final class EtcdCheck {
         }
       }
     }
-  }
-
-  /**
-   * etcd checks the permissions for both branches of a transaction. No key has a negative version,
-   * so the branch with the write never runs.
-   */
-  private static void probeWrite(KvClient etcd, String prefix) throws InterruptedException {
-    KeyInterval keys = interval(prefix);
-    TxnRequest probe =
-        TxnRequest.newBuilder()
-            .addCompare(
-                Compare.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(OWN_KEYS))
-                    .setTarget(Compare.CompareTarget.VERSION)
-                    .setResult(Compare.CompareResult.EQUAL)
-                    .setVersion(-1))
-            .addSuccess(
-                RequestOp.newBuilder()
-                    .setRequestDeleteRange(
-                        DeleteRangeRequest.newBuilder()
-                            .setKey(keys.requestKey())
-                            .setRangeEnd(keys.requestEnd())))
-            .build();
-    etcd.call(prefix.isEmpty() ? "writing all keys" : "writing keys under " + prefix, probe);
-  }
-
-  private static KeyInterval interval(String prefix) {
-    return KeyInterval.ofPrefix(ByteString.copyFromUtf8(prefix));
   }
 }

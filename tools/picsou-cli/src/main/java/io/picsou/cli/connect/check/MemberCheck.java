@@ -1,11 +1,10 @@
 package io.picsou.cli.connect.check;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.failover.Probes;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,13 +59,9 @@ public final class MemberCheck {
   }
 
   private static long clusterId(EtcdConfig member, boolean isNew) throws InterruptedException {
-    RangeRequest request =
-        RangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX))
-            .setCountOnly(true)
-            .build();
+
     try (KvClient etcd = new KvClient(member, isNew ? NEW_MEMBER_TIMEOUT : OLD_MEMBER_TIMEOUT)) {
-      return etcd.range("reading the cluster ID", request).getHeader().getClusterId();
+      return Probes.clusterId(etcd);
     }
   }
 }

@@ -38,6 +38,15 @@ public interface Replication {
    */
   record Link(String id, long baseRevision) {}
 
+  /** What a handover needs of the primary's etcd cluster. */
+  interface Primary {
+    /** Asks the source for a snapshot, so that the new topics can refill a standby too. */
+    void requestSnapshot() throws InterruptedException;
+
+    /** Whether a source would read every later revision, and not skip to a snapshot. */
+    boolean canReplayAfter(long revision) throws InterruptedException;
+  }
+
   /** Reads the sequence number of the last applied entry from the target's checkpoint. */
   interface Position {
     long read() throws InterruptedException;

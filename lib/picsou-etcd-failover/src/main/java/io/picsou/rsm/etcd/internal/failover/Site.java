@@ -1,11 +1,14 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.List;
 
@@ -89,5 +92,17 @@ public record Site(
 
   ReservedKeys reserved() {
     return ReservedKeys.of(config.appliedPrefix());
+  }
+
+  /** Returns the {@link Replication#resetCheckpointOperations} of a sink. */
+  public List<RequestOp> resetSinkOperations(String link, long savedRevision) {
+    SinkKeys keys = sinkKeys();
+    return List.of(
+        Requests.put(keys.checkpoint(), ByteString.copyFromUtf8("0")),
+        Requests.put(keys.link(), new LinkId(link).value()),
+        Requests.put(keys.state(), SinkKeys.INCOMPLETE),
+        Requests.put(keys.adopted(), SinkKeys.revision(savedRevision)),
+        Requests.put(keys.scanned(), SinkKeys.revision(savedRevision)),
+        Requests.delete(keys.foreignKeys()));
   }
 }

@@ -19,6 +19,7 @@ import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,47 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
     }
     standbys.values().removeIf(site -> !site.scope().overlaps(wanted));
     return List.copyOf((standbys.isEmpty() ? primaries : standbys).values());
+  }
+
+  /** Returns the ranges that {@code --prefix} and {@code --log} select, or throws if unclear. */
+  public List<Site> select(List<String> prefixes, List<String> logs) throws InterruptedException {
+    Scope wanted = Scope.of(prefixes, List.of());
+    List<Site> ranges = new ArrayList<>(find(wanted));
+    if (!logs.isEmpty()) {
+      List<String> found =
+          ranges.stream()
+              .filter(range -> !range.isMirror())
+              .map(range -> range.sinkKeys().log())
+              .toList();
+      if (!found.isEmpty() && Collections.disjoint(found, logs)) {
+        throw RsmException.fatal(
+            "%s is not a standby for --log %s. Its logs for %s are: %s"
+                .formatted(name, String.join(", ", logs), wanted, String.join(", ", found)));
+      }
+      ranges.removeIf(range -> range.isMirror() || !logs.contains(range.sinkKeys().log()));
+    }
+    if (ranges.isEmpty()) {
+      throw RsmException.fatal(
+          "%s is not a standby for %s: this user sees no checkpoint and no role record there."
+              .formatted(name, logs.isEmpty() ? wanted : "--log " + String.join(", ", logs)));
+    }
+    List<String> assumed = new ArrayList<>();
+    for (Site range : ranges) {
+      if (isAssumed(range)) {
+        assumed.add(range.sinkKeys().log());
+      }
+      if (!wanted.contains(range.scope())) {
+        throw RsmException.fatal(
+            "%s replicates %s as one, so --prefix cannot promote only a part of them."
+                .formatted(name, range.scope()));
+      }
+    }
+    if (assumed.size() > 1 && logs.isEmpty() && !prefixes.isEmpty()) {
+      throw RsmException.fatal(
+          "%s has sinks for the logs %s, and does not record which of them write %s. Name them with --log."
+              .formatted(name, String.join(", ", assumed), wanted));
+    }
+    return ranges;
   }
 
   /** Returns whether the keys of a range are only assumed, because its sink has no role record. */

@@ -1,4 +1,4 @@
-package io.picsou.cli.connect;
+package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
@@ -14,7 +14,7 @@ import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import java.util.List;
 
 /** The requests of a command to the etcd cluster that a link's log is read from. */
-record LogSource(EtcdCaller etcd, SinkKeys keys) implements Handover.Primary {
+public record LogSource(EtcdCaller etcd, SinkKeys keys) implements Replication.Primary {
   /** As the value of the snapshot marker, this requests a snapshot. */
   private static final ByteString BEGIN = ByteString.copyFromUtf8("begin");
 
@@ -22,7 +22,7 @@ record LogSource(EtcdCaller etcd, SinkKeys keys) implements Handover.Primary {
   private static final long MAX_REPLAY = ClusterWatch.MAX_LAG_REVISIONS / 2;
 
   /** Requests the first snapshot of a new log, and returns the log's base revision. */
-  long beginLog() throws InterruptedException {
+  public long beginLog() throws InterruptedException {
     // The new log begins after this deletion. A source that reads it would lose its position.
     write("beginning a log", Requests.delete(keys.sourceName()));
     return write("beginning a log", Requests.put(keys.snapshotMarker(), BEGIN)) - 1;
@@ -62,7 +62,7 @@ record LogSource(EtcdCaller etcd, SinkKeys keys) implements Handover.Primary {
   }
 
   /** Creates a revision that becomes an entry without operations, and returns it. */
-  long probe() throws InterruptedException {
+  public long probe() throws InterruptedException {
     ByteString key = ByteString.copyFromUtf8(keys.prefix() + "probe/" + keys.log());
     long revision = write("probing the link", Requests.put(key, ByteString.EMPTY));
     write("probing the link", Requests.delete(key));
