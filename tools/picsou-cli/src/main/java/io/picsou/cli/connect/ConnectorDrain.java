@@ -24,6 +24,9 @@ final class ConnectorDrain {
   /** How long the sink may make no progress before it is restarted, which happens once. */
   private static final Duration SINK_IDLE = Duration.ofSeconds(3);
 
+  /** After this time, the tasks may be those of a worker that has crashed and returned empty. */
+  private static final Duration SINK_LOST = Duration.ofSeconds(20);
+
   private static final long POLL_MILLIS = 300;
 
   private final PairWorkers workers;
@@ -75,17 +78,28 @@ final class ConnectorDrain {
     }
     reconfigureSink(found.get(ConnectorRole.ETCD_SINK), wanted, changes);
     for (ConnectorRole role : List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK)) {
-      workers.start(link, role, found.get(role));
+      start(role, found.get(role));
     }
     try {
       if (found.containsKey(ConnectorRole.ETCD_SOURCE)) {
         lastAtSource = workers.lastSequence(link, ConnectorRole.ETCD_SOURCE);
       }
       if (found.containsKey(ConnectorRole.PICSOU_SINK)) {
-        workers.start(link, ConnectorRole.PICSOU_SINK, found.get(ConnectorRole.PICSOU_SINK));
+        start(ConnectorRole.PICSOU_SINK, found.get(ConnectorRole.PICSOU_SINK));
       }
     } catch (RsmException e) {
       workers.say("Cannot drain the topic at %s: %s".formatted(link.from().name(), e.getMessage()));
+    }
+  }
+
+  /** One live task is enough for a drain, so the others are not moved. */
+  private void start(ConnectorRole role, RegisteredConnector connector)
+      throws InterruptedException {
+    int lost = workers.lostTasks(link.sideOf(role), connector).size();
+    if (lost > 0 && lost == connector.tasks().size()) {
+      workers.reassign(link, role);
+    } else if (workers.start(link, role, connector)) {
+      workers.ensureTasks(link, role);
     }
   }
 
@@ -100,6 +114,7 @@ final class ConnectorDrain {
     }
     try {
       workers.change(link, ConnectorRole.ETCD_SINK, settings);
+      workers.ensureInstance(link, ConnectorRole.ETCD_SINK);
     } catch (RsmException e) {
       // The old settings may still work. If they do not, the drain reports it.
       workers.say("The sink keeps its settings: " + e.getMessage());
@@ -174,6 +189,7 @@ final class ConnectorDrain {
     long position = applied.read();
     long progressNanos = System.nanoTime();
     boolean restarted = false;
+    boolean reassigned = false;
     while (position < received) {
       Thread.sleep(POLL_MILLIS);
       long current = applied.read();
@@ -196,6 +212,10 @@ final class ConnectorDrain {
       List<String> failures = sinkFailures();
       if (!failures.isEmpty() || idle.compareTo(sinkTimeout) > 0) {
         return Optional.of(unapplied(received - position, failures));
+      }
+      if (!reassigned && idle.compareTo(SINK_LOST) > 0) {
+        workers.reassign(link, ConnectorRole.ETCD_SINK);
+        reassigned = true;
       }
     }
     return Optional.empty();

@@ -137,6 +137,9 @@ record Handover(
     for (ConnectorRole role : ConnectorRole.values()) {
       workers.resume(link, role);
     }
+    for (ConnectorRole role : ConnectorRole.values()) {
+      workers.ensureTasks(link, role);
+    }
   }
 
   /** Lets the old generation continue, as far as the workers allow. */

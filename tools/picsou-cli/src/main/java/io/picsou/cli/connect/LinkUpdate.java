@@ -13,6 +13,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -231,20 +232,29 @@ final class LinkUpdate {
   }
 
   /**
-   * Carries out an update that needs no handover, and starts the connectors that are stopped or
-   * have failed.
+   * Carries out an update that needs no handover, and starts the connectors that are stopped, have
+   * failed or have lost a worker.
    *
    * @return false if all connectors were current and running
    */
   boolean applyInPlace(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
-    boolean restarted = false;
+    Set<ConnectorRole> restarted = EnumSet.noneOf(ConnectorRole.class);
     for (ConnectorRole role : ConnectorRole.values()) {
       if (!registered.get(role).equals(wanted.get(role))) {
         workers.change(link, role, wanted.get(role));
-        restarted = true;
+        workers.ensureInstance(link, role);
+        restarted.add(role);
       }
-      restarted |= workers.start(link, role, found.get(role));
+      if (!workers.lostTasks(link.sideOf(role), found.get(role)).isEmpty()) {
+        workers.reassign(link, role);
+        restarted.add(role);
+      } else if (workers.start(link, role, found.get(role))) {
+        restarted.add(role);
+      }
     }
-    return restarted;
+    for (ConnectorRole role : restarted) {
+      workers.ensureTasks(link, role);
+    }
+    return !restarted.isEmpty();
   }
 }

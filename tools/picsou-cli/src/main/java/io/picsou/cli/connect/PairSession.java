@@ -1,10 +1,12 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.check.MemberCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.failover.Confirmation;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
@@ -41,6 +43,7 @@ final class PairSession implements Operator, AutoCloseable {
   private final Duration timeout;
   private final Side lost;
   private final Map<Side, KvClient> clusters = new HashMap<>();
+  private final Map<Side, EtcdConfig> configs = new HashMap<>();
   private final Map<Side, String> outages = new HashMap<>();
   private final LogNames logNames = new LogNames(this);
   private Promotion promotion = new Promotion(Set.of());
@@ -101,15 +104,20 @@ final class PairSession implements Operator, AutoCloseable {
     return Site.ofSink(
         side.name(),
         etcd(side),
-        end.config(),
+        config(side),
         end.addresses(),
         scope,
         direction.pair().log(pair.other(side)));
   }
 
+  private EtcdConfig config(Side side) {
+    return configs.computeIfAbsent(
+        side, each -> isLost(each) ? each.etcd().config() : MemberCheck.answeringFirst(each));
+  }
+
   private KvClient etcd(Side side) {
     Duration limit = side.equals(lost) ? LOST_TIMEOUT : ETCD_TIMEOUT;
-    return clusters.computeIfAbsent(side, each -> new KvClient(each.etcd().config(), limit));
+    return clusters.computeIfAbsent(side, each -> new KvClient(config(each), limit));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.rest.RestLogin;
 import io.picsou.cli.rest.RestResponse.Offset;
 import io.picsou.rsm.RsmException;
@@ -32,6 +33,9 @@ final class PairWorkers {
   private static final long STOP_NANOS = 60_000_000_000L;
   private static final long PAUSE_MILLIS = 200;
 
+  /** How long the worker of a connector's instance normally needs to act on a new state. */
+  private static final Duration INSTANCE_DELAY = Duration.ofSeconds(3);
+
   /** A source task fails 20 s after it has found that its partition does not exist. */
   private static final Duration FIRST_RECORD_TIMEOUT = Duration.ofSeconds(30);
 
@@ -39,14 +43,17 @@ final class PairWorkers {
 
   private final Map<Side, ConnectCluster> workers = new HashMap<>();
   private final Consumer<String> out;
+  private final Duration instanceDelay;
 
   PairWorkers(Pair pair, RestLogin login, Consumer<String> out) {
     pair.sides()
         .forEach(side -> workers.put(side, new ConnectCluster(side, login.security(), out)));
     this.out = out;
+    this.instanceDelay = INSTANCE_DELAY;
   }
 
-  PairWorkers(Map<Side, ConnectCluster> workers, Consumer<String> out) {
+  PairWorkers(Map<Side, ConnectCluster> workers, Consumer<String> out, Duration instanceDelay) {
+    this.instanceDelay = instanceDelay;
     this.workers.putAll(workers);
     this.out = out;
   }
@@ -243,7 +250,7 @@ final class PairWorkers {
   /** Starts a connector that is stopped or has failed. Returns false if it runs already. */
   boolean start(ConnectMirror mirror, ConnectorRole role, RegisteredConnector connector)
       throws InterruptedException {
-    if (connector.isStopped()) {
+    if (connector.isStopped() || (connector.tasks().isEmpty() && connector.failures().isEmpty())) {
       resume(mirror, role);
     } else if (!connector.failures().isEmpty()) {
       restart(mirror, role, /* onlyFailed= */ true);
@@ -259,16 +266,86 @@ final class PairWorkers {
     say("started", mirror, role);
   }
 
-  /** Stops a connector, and waits until its tasks have ended. It keeps its offsets. */
+  /** Returns a connector, or null if it does not exist. */
+  private RegisteredConnector current(ConnectMirror mirror, ConnectorRole role)
+      throws InterruptedException {
+    return workers.get(mirror.sideOf(role)).connectors().get(mirror.name(role));
+  }
+
+  /** See {@link ConnectCluster#lostTasks}. */
+  List<Task> lostTasks(Side side, RegisteredConnector connector) throws InterruptedException {
+    return workers.get(side).lostTasks(connector);
+  }
+
+  /**
+   * Moves a connector's tasks to live workers. Connect delays the tasks of a lost worker by {@code
+   * scheduled.rebalance.max.delay.ms}, but assigns new ones immediately.
+   */
+  void reassign(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
+    stop(mirror, role);
+    resume(mirror, role);
+    ensureTasks(mirror, role);
+  }
+
+  /** Makes sure that a connector that was resumed gets tasks. */
+  void ensureTasks(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
+    long end = System.nanoTime() + instanceDelay.toNanos();
+    while (true) {
+      RegisteredConnector connector = current(mirror, role);
+      if (connector == null || !connector.tasks().isEmpty() || !connector.failures().isEmpty()) {
+        return;
+      }
+      if (System.nanoTime() - end >= 0) {
+        ensureInstance(mirror, role);
+        return;
+      }
+      Thread.sleep(PAUSE_MILLIS);
+    }
+  }
+
+  /**
+   * Registers and starts a connector again if its instance has no worker, because only the instance
+   * creates and reconfigures tasks. Connect keeps the offsets under the connector's name.
+   */
+  void ensureInstance(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
+    ConnectCluster cluster = workers.get(mirror.sideOf(role));
+    String name = mirror.name(role);
+    RegisteredConnector orphan = cluster.isOrphaned(name) ? current(mirror, role) : null;
+    if (orphan == null) {
+      return;
+    }
+    // Settings that the workers refuse could not be registered again.
+    Map<String, String> errors = cluster.validate(name, orphan.settings()).orElse(Map.of());
+    if (!errors.isEmpty()) {
+      throw RsmException.fatal(
+          "%s has lost its worker, and the others refuse its settings: %s".formatted(name, errors));
+    }
+    stop(mirror, role);
+    cluster.remove(name);
+    cluster.create(name, orphan.settings());
+    say("found a new worker for", mirror, role);
+    resume(mirror, role);
+  }
+
+  /**
+   * Stops a connector, and waits until its tasks have ended. It keeps its offsets. The leader
+   * removes the tasks, but only the instance reports STOPPED, and its worker may be lost.
+   */
   void stop(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     ConnectCluster cluster = workers.get(mirror.sideOf(role));
     String name = mirror.name(role);
-    if (cluster.isFullyStopped(name)) {
+    RegisteredConnector connector = current(mirror, role);
+    if (connector == null || (connector.isStopped() && connector.tasks().isEmpty())) {
       return;
     }
     cluster.stop(name);
     long end = System.nanoTime() + STOP_NANOS;
-    while (!cluster.isFullyStopped(name)) {
+    long reportDue = System.nanoTime() + instanceDelay.toNanos();
+    while ((connector = current(mirror, role)) != null) {
+      if (connector.tasks().isEmpty()
+          && (connector.isStopped() || System.nanoTime() - reportDue >= 0)) {
+        break;
+      }
       if (System.nanoTime() - end > 0) {
         throw RsmException.fatal(
             "%s has not stopped within a minute; check the logs of %s's workers, then run this command again"

@@ -1,7 +1,10 @@
 package io.picsou.cli.rest;
 
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.util.stream.Stream;
 
 /**
  * The REST address of a Connect worker, or of a gateway in front of it.
@@ -44,6 +47,20 @@ public record WorkerAddress(URI base, String login) {
   /** The text of an address without its credentials. */
   public static String redact(String text) {
     return text.replaceFirst("(?s)^(\\w+://)?.*@", "$1");
+  }
+
+  /** Whether this is the worker with an ID, which is its advertised host or IP address and port. */
+  public boolean isWorker(String id) {
+    if (isGateway()) {
+      return false;
+    }
+    try {
+      return id.equalsIgnoreCase(base.getAuthority())
+          || Stream.of(InetAddress.getAllByName(base.getHost()))
+              .anyMatch(ip -> id.equals(ip.getHostAddress() + ":" + base.getPort()));
+    } catch (UnknownHostException e) {
+      return false;
+    }
   }
 
   /** Whether the address has a base path, which only a gateway adds. */

@@ -159,6 +159,37 @@ class HandoverTest {
   }
 
   @Test
+  void everyCommandWorksAfterTheLossOfAWorker() throws InterruptedException {
+    for (int seed = 0; seed < 40; seed++) {
+      Random random = new Random(seed);
+      Map<String, String> file = file("012", "012", false);
+      begin(file);
+      continueWith(random.nextInt(4) == 0 ? Sequel.STOP : Sequel.REPEAT, file);
+      for (ConnectorRole role : ConnectorRole.values()) {
+        if (random.nextBoolean()) {
+          model.loseInstance(role);
+        }
+        if (random.nextBoolean()) {
+          model.loseTasks(role);
+        }
+      }
+      continueWith(Sequel.values()[random.nextInt(Sequel.values().length)], file);
+      file = file("012", random.nextBoolean() ? "012" : "01234", false);
+      start(file, NEVER, null);
+      assertReplicates(file);
+    }
+  }
+
+  @Test
+  void aChangedConnectorGetsAWorkerThatReconfiguresItsTasks() throws InterruptedException {
+    begin(file("0", "0", false));
+    model.loseInstance(ConnectorRole.ETCD_SINK);
+    start(file("0", "1", false), NEVER, null);
+    assertThat(model.isOrphaned(ConnectorRole.ETCD_SINK)).isFalse();
+    assertReplicates(file("0", "1", false));
+  }
+
+  @Test
   void aLinkWithoutAnyEntryIsHandedOver() throws InterruptedException {
     model = new LinkModel(file("0", "0", false));
     model.kill("a0:1");

@@ -16,6 +16,7 @@ import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RestResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -44,6 +45,12 @@ final class LinkModel {
   private final List<String> output = new ArrayList<>();
   private Predicate<Map<String, String>> failsSink = sink -> false;
   private boolean isCut;
+
+  /** The last state of each instance whose worker is lost. It creates no tasks. */
+  private final Map<ConnectorRole, String> orphans = new EnumMap<>(ConnectorRole.class);
+
+  private final Set<ConnectorRole> unassigned = EnumSet.noneOf(ConnectorRole.class);
+
   private Runnable afterChange = () -> {};
   private int changes;
   private long head;
@@ -83,7 +90,7 @@ final class LinkModel {
     for (Side side : link.pair().sides()) {
       clusters.put(side, new ConnectCluster(side, (request, limit) -> answer(link, request)));
     }
-    return new PairWorkers(clusters, output::add);
+    return new PairWorkers(clusters, output::add, Duration.ZERO);
   }
 
   List<String> output() {
@@ -103,6 +110,20 @@ final class LinkModel {
   /** Removes a member from its etcd cluster. */
   void kill(String endpoint) {
     deadMembers.add(endpoint);
+  }
+
+  void loseInstance(ConnectorRole role) {
+    orphans.put(role, running.contains(role) ? "RUNNING" : "STOPPED");
+  }
+
+  boolean isOrphaned(ConnectorRole role) {
+    return orphans.containsKey(role);
+  }
+
+  void loseTasks(ConnectorRole role) {
+    if (running.remove(role)) {
+      unassigned.add(role);
+    }
   }
 
   /** Makes the etcd sink fail as long as it has a setting. */
@@ -139,14 +160,20 @@ final class LinkModel {
       body = list(link);
     }
     for (ConnectorRole role : ConnectorRole.values()) {
-      if (!path[2].equals(link.name(role))) {
+      String name = path.length > 2 ? path[2] : request.body().path("name").asText();
+      if (!name.equals(link.name(role))) {
         continue;
+      }
+      if (request.path().endsWith("/restart")) {
+        return isOrphaned(role)
+            ? new RestResponse(409, "no known leader URL")
+            : new RestResponse(204, "");
       }
       if (request.method().equals("GET")) {
         body =
             Map.of("offsets", offsets.get(role).entrySet().stream().map(LinkModel::json).toList());
       } else {
-        change(role, path[3], request.body());
+        change(role, path.length > 3 ? path[3] : request.method(), request.body());
         changes++;
         write();
         afterChange.run();
@@ -168,9 +195,13 @@ final class LinkModel {
               Map.of("state", running.contains(role) ? "RUNNING" : "STOPPED");
           boolean hasFailed = role == ETCD_SINK && failsSink.test(config);
           Object task = hasFailed ? Map.of("state", "FAILED") : state;
+          List<?> tasks = running.contains(role) ? List.of(task) : List.of();
           Object status =
               Map.of(
-                  "connector", state, "tasks", running.contains(role) ? List.of(task) : List.of());
+                  "connector",
+                  isOrphaned(role) ? Map.of("state", orphans.get(role)) : state,
+                  "tasks",
+                  unassigned.contains(role) ? List.of(Map.of("state", "UNASSIGNED")) : tasks);
           all.put(link.name(role), Map.of("info", Map.of("config", config), "status", status));
         });
     return all;
@@ -178,8 +209,20 @@ final class LinkModel {
 
   private void change(ConnectorRole role, String action, JsonNode body) {
     switch (action) {
-      case "stop" -> running.remove(role);
-      case "resume", "restart" -> running.add(role);
+      case "stop" -> {
+        running.remove(role);
+        unassigned.remove(role);
+      }
+      case "resume", "restart" -> {
+        if (!isOrphaned(role) && !unassigned.contains(role)) {
+          running.add(role);
+        }
+      }
+      case "DELETE" -> {
+        assertThat(running).doesNotContain(role);
+        assertThat(orphans.remove(role)).as("only orphans are deleted").isNotNull();
+      }
+      case "POST" -> change(role, "config", body.path("config"));
       case "config" ->
           settings.put(role, JSON.convertValue(body, new TypeReference<Map<String, String>>() {}));
       case "offsets" -> {

@@ -5,12 +5,16 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Probes;
+import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks the etcd members that the pair file adds to a running link. Changes nothing. */
+/** Checks the etcd members of a side. Changes nothing. */
 public final class MemberCheck {
   private static final Duration NEW_MEMBER_TIMEOUT = Duration.ofSeconds(10);
 
@@ -55,6 +59,35 @@ public final class MemberCheck {
           "%s belong to different etcd clusters. Nothing was changed. Correct %s.%s."
               .formatted(
                   String.join(" and ", clusters.values()), side.name(), EtcdConfig.ENDPOINTS));
+    }
+  }
+
+  /**
+   * Returns a side's connection settings, with leading members that do not answer moved to the end.
+   * A command opens many clients, and each would wait for a silent first member.
+   */
+  public static EtcdConfig answeringFirst(Side side) {
+    MirrorEnd end = side.etcd();
+    EtcdConfig config = end.config();
+    List<String> endpoints = new ArrayList<>(Side.items(end.settings().get(EtcdConfig.ENDPOINTS)));
+    int minority = (config.endpoints().size() - 1) / 2;
+    for (int i = 0; i < minority && isDown(config.member(i)); i++) {
+      Collections.rotate(endpoints, -1);
+    }
+    Map<String, String> settings = new HashMap<>(end.settings());
+    settings.put(EtcdConfig.ENDPOINTS, String.join(",", endpoints));
+    return new MirrorEnd(settings, end.names()).config();
+  }
+
+  private static boolean isDown(EtcdConfig member) {
+    try {
+      clusterId(member, /* isNew= */ false);
+      return false;
+    } catch (RsmException e) {
+      return e.retriable();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 

@@ -27,7 +27,13 @@ final class WorkerCheck {
   WorkerCheck(Side side, ConnectCluster workers) throws InterruptedException {
     this.side = side;
     for (WorkerAddress address : side.addresses()) {
-      check(side.name() + ": worker " + address, workers.clientOf(List.of(address)));
+      String worker = side.name() + ": worker " + address;
+      String outage = workers.unreachable().get(address);
+      if (outage == null) {
+        check(worker, workers.clientOf(List.of(address)));
+      } else {
+        addUnreachable(worker, outage);
+      }
     }
     if (kafkaClusters.size() > 1) {
       findings.add(
@@ -56,11 +62,15 @@ final class WorkerCheck {
         findings.add(Finding.unknown(worker + " does not list its plugins: " + plugins.error()));
       }
     } catch (UnreachableException e) {
-      findings.add(
-          Finding.warning(
-              "%s is unreachable (%s). Start it, or correct %s.workers"
-                  .formatted(worker, e.getMessage(), side.name())));
+      addUnreachable(worker, e.getMessage());
     }
+  }
+
+  private void addUnreachable(String worker, String reason) {
+    findings.add(
+        Finding.warning(
+            "%s is unreachable (%s). Start it, or correct %s.workers"
+                .formatted(worker, reason, side.name())));
   }
 
   private void checkVersion(String worker, RestResponse.Worker about) {

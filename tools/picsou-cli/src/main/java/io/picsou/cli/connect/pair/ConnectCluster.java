@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.rest.RestResponse;
 import io.picsou.cli.rest.RestResponse.Offset;
 import io.picsou.cli.rest.RestSecurity;
@@ -16,9 +17,13 @@ import io.picsou.cli.rest.UnreachableException;
 import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The operations on connectors that the commands need, at the Connect cluster of one side. */
@@ -31,6 +36,12 @@ public final class ConnectCluster {
   /** Validation does not wait for a rebalance, so an error that lasts is permanent. */
   private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(5);
 
+  /** A worker answers {@code GET /} without Kafka and without its leader. */
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(4);
+
+  /** Covers one request that is forwarded to a silent worker, and its repetition. */
+  private static final Duration OWNER_TIMEOUT = REQUEST_TIMEOUT.plusSeconds(10);
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Side side;
@@ -40,6 +51,9 @@ public final class ConnectCluster {
 
   /** Whether a worker has shown that it knows all connectors. */
   private boolean started;
+
+  /** Null until the workers were pinged. */
+  private Map<WorkerAddress, String> unreachable;
 
   /** Delivers a request to the workers, and repeats it while they are not ready for it. */
   public interface Transport {
@@ -112,10 +126,50 @@ public final class ConnectCluster {
     return get(connectorPath(name) + "/offsets").offsets();
   }
 
-  /** Whether a connector is stopped or absent, and none of its tasks is still running. */
-  public boolean isFullyStopped(String name) throws InterruptedException {
-    RegisteredConnector connector = connectors().get(name);
-    return connector == null || (connector.isStopped() && connector.tasks().isEmpty());
+  /** Returns the listed workers that did not answer at first contact, with the reasons. */
+  public Map<WorkerAddress, String> unreachable() throws InterruptedException {
+    if (unreachable == null) {
+      Map<WorkerAddress, String> reasons = new HashMap<>();
+      // A single address has no alternative, so it always gets the full timeout.
+      if (side.addresses().size() > 1) {
+        for (WorkerAddress each : side.addresses()) {
+          try {
+            clientOf(List.of(each), PING_TIMEOUT).send(Request.get("/"));
+          } catch (UnreachableException e) {
+            reasons.put(each, e.getMessage());
+          }
+        }
+      }
+      unreachable = reasons;
+    }
+    return unreachable;
+  }
+
+  /** Returns the tasks that are known to have no worker, whatever state they last reported. */
+  public List<Task> lostTasks(RegisteredConnector connector) throws InterruptedException {
+    Set<WorkerAddress> down = unreachable().keySet();
+    return connector.tasks().stream()
+        .filter(
+            task ->
+                task.state().equals("UNASSIGNED")
+                    || down.stream().anyMatch(each -> each.isWorker(task.worker())))
+        .toList();
+  }
+
+  /**
+   * Whether a connector's instance has no worker. Its status cannot show that, so this asks for a
+   * restart of the instance, which leaves its tasks running.
+   */
+  public boolean isOrphaned(String name) throws InterruptedException {
+    Request request = new Request("POST", connectorPath(name) + "/restart", null);
+    return hasNoOwner(request, send(request, OWNER_TIMEOUT));
+  }
+
+  /** Connect words it like this if the leader knows no worker to forward the restart to. */
+  private static boolean hasNoOwner(Request request, RestResponse response) {
+    return request.path().endsWith("/restart")
+        && response.status() == RestResponse.CONFLICT
+        && response.body().contains("no known leader URL");
   }
 
   /** Creates a connector in the state STOPPED. */
@@ -175,7 +229,11 @@ public final class ConnectCluster {
 
   /** A client for some of the side's workers. */
   public ConnectClient clientOf(List<WorkerAddress> addresses) {
-    return new ConnectClient(addresses, side.restSecurity().orElse(defaults), REQUEST_TIMEOUT);
+    return clientOf(addresses, REQUEST_TIMEOUT);
+  }
+
+  private ConnectClient clientOf(List<WorkerAddress> addresses, Duration timeout) {
+    return new ConnectClient(addresses, side.restSecurity().orElse(defaults), timeout);
   }
 
   private void apply(String method, String name, String action) throws InterruptedException {
@@ -225,7 +283,9 @@ public final class ConnectCluster {
 
   private RestResponse send(Request request, Duration limit) throws InterruptedException {
     if (transport == null) {
-      transport = overHttp(clientOf(side.addresses()));
+      List<WorkerAddress> addresses = new ArrayList<>(side.addresses());
+      addresses.sort(Comparator.comparing(unreachable()::containsKey));
+      transport = overHttp(clientOf(addresses));
     }
     try {
       return transport.send(request, limit);
@@ -240,7 +300,7 @@ public final class ConnectCluster {
         client.retry(
             request,
             limit,
-            ConnectCluster::isTemporary,
+            response -> isTemporary(response) && !hasNoOwner(request, response),
             reason ->
                 out.accept(
                     "  waiting for the workers of %s: %s"
