@@ -7,6 +7,7 @@ import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +28,12 @@ final class ConnectorDrain {
   /** After this time, the tasks may be those of a worker that has crashed and returned empty. */
   private static final Duration SINK_LOST = Duration.ofSeconds(20);
 
+  /** The default session timeout of Kafka's consumers. */
+  private static final long DEFAULT_SESSION_MILLIS = 45_000;
+
+  /** After that timeout, the group's heartbeat and the applier's takeover need this long. */
+  private static final Duration TAKEOVER = Duration.ofSeconds(6);
+
   private static final long POLL_MILLIS = 300;
 
   private final PairWorkers workers;
@@ -39,6 +46,9 @@ final class ConnectorDrain {
 
   /** Whether a handover was interrupted. It has drained the topics, and must stay stopped. */
   private boolean isHandingOver;
+
+  /** The connectors when the drain began. */
+  private Map<ConnectorRole, RegisteredConnector> connectors;
 
   /**
    * @param linkTimeout how long to wait for a link that makes no progress
@@ -72,6 +82,7 @@ final class ConnectorDrain {
       Map<String, String> wanted,
       Predicate<String> changes)
       throws InterruptedException {
+    connectors = found;
     isHandingOver = Handover.isUnfinished(link, found);
     if (isHandingOver) {
       return;
@@ -131,6 +142,7 @@ final class ConnectorDrain {
       return Optional.empty();
     }
     awaitLink(lastAtSource, applied);
+    long stopNanos = System.nanoTime();
     // Without exactly-once support, a connector's offsets are current only after it has stopped.
     workers.stop(link, ConnectorRole.PICSOU_SOURCE);
     long received = workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
@@ -139,7 +151,57 @@ final class ConnectorDrain {
           "Entries %d to %d are still in the topic at %s, because the link does not deliver them."
               .formatted(received + 1, lastAtSource, link.from().name()));
     }
-    return awaitSink(applied, received);
+    Optional<String> problem = awaitSink(applied, received);
+    return problem.isEmpty() && mayHaveEntriesAfter(received)
+        ? awaitIdleSink(applied, stopNanos)
+        : problem;
+  }
+
+  /**
+   * Whether a receiver may have acknowledged entries that no offset shows. Without exactly-once
+   * support, one that is killed commits none, and with a quorum of one no other needs to have them.
+   */
+  private boolean mayHaveEntriesAfter(long received) throws InterruptedException {
+    RegisteredConnector receivers = connectors.get(ConnectorRole.PICSOU_SOURCE);
+    if (receivers.setting("exactly.once.support").equalsIgnoreCase("required")) {
+      return false;
+    }
+    long current =
+        workers.offsets(link, ConnectorRole.PICSOU_SOURCE).stream()
+            .filter(offset -> SourceOffsets.sequence(offset) == received)
+            .count();
+    int replicas = Side.items(receivers.setting("picsou.receiving.replicas")).size();
+    return (replicas > 1 && current < replicas)
+        || !workers.lostTasks(link.to(), receivers).isEmpty();
+  }
+
+  /**
+   * Waits until live tasks have had time to get the partitions of one that was lost before the
+   * receivers were stopped, and until the checkpoint stands still. The REST API does not show where
+   * partitions end.
+   */
+  private Optional<String> awaitIdleSink(Position applied, long stopNanos)
+      throws InterruptedException {
+    String session =
+        connectors.get(ConnectorRole.ETCD_SINK).setting("consumer.override.session.timeout.ms");
+    long millis = session.matches("\\d{1,9}") ? Long.parseLong(session) : DEFAULT_SESSION_MILLIS;
+    Duration quiet = Collections.min(List.of(TAKEOVER, sinkTimeout));
+    long rebalanced =
+        stopNanos + Math.min(TAKEOVER.plusMillis(millis).toNanos(), sinkTimeout.toNanos());
+    workers.say("  waiting for entries that only a lost receiver has written");
+    long position = -1;
+    long deadline = 0;
+    while (true) {
+      long current = applied.read();
+      if (current > position) {
+        position = current;
+        deadline = System.nanoTime() + quiet.toNanos();
+      } else if (System.nanoTime() - deadline >= 0 && System.nanoTime() - rebalanced >= 0) {
+        return sinkFailures().stream().findFirst();
+      } else {
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
   }
 
   /** Whether the source's topic is known to have entries after a checkpoint. */

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -190,6 +191,33 @@ class HandoverTest {
   }
 
   @Test
+  void aDrainIncludesWhatOnlyALostReceiverHasWritten() throws InterruptedException {
+    Map<String, String> file = file("0", "012", false);
+    file.put("exactly.once.support", "");
+    begin(file);
+    model.setCut(true);
+    AtomicLong applied = new AtomicLong(model.settle());
+    model.receiveWithoutCommit(1);
+    ConnectMirror link = LinkModel.link(file);
+    ConnectorDrain drain = drain(link);
+    drain.begin(model.workers(link).find(link, link.to()::equals));
+
+    // The sink applies one entry between two reads of its checkpoint.
+    assertThat(drain.finish(() -> applied.updateAndGet(last -> Math.min(last + 1, model.settle()))))
+        .isEmpty();
+    assertThat(applied).hasValue(model.received());
+  }
+
+  @Test
+  void aRunningLinkGetsAQuorumOfOneWithoutNewTopics() throws InterruptedException {
+    begin(file("0", "012", false));
+    start(file("0", "012", false), NEVER, null);
+    assertThat(model.changes()).isOne();
+    assertThat(model.settings(ConnectorRole.PICSOU_SINK))
+        .containsEntry(ConnectMirror.ACK_QUORUM, "one");
+  }
+
+  @Test
   void aLinkWithoutAnyEntryIsHandedOver() throws InterruptedException {
     model = new LinkModel(file("0", "0", false));
     model.kill("a0:1");
@@ -327,13 +355,14 @@ class HandoverTest {
     }
   }
 
-  private void assertReplicates(Map<String, String> file) {
+  private void assertReplicates(Map<String, String> file) throws InterruptedException {
     model.write();
     assertThat(model.settle()).as("%s", model.output()).isEqualTo(model.head());
     ConnectMirror link = LinkModel.link(file);
     for (ConnectorRole role : ConnectorRole.values()) {
       int generation = link.generationOf(role, model.settings(role));
-      assertThat(model.settings(role)).isEqualTo(link.inGeneration(generation).settings(role));
+      assertThat(model.settings(role))
+          .isEqualTo(model.workers(link).accepted(link.inGeneration(generation), role));
       if (role.isSource()) {
         assertThat(model.offsetPartitions(role)).hasSize(link.sideOf(role).replicas());
       }

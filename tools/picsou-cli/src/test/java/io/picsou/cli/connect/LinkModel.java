@@ -120,6 +120,14 @@ final class LinkModel {
     return orphans.containsKey(role);
   }
 
+  /** One receiver writes and acknowledges all entries, and dies before it commits its offset. */
+  void receiveWithoutCommit(int replica) {
+    while (offset(PICSOU_SOURCE, replica) < head) {
+      received = append(PICSOU_SOURCE, replica);
+    }
+    offsets.get(PICSOU_SOURCE).remove(partition(replica));
+  }
+
   void loseTasks(ConnectorRole role) {
     if (running.remove(role)) {
       unassigned.add(role);

@@ -63,6 +63,15 @@ public record AcceptedSettings(
       settings.keySet().removeAll(dropped);
       errors = workers.validate(mirror.name(role), settings).orElse(Map.of());
     }
+    // The sender's validation decides: it refuses this on a Byzantine link, and in older plugins.
+    if (role == ConnectorRole.PICSOU_SINK
+        && mirror.to().replicas() > 1
+        && !mirror.isSetInFile(role, ConnectMirror.ACK_QUORUM)) {
+      settings.put(ConnectMirror.ACK_QUORUM, "one");
+      if (!workers.allAccept(mirror.name(role), settings)) {
+        settings.remove(ConnectMirror.ACK_QUORUM);
+      }
+    }
     return new AcceptedSettings(settings, dropped, errors, first.isPresent());
   }
 

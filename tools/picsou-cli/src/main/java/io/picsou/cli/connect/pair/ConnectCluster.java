@@ -121,6 +121,24 @@ public final class ConnectCluster {
     return Optional.of(errors);
   }
 
+  /**
+   * Whether each listed worker that answers is known to accept the settings. A worker validates
+   * with its own plugins, which differ during an upgrade.
+   */
+  public boolean allAccept(String name, Map<String, String> settings) throws InterruptedException {
+    for (WorkerAddress address : side.addresses()) {
+      ConnectCluster worker =
+          side.addresses().size() == 1
+              ? this
+              : new ConnectCluster(side, overHttp(clientOf(List.of(address))));
+      if (!unreachable().containsKey(address)
+          && !worker.validate(name, settings).map(Map::isEmpty).orElse(false)) {
+        return false;
+      }
+    }
+    return unreachable().size() < side.addresses().size();
+  }
+
   /** The committed offsets of a connector. */
   public Optional<List<Offset>> offsets(String name) throws InterruptedException {
     return get(connectorPath(name) + "/offsets").offsets();

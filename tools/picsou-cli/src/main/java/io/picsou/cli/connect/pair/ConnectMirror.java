@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 public record ConnectMirror(
     Pair pair, Side from, Side to, String id, int generation, long baseRevision, boolean replace) {
   public static final String LINK = "picsou.link.id";
+  public static final String ACK_QUORUM = "picsou.ack.quorum";
   public static final String LISTEN = "picsou.listen";
   public static final String REQUEST_SIZE = "producer.override.max.request.size";
 

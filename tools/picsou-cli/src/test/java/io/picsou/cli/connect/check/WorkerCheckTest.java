@@ -68,6 +68,11 @@ class WorkerCheckTest {
                   .filter(role -> role.type().contains(installed))
                   .map(role -> Map.of("class", role.type(), "version", pluginVersion))
                   .toList();
+          case "/old/" -> Map.of();
+          case "/old/connector-plugins/io.picsou.connect.sink.PicsouSinkConnector/config/validate" ->
+              Map.of(
+                  "configs",
+                  List.of(Map.of("value", Map.of("errors", List.of("Unknown setting")))));
           default -> validation(JSON.readTree(exchange.getRequestBody()));
         };
     try (exchange) {
@@ -92,7 +97,7 @@ class WorkerCheckTest {
   }
 
   private ConnectMirror link(Map<String, String> common) {
-    Side other = new Side("b", Map.of("workers", "b0", "etcd.endpoints", "b0:1"));
+    Side other = new Side("b", Map.of("workers", "b0", "etcd.endpoints", "b0:1,b1:1,b2:1"));
     return ConnectMirror.withNewId(
         new Pair("pair", List.of(side, other), common), side, other, false);
   }
@@ -139,6 +144,29 @@ class WorkerCheckTest {
     assertThat(result.dropped()).containsExactly("etcd.on.restore");
     assertThat(result.findings(link, ConnectorRole.ETCD_SOURCE).toString())
         .contains("Upgrade the plugins");
+  }
+
+  private String quorum(Map<String, String> file) throws InterruptedException {
+    AcceptedSettings result =
+        AcceptedSettings.negotiate(workers, link(file), ConnectorRole.PICSOU_SINK);
+    assertThat(result.errors()).isEmpty();
+    return result.settings().get(ConnectMirror.ACK_QUORUM);
+  }
+
+  @Test
+  void oneReceiverIsAQuorumUnlessTheFileOrThePluginObjects() throws InterruptedException {
+    assertThat(quorum(Map.of())).isEqualTo("one");
+    assertThat(quorum(Map.of(ConnectMirror.ACK_QUORUM, "standard"))).isEqualTo("standard");
+    unknown = ConnectMirror.ACK_QUORUM;
+    assertThat(quorum(Map.of())).isNull();
+  }
+
+  @Test
+  void oneOldWorkerKeepsTheStandardQuorum() throws InterruptedException {
+    String address = side.workers().get(0);
+    Side mixed = new Side("a", Map.of("workers", address + "," + address + "/old"));
+    workers = new ConnectCluster(mixed, new RestSecurity(null, null, null, null), line -> {});
+    assertThat(quorum(Map.of())).isNull();
   }
 
   @Test
