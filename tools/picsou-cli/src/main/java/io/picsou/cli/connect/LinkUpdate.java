@@ -2,6 +2,7 @@ package io.picsou.cli.connect;
 
 import io.picsou.cli.connect.check.LinkEndsCheck;
 import io.picsou.cli.connect.check.TopicCheck;
+import io.picsou.cli.connect.check.TopicReplication;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Secrets;
@@ -55,7 +56,12 @@ final class LinkUpdate {
     this.registered = registered;
     this.needsHandover = needsHandover;
     for (ConnectorRole role : ConnectorRole.values()) {
-      wanted.put(role, workers.accepted(link, role));
+      if (needsHandover) {
+        wanted.put(role, workers.forNewTopic(link, role));
+      } else {
+        wanted.put(role, workers.accepted(link, role));
+        wanted.get(role).putAll(TopicReplication.chosen(link, role, registered.get(role)));
+      }
     }
   }
 

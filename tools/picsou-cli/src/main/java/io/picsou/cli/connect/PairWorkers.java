@@ -3,6 +3,7 @@ package io.picsou.cli.connect;
 import io.picsou.cli.connect.check.AcceptedSettings;
 import io.picsou.cli.connect.check.Finding;
 import io.picsou.cli.connect.check.Preflight;
+import io.picsou.cli.connect.check.TopicReplication;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
@@ -148,6 +149,16 @@ final class PairWorkers {
     return AcceptedSettings.negotiate(workers.get(mirror.sideOf(role)), mirror, role).settings();
   }
 
+  /** Like {@link #accepted}, with the replication factor for a topic that is yet to be created. */
+  Map<String, String> forNewTopic(ConnectMirror mirror, ConnectorRole role)
+      throws InterruptedException {
+    Map<String, String> settings = accepted(mirror, role);
+    if (role.isSource() && !mirror.hasNamedTopic(role)) {
+      settings.putAll(TopicReplication.of(mirror, role, /* inUse= */ null).settings());
+    }
+    return settings;
+  }
+
   /** The highest entry sequence in the committed offsets of a source connector; 0 if none. */
   long lastSequence(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     return offsets(mirror, role).stream().mapToLong(SourceOffsets::sequence).max().orElse(0);
@@ -233,7 +244,7 @@ final class PairWorkers {
   void create(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     ConnectCluster cluster = workers.get(mirror.sideOf(role));
     String name = mirror.name(role);
-    cluster.create(name, accepted(mirror, role));
+    cluster.create(name, forNewTopic(mirror, role));
     if (role.isSource()) {
       cluster.resetOffsets(name);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.rsm.RsmException;
 import java.util.HashMap;
 import java.util.Map;
@@ -98,5 +99,17 @@ class LinkUpdateTest {
             "a.topic.received must also name a topic with partitions=2")
         .doesNotContain("sesame");
     assertThat(model.changes()).isZero();
+  }
+
+  @Test
+  void aLinkKeepsTheReplicationFactorThatWasChosenForItsTopics() throws InterruptedException {
+    model
+        .settings(ConnectorRole.PICSOU_SOURCE)
+        .put("topic.creation.default.replication.factor", "3");
+    model
+        .settings(ConnectorRole.PICSOU_SOURCE)
+        .put("topic.creation.default.min.insync.replicas", "2");
+    assertThat(plan("picsou.phi=64").needsHandover()).isFalse();
+    assertThat(plan("b.topic.creation.default.replication.factor=4").needsHandover()).isTrue();
   }
 }

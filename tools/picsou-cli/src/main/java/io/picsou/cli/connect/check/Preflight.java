@@ -4,6 +4,7 @@ import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
 import java.util.ArrayList;
@@ -58,7 +59,8 @@ public final class Preflight {
 
   private void checkConnect(ConnectMirror mirror, Side side) throws InterruptedException {
     ConnectCluster cluster = workers.get(side);
-    cluster.connectors(); // fails if no worker responds, or the login is wrong
+    // This fails if no worker responds, or the login is wrong.
+    Map<String, RegisteredConnector> registered = cluster.connectors();
     if (!checked.containsKey(side)) {
       checked.put(side, new WorkerCheck(side, cluster));
     }
@@ -74,6 +76,9 @@ public final class Preflight {
         findings.addAll(accepted.findings(mirror, role));
         if (role.isSource()) {
           ofTopics.addAll(new TopicCheck(mirror, role, accepted.settings()).run());
+          RegisteredConnector source = registered.get(mirror.name(role));
+          String inUse = source == null ? null : source.setting(role.topicKey());
+          ofTopics.add(TopicReplication.of(mirror, role, inUse).finding());
         }
       }
     }

@@ -77,20 +77,25 @@ public final class TopicCheck {
               "%s: whether the workers may create topics. If not, create one with %s, and name it in %s.%s"
                   .formatted(side.name(), requirements(), side.name(), setting)));
     }
-    Map<String, Object> client = new HashMap<>(side.kafka());
-    if (client.isEmpty()) {
+    if (side.kafka().isEmpty()) {
       return List.of(
           Finding.unknown(
               about("needs %s. To check that, set %s.command.kafka.bootstrap.servers")
                   .formatted(requirements(), side.name())));
     }
-    client.putIfAbsent(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-    client.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-    try (Admin admin = Admin.create(client)) {
+    try (Admin admin = admin(side)) {
       return describe(admin);
     } catch (ExecutionException | KafkaException e) {
       return List.of(failure(e.getCause() == null ? e : e.getCause()));
     }
+  }
+
+  /** A request times out early enough to try another broker if one is silent. */
+  static Admin admin(Side side) {
+    Map<String, Object> client = new HashMap<>(side.kafka());
+    client.putIfAbsent(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+    client.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 3);
+    return Admin.create(client);
   }
 
   private Finding failure(Throwable cause) {
