@@ -76,6 +76,9 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   /** How long the worker may poll before it calls {@link #put} without records. */
   static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
+  /** The same while entries wait for another replica, whose failure must be noticed soon. */
+  static final Duration WAITING_POLL_TIMEOUT = Duration.ofMillis(250);
+
   /** How long one {@link #put} waits for a target that does not respond. */
   static final Duration TARGET_TIMEOUT = Duration.ofSeconds(1);
 
@@ -163,6 +166,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       context.timeout(1);
     } catch (UnansweredException e) {
       LOG.debug("{}", e.getMessage());
+      context.timeout(WAITING_POLL_TIMEOUT.toMillis());
       taskMetrics.failed(e.getMessage());
       setPaused(hasPendingEntries());
     } catch (RsmException e) {

@@ -9,7 +9,12 @@ import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
@@ -50,11 +55,21 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   @Override
   void prepare(AbstractConfig config, String rsm) {
     if (etcd == null) {
-      etcd = new EtcdConfig(config);
+      etcd = startingAtMember(config, rank);
     }
     if (age == null && !rsm.isEmpty()) {
       age = new CopyAge(etcd, new SinkKeys(etcd.appliedPrefix(), rsm).checkpoint());
     }
+  }
+
+  /** Each replica prefers another member, so that a silent one does not block all of them. */
+  static EtcdConfig startingAtMember(AbstractConfig config, int rank) {
+    List<String> endpoints = new ArrayList<>(config.getList(EtcdConfig.ENDPOINTS));
+    Collections.rotate(endpoints, -rank);
+    Map<String, String> settings = new HashMap<>();
+    config.originals().forEach((key, value) -> settings.put(key, Objects.toString(value, null)));
+    settings.put(EtcdConfig.ENDPOINTS, String.join(",", endpoints));
+    return new EtcdConfig(EtcdSinkConnector.SETTINGS.parse(settings));
   }
 
   @Override

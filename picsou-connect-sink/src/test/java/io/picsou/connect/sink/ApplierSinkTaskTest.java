@@ -277,6 +277,18 @@ class ApplierSinkTaskTest {
   }
 
   @Test
+  void pollsMoreOftenOnlyWhileEntriesWait() {
+    run();
+    worker.append(1, 20);
+    target.failure = new UnansweredException("another replica applies the log");
+    worker.rounds(2);
+    assertThat(worker.timeout).isEqualTo(ApplierSinkTask.WAITING_POLL_TIMEOUT.toMillis());
+    target.failure = null;
+    worker.rounds(2);
+    assertThat(worker.timeout).isEqualTo(ApplierSinkTask.POLL_TIMEOUT.toMillis());
+  }
+
+  @Test
   void reportsAnOutageOnceAMinuteAndPausesThePartition() {
     run();
     worker.append(1, 20);

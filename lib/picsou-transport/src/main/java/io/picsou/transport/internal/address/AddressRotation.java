@@ -1,6 +1,7 @@
 package io.picsou.transport.internal.address;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +18,7 @@ public final class AddressRotation {
 
   private Destination current;
   private Destination lastFound;
+  private boolean lastFoundIsSilent;
 
   /** Starts a round. */
   public void begin(List<Destination> addresses) {
@@ -28,6 +30,14 @@ public final class AddressRotation {
     unresponsive.retainAll(addresses);
     remaining.removeAll(unresponsive);
     remaining.addAll(unresponsive);
+    if (lastFoundIsSilent) {
+      remaining.sort(Comparator.comparing(lastFound::hasHostOf));
+    }
+  }
+
+  /** Tries the peer's last host after all others, until the peer is found again. */
+  public void fellSilent() {
+    lastFoundIsSilent = lastFound != null;
   }
 
   /** Returns the next address to try, or null if the round is over. */
@@ -42,6 +52,7 @@ public final class AddressRotation {
    */
   public Destination found() {
     lastFound = current;
+    lastFoundIsSilent = false;
     unresponsive.remove(current);
     remaining.clear();
     return lastFound;

@@ -68,6 +68,7 @@ final class Dialer implements PeerSession.Owner {
   private PeerSession session;
   private int failures;
   private long dialledNanos;
+  private long lastHeardNanos;
 
   /** The time of the next attempt or, during an attempt or a lookup, its deadline. */
   private long dueNanos;
@@ -133,6 +134,7 @@ final class Dialer implements PeerSession.Owner {
           nowNanos);
     } else {
       failures = 0;
+      lastHeardNanos = nowNanos;
       Destination found = rotation.found();
       if (found != null && !found.toString().equals(remote.address())) {
         LOG.info("{}: found at {}", remote, found);
@@ -143,6 +145,7 @@ final class Dialer implements PeerSession.Owner {
 
   @Override
   public void received(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
+    lastHeardNanos = nowNanos;
     network.received(from, batch, nowNanos);
   }
 
@@ -150,6 +153,9 @@ final class Dialer implements PeerSession.Owner {
   public void closed(PeerSession ended, Status status, long nowNanos) {
     ended.ended();
     if (ended == session && connected()) {
+      if (nowNanos - lastHeardNanos >= options.keepAliveTimeout().toNanos()) {
+        rotation.fellSilent();
+      }
       fail(reason(status), isRefusal(status), nowNanos);
     } else if (ended == session) {
       misdirected |= status.getCode() == Status.Code.NOT_FOUND;

@@ -65,4 +65,17 @@ class AddressRotationTest {
     rotation.skipCurrentHost();
     assertThat(rotation.next()).isEqualTo(B1);
   }
+
+  @Test
+  void triesAHostThatFellSilentLastUntilThePeerIsFound() {
+    rotation.begin(List.of(A1, A2, B1));
+    rotation.next();
+    rotation.found();
+    rotation.fellSilent();
+    rotation.begin(List.of(A1, A2, B1));
+    assertThat(List.of(rotation.next(), rotation.next())).containsExactly(B1, A1);
+    rotation.found();
+    rotation.begin(List.of(A1, A2, B1));
+    assertThat(rotation.next()).isEqualTo(A1);
+  }
 }

@@ -24,10 +24,17 @@ public final class StandbyApplier implements EntryApplier {
   /**
    * A standby takes over when an entry has waited this long without any progress of the checkpoint.
    */
-  public static final Duration TAKEOVER_DELAY = Duration.ofSeconds(2);
+  public static final Duration TAKEOVER_DELAY = Duration.ofMillis(750);
+
+  private static final Duration DELAY_PER_RANK = Duration.ofMillis(250);
+
+  /** After a needless takeover, the timeout is this many times longer for {@link #SLOW_NANOS}. */
+  private static final int SLOW_FACTOR = 3;
+
+  private static final long SLOW_NANOS = Duration.ofMinutes(1).toNanos();
 
   /** The minimum time between two reads of the checkpoint. */
-  private static final long REFRESH_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+  private static final long REFRESH_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
 
   private static final int EMPTY_PAYLOAD_BYTES = new EtcdRevision(List.of()).encode().length;
 
@@ -62,6 +69,11 @@ public final class StandbyApplier implements EntryApplier {
 
   private long lastRefreshNanos;
 
+  /** If this applier is overtaken before this time, the one that it has replaced was only slow. */
+  private long probationEndNanos;
+
+  private long slowUntilNanos;
+
   /** Whether the last frame that this applier got as a standby changes any key. */
   private boolean awaitsChanges = true;
 
@@ -69,16 +81,19 @@ public final class StandbyApplier implements EntryApplier {
     this.applier = applier;
     this.takeoverTimeoutNanos = takeoverTimeout.toNanos();
     this.nanoTime = nanoTime;
+    this.probationEndNanos = nanoTime.getAsLong();
+    this.slowUntilNanos = probationEndNanos;
   }
 
   /**
    * Wraps an applier so that it cooperates with the other appliers of its log.
    *
-   * @param rank adds that many seconds to the takeover timeout. Give each applier a different rank,
-   *     so that they do not all take over at once.
+   * @param rank extends the takeover timeout. Give each applier a different rank, so that they do
+   *     not all take over at once.
    */
   public static StandbyApplier of(EtcdApplier applier, int rank) {
-    return new StandbyApplier(applier, TAKEOVER_DELAY.plusSeconds(rank), System::nanoTime);
+    return new StandbyApplier(
+        applier, TAKEOVER_DELAY.plus(DELAY_PER_RANK.multipliedBy(rank)), System::nanoTime);
   }
 
   @Override
@@ -126,12 +141,14 @@ public final class StandbyApplier implements EntryApplier {
     if (sequence <= applier.applied()) {
       return;
     }
-    if (now - lastProgressNanos < takeoverTimeoutNanos) {
+    boolean expectsDelay = now - slowUntilNanos < 0;
+    if (now - lastProgressNanos < takeoverTimeoutNanos * (expectsDelay ? SLOW_FACTOR : 1)) {
       throw new UnansweredException(
           "another replica applies the log, up to entry " + applier.applied());
     }
     log("No other replica has applied entry {}; this replica takes over", applier.applied() + 1);
     active = true;
+    probationEndNanos = now + (awaitsChanges ? SLOW_FACTOR * takeoverTimeoutNanos : 0);
   }
 
   private static boolean hasChanges(Frame frame) {
@@ -162,6 +179,9 @@ public final class StandbyApplier implements EntryApplier {
       observedProgress = applier.progress();
       lastProgressNanos = nanoTime.getAsLong();
       lastRefreshNanos = lastProgressNanos;
+      if (lastProgressNanos - probationEndNanos < 0) {
+        slowUntilNanos = lastProgressNanos + SLOW_NANOS;
+      }
     }
   }
 

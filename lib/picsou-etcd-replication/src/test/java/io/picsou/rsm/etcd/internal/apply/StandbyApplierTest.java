@@ -106,7 +106,7 @@ class StandbyApplierTest {
   }
 
   private static Frame entry(long sequence) {
-    return Frame.of(List.of(Entry.of(sequence, new byte[1])));
+    return Frame.of(List.of(Entry.of(sequence, new byte[64])));
   }
 
   @Test
@@ -137,6 +137,34 @@ class StandbyApplierTest {
     now += Duration.ofMillis(1).toNanos();
     second.apply(entry(2));
     assertThat(checkpoint).isEqualTo(2);
+  }
+
+  @Test
+  void aNeedlessTakeoverMakesAStandbyWaitLongerForAMinute() throws InterruptedException {
+    StandbyApplier standby = replica(0);
+    checkpoint = 1;
+    standby.apply(entry(1));
+    assertThat(secondsUntilApplied(standby, 2)).isEqualTo(2);
+    checkpoint = 3;
+    standby.apply(entry(3));
+    assertThat(secondsUntilApplied(standby, 4)).isEqualTo(6);
+
+    now += Duration.ofMinutes(1).toNanos();
+    checkpoint = 5;
+    standby.apply(entry(5));
+    assertThat(secondsUntilApplied(standby, 6)).isEqualTo(2);
+  }
+
+  private int secondsUntilApplied(StandbyApplier replica, long sequence)
+      throws InterruptedException {
+    int seconds = 0;
+    readUpTo(replica, sequence);
+    while (checkpoint < sequence && seconds < 100) {
+      seconds++;
+      now += Duration.ofSeconds(1).toNanos();
+      readUpTo(replica, sequence);
+    }
+    return seconds;
   }
 
   /** The checkpoint of an idle log has not moved for a long time when an entry arrives. */
