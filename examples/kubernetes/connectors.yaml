@@ -11,6 +11,8 @@ metadata:
 spec:
   class: io.picsou.connect.source.EtcdSourceConnector
   tasksMax: 3
+  autoRestart:
+    enabled: true
   config:
     topic: "a"
     rsm.id: "a"
@@ -45,6 +47,8 @@ metadata:
 spec:
   class: io.picsou.connect.sink.PicsouSinkConnector
   tasksMax: 3
+  autoRestart:
+    enabled: true
   config:
     topics: "a"
     picsou.link.id: "a-to-b"
@@ -76,6 +80,8 @@ metadata:
 spec:
   class: io.picsou.connect.source.PicsouSourceConnector
   tasksMax: 3
+  autoRestart:
+    enabled: true
   config:
     topic: "b"
     picsou.link.id: "a-to-b"
@@ -111,6 +117,8 @@ metadata:
 spec:
   class: io.picsou.connect.sink.EtcdSinkConnector
   tasksMax: 3
+  autoRestart:
+    enabled: true
   config:
     topics: "b"
     rsm.id: "a"

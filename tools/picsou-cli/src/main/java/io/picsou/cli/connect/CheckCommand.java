@@ -3,11 +3,16 @@ package io.picsou.cli.connect;
 import io.picsou.cli.connect.check.Finding;
 import io.picsou.cli.connect.check.Preflight;
 import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RestLogin;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -43,11 +48,20 @@ final class CheckCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     Pair pair = file.read();
-    Preflight preflight = new PairWorkers(pair, login, out::println).preflight();
+    PairWorkers workers = new PairWorkers(pair, login, out::println);
+    Preflight preflight = workers.preflight();
+    List<Placement.Risk> risks = new ArrayList<>();
     for (Side source : from == null ? pair.sides() : List.of(pair.side(from))) {
-      preflight.check(ConnectMirror.withNewId(pair, source, pair.other(source), false));
+      ConnectMirror link = ConnectMirror.withNewId(pair, source, pair.other(source), false);
+      preflight.check(link);
+      Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
+      for (Side side : preflight.sidesWithWorkers()) {
+        found.putAll(workers.observe(link, side));
+      }
+      risks.addAll(new Placement(link, found).risks());
     }
     preflight.findings().forEach(out::println);
+    risks.forEach(risk -> out.println(new Finding(Finding.Level.WARNING, risk.text())));
     out.flush();
     boolean failed = preflight.findings().stream().anyMatch(Finding::isError);
     return failed ? ExitCode.SOFTWARE : ExitCode.OK;

@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       CheckCommand.class,
       StartCommand.class,
+      PairStatusCommand.class,
       FailoverCommand.class,
       StopCommand.class,
       SettingsCommand.class

@@ -92,6 +92,26 @@ final class PairWorkers {
     return find(mirror, side -> true);
   }
 
+  /** Like {@link #find}, but the tasks of workers that do not answer are UNREACHABLE. */
+  Map<ConnectorRole, RegisteredConnector> observe(ConnectMirror mirror, Side side)
+      throws InterruptedException {
+    Map<ConnectorRole, RegisteredConnector> found = find(mirror, side::equals);
+    for (Map.Entry<ConnectorRole, RegisteredConnector> each : found.entrySet()) {
+      RegisteredConnector connector = each.getValue();
+      List<Task> lost = lostTasks(side, connector);
+      List<Task> tasks = new ArrayList<>(connector.tasks());
+      tasks.replaceAll(
+          task ->
+              task.runs() && lost.contains(task)
+                  ? new Task(task.id(), task.worker(), "UNREACHABLE", null)
+                  : task);
+      each.setValue(
+          new RegisteredConnector(
+              connector.name(), connector.settings(), connector.instance(), tasks));
+    }
+    return found;
+  }
+
   /** Returns the names of other connectors that write to a side's etcd cluster. */
   List<String> otherEtcdSinks(ConnectMirror mirror, Side side) throws InterruptedException {
     String members = side.settings().get(EtcdConfig.ENDPOINTS);

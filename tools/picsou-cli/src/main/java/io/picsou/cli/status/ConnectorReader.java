@@ -70,11 +70,11 @@ final class ConnectorReader {
   }
 
   /** Returns null for a connector that is not Picsou's. */
-  private static String kind(RegisteredConnector connector) {
+  static String kind(RegisteredConnector connector) {
     return ConnectorKinds.of(connector.setting("connector.class"));
   }
 
-  private static ConnectorStatus connector(
+  static ConnectorStatus connector(
       RegisteredConnector connector, String kafka, CommittedOffsets committed) {
     Map<String, String> config = connector.settings();
     String kind = kind(connector);

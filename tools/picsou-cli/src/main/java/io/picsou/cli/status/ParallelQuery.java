@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Queries several servers in parallel, with one deadline for all of them. */
-final class ParallelQuery {
+public final class ParallelQuery {
   private final Duration timeout;
   private final List<String> unreachable = new ArrayList<>();
 
-  ParallelQuery(Duration timeout) {
+  public ParallelQuery(Duration timeout) {
     this.timeout = timeout;
   }
 
@@ -27,7 +27,7 @@ final class ParallelQuery {
    *
    * @param queries the query for each server, by the server's name
    */
-  <T> List<T> run(Map<String, Callable<List<T>>> queries) throws InterruptedException {
+  public <T> List<T> run(Map<String, Callable<List<T>>> queries) throws InterruptedException {
     ExecutorService threads = Executors.newCachedThreadPool(ParallelQuery::thread);
     long end = System.nanoTime() + timeout.toNanos();
     Map<String, Future<List<T>>> pending = new LinkedHashMap<>();
@@ -64,7 +64,7 @@ final class ParallelQuery {
   }
 
   /** Returns one sentence for each server that did not respond. */
-  List<String> unreachable() {
+  public List<String> unreachable() {
     return unreachable;
   }
 }

@@ -198,7 +198,7 @@ final class StatusText {
   }
 
   /** Replaces control characters, so that text from a server cannot manipulate the terminal. */
-  private static String printable(String text) {
+  static String printable(String text) {
     return text.replaceAll("\\p{Cntrl}", "?");
   }
 }

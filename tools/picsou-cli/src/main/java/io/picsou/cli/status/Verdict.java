@@ -81,7 +81,7 @@ record Verdict(List<String> problems, List<String> unknown) {
     return problems.isEmpty() && unknown.isEmpty();
   }
 
-  private static void addFailures(ConnectorStatus connector, List<String> problems) {
+  static void addFailures(ConnectorStatus connector, List<String> problems) {
     String name = connector.name();
     if (!connector.state().equals(ConnectorStatus.RUNNING)) {
       problems.add("%s is %s.".formatted(name, word(connector.state())));

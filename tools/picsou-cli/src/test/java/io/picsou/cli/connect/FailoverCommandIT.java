@@ -88,6 +88,22 @@ class FailoverCommandIT {
   }
 
   @Test
+  void theStatusNamesThePrimaryBeforeAndAfterItsLoss() throws Exception {
+    assertThat(operator.connect(1, "status")).contains("The primary is unknown");
+    operator.connect(0, "start", "a", "b");
+    assertThat(operator.connect(0, "status", "--max-age-seconds=0"))
+        .contains("The primary is a.", "copy of a in b", "one worker can stop the copy");
+    operator.connect(0, "stop");
+    mirror.workers("a").kill();
+    a.kill(0);
+    assertThat(operator.connect(1, "status", "--json", "--give-up=5"))
+        .contains("{\"primary\":\"a\",\"standby\":\"b\"", "a-to-b-etcd-sink is stopped");
+    operator.connect(0, "failover", "b", "--lost");
+    a.restartAll(0);
+    assertThat(operator.connect(1, "status")).contains("The primary is b.", "a is not a standby");
+  }
+
+  @Test
   void aSecondCommandLeavesTheNewConnectorsOfTheFirstAlone() throws Exception {
     List<String> outputs = new ArrayList<>();
     StringWriter output =

@@ -35,6 +35,11 @@ public final class Preflight {
     return unreachable;
   }
 
+  /** Returns the sides whose workers have answered. */
+  public Set<Side> sidesWithWorkers() {
+    return Set.copyOf(checked.keySet());
+  }
+
   /** Checks one direction. */
   public void check(ConnectMirror mirror) throws InterruptedException {
     mirror.to().gatewayWarning().map(Finding::warning).ifPresent(findings::add);

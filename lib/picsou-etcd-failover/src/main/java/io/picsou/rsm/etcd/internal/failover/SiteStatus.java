@@ -1,0 +1,35 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import java.time.Instant;
+
+/**
+ * What a cluster records about its role and its copy.
+ *
+ * @param record its effective role record, or null
+ * @param isStandby whether it has the checkpoint of the site's own log
+ * @param ageSeconds the age of that copy, or null if it is unknown
+ */
+public record SiteStatus(
+    RoleRecord record, boolean isStandby, boolean isIncomplete, Double ageSeconds) {
+  /** Reads the site without contacting its peer. */
+  public static SiteStatus read(Site site) throws InterruptedException {
+    ClusterState state = new RoleStore(site).read(null).state();
+    if (state.checkpoint() == null || !state.checkpoint().key().equals(site.checkpointKey())) {
+      return new SiteStatus(state.record(), false, false, null);
+    }
+    Double age =
+        CopyAge.read(site.etcd(), CopyAge.key(site.config(), site.checkpointKey()))
+            .map(time -> CopyAge.seconds(time, Instant.now()))
+            .filter(seconds -> !seconds.isNaN())
+            .orElse(null);
+    return new SiteStatus(state.record(), true, state.checkpoint().isIncomplete(), age);
+  }
+
+  /** Whether its record makes it the primary. A later promotion elsewhere may have replaced it. */
+  public boolean claimsPrimary() {
+    return !isStandby && record != null && record.role() == RoleRecord.Role.PRIMARY;
+  }
+}

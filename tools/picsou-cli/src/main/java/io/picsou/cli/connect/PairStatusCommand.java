@@ -1,0 +1,184 @@
+package io.picsou.cli.connect;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.cli.rest.RestLogin;
+import io.picsou.cli.status.PairReport;
+import io.picsou.cli.status.ParallelQuery;
+import io.picsou.rsm.etcd.internal.failover.SiteStatus;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code picsou connect status}: the roles, the age of the copy and the placement of a pair. */
+@Command(
+    name = "status",
+    description = {
+      "Reports which side is the primary, how old the copy is, and whether it would survive the loss of any one worker.",
+      "It needs no JMX, works while a side is down, and changes nothing. The exit code is 1 if a side"
+          + " does not answer, a task does not run, or the copy is missing, incomplete or too old."
+    })
+final class PairStatusCommand implements Callable<Integer> {
+  @Mixin private PairFile file;
+
+  @Option(
+      names = "--max-age-seconds",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description =
+          "Report a copy that is older than this, or of unknown age. With 0, the age does not affect"
+              + " the exit code. Default: ${DEFAULT-VALUE}")
+  private long maxAgeSeconds;
+
+  @Option(
+      names = "--give-up",
+      paramLabel = "SECONDS",
+      defaultValue = "15",
+      description = "The longest time to wait for a side. Default: ${DEFAULT-VALUE}")
+  private long timeoutSeconds;
+
+  @Option(
+      names = "--json",
+      description =
+          "Print one JSON object. Use it in scripts, because the text can change between releases.")
+  private boolean json;
+
+  @Mixin private RestLogin login;
+  @Spec private CommandSpec spec;
+
+  /** The response of a side's etcd cluster or workers. */
+  private sealed interface Response {}
+
+  private record OfEtcd(Side side, SiteStatus status) implements Response {}
+
+  private record OfWorkers(Side side, Side source, Map<ConnectorRole, RegisteredConnector> found)
+      implements Response {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Pair pair = file.read();
+    // The queries may share it, because only one of them uses each side's workers.
+    PairWorkers workers = new PairWorkers(pair, login, line -> {});
+    Map<String, Callable<List<Response>>> queries = new LinkedHashMap<>();
+    for (Side side : pair.sides()) {
+      queries.put("The etcd cluster of " + side, () -> askEtcd(pair, workers, side));
+      queries.put("The Connect cluster of " + side, () -> askWorkers(pair, workers, side));
+    }
+    ParallelQuery query = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));
+    List<Response> responses = query.run(queries);
+    PairReport report = report(pair, responses, new ArrayList<>(query.unreachable()));
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      out.println(JsonMapper.builder().build().writeValueAsString(report));
+    } else {
+      report.print(out);
+    }
+    return report.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
+
+  private static ConnectMirror linkFrom(Pair pair, Side source) {
+    return ConnectMirror.withNewId(pair, source, pair.other(source), false);
+  }
+
+  private static List<Response> askEtcd(Pair pair, PairWorkers workers, Side side)
+      throws InterruptedException {
+    try (PairSession session = new PairSession(pair, workers, line -> {}, Duration.ZERO, null)) {
+      ConnectMirror link =
+          session.logNames().current(linkFrom(pair, pair.other(side)), /* sourceIsLost= */ true);
+      return List.of(new OfEtcd(side, SiteStatus.read(session.site(link, side))));
+    }
+  }
+
+  private static List<Response> askWorkers(Pair pair, PairWorkers workers, Side side)
+      throws InterruptedException {
+    List<Response> responses = new ArrayList<>();
+    for (Side source : pair.sides()) {
+      responses.add(new OfWorkers(side, source, workers.observe(linkFrom(pair, source), side)));
+    }
+    return responses;
+  }
+
+  private PairReport report(Pair pair, List<Response> responses, List<String> problems) {
+    Map<Side, SiteStatus> sites = new HashMap<>();
+    for (Response each : responses) {
+      if (each instanceof OfEtcd etcd) {
+        sites.put(etcd.side(), etcd.status());
+      }
+    }
+    List<Side> primaries =
+        pair.sides().stream()
+            .filter(side -> isPrimary(sites.get(side), sites.get(pair.other(side))))
+            .toList();
+    if (primaries.size() != 1) {
+      problems.add(
+          primaries.isEmpty()
+              ? "No side records a primary. Start the pair, or repeat an interrupted failover."
+              : "Both sides claim to be the primary, which is a split brain.");
+      return new PairReport(null, null, null, null, problems, List.of());
+    }
+    ConnectMirror link = linkFrom(pair, primaries.get(0));
+    SiteStatus copy = sites.get(link.to());
+    if (copy != null) {
+      checkCopy(link, copy, problems);
+    }
+    Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
+    for (Response each : responses) {
+      if (each instanceof OfWorkers workers && workers.source().equals(link.from())) {
+        found.putAll(workers.found());
+        Stream.of(ConnectorRole.values())
+            .filter(role -> link.sideOf(role).equals(workers.side()) && !found.containsKey(role))
+            .forEach(role -> problems.add(link.name(role) + " is not registered."));
+      }
+    }
+    problems.addAll(PairReport.problemsOf(found.values()));
+    Placement placement = new Placement(link, found);
+    boolean hasCopy = copy != null && copy.isStandby();
+    return new PairReport(
+        link.from().name(),
+        hasCopy ? link.to().name() : null,
+        hasCopy ? copy.ageSeconds() : null,
+        placement.survives(),
+        problems,
+        placement.risks().stream().map(Placement.Risk::text).toList());
+  }
+
+  /** A status is null if its cluster does not answer. A standby names its source as the primary. */
+  private static boolean isPrimary(SiteStatus own, SiteStatus other) {
+    if (other != null && other.isStandby()) {
+      return own == null || !own.isStandby();
+    }
+    return own != null
+        && own.claimsPrimary()
+        && (other == null || other.record() == null || !other.record().supersedes(own.record()));
+  }
+
+  private void checkCopy(ConnectMirror link, SiteStatus copy, List<String> problems) {
+    if (!copy.isStandby()) {
+      problems.add("%s is not a standby of %s.".formatted(link.to(), link.from()));
+    } else if (copy.isIncomplete()) {
+      problems.add("The copy in %s is incomplete.".formatted(link.to()));
+    } else if (maxAgeSeconds > 0 && copy.ageSeconds() == null) {
+      problems.add("The copy has no usable heartbeat. To accept that, add --max-age-seconds=0.");
+    } else if (maxAgeSeconds > 0 && copy.ageSeconds() > maxAgeSeconds) {
+      problems.add("The copy is older than %d s.".formatted(maxAgeSeconds));
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.picsou.cli.connect;
+
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.cli.rest.RegisteredConnector.Task;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Finds the workers that a link depends on. Connect balances only the number of tasks, so it may
+ * put all replicas of a connector on one worker.
+ *
+ * @param connectors those of the link that are known. Tasks of lost workers must not be RUNNING
+ */
+record Placement(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> connectors) {
+  /** A worker whose loss would stop the copy, or else may pause it. */
+  record Risk(boolean stops, String text) {}
+
+  /** Returns whether the link survives the loss of any one worker, or null if that is unknown. */
+  Boolean survives() {
+    if (risks().stream().anyMatch(Risk::stops)) {
+      return false;
+    }
+    return Stream.of(ConnectorRole.values()).anyMatch(role -> workers(role).isEmpty())
+        ? null
+        : true;
+  }
+
+  List<Risk> risks() {
+    List<Risk> risks = new ArrayList<>();
+    addRisks(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SINK, risks);
+    addRisks(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK, risks);
+    return risks;
+  }
+
+  private void addRisks(ConnectorRole source, ConnectorRole sink, List<Risk> risks) {
+    List<String> writers = workers(source);
+    List<String> readers = workers(sink);
+    if (writers.isEmpty() || readers.isEmpty()) {
+      return;
+    }
+    Side side = link.sideOf(source);
+    int partitions = connectors.get(source).tasks().size();
+    for (String worker : Stream.concat(writers.stream(), readers.stream()).distinct().toList()) {
+      int writes = Collections.frequency(writers, worker);
+      int reads = Collections.frequency(readers, worker);
+      int left = writers.size() - writes;
+      boolean stops = left < needed(source, partitions) || reads == readers.size();
+      // The REST API does not show which partitions a sink task has, so this assumes the worst.
+      int unread =
+          reads * (partitions / readers.size()) + Math.min(reads, partitions % readers.size());
+      if (stops || left <= unread) {
+        String effect =
+            stops
+                ? "stops the copy until Connect reassigns them"
+                : "can pause the copy until the consumer group has rebalanced";
+        risks.add(
+            new Risk(
+                stops,
+                "%s: worker %s has %d of %d running tasks of %s, and %d of %d of %s. Its loss %s. %s"
+                    .formatted(
+                        side.name(),
+                        worker,
+                        writes,
+                        writers.size(),
+                        link.name(source),
+                        reads,
+                        readers.size(),
+                        link.name(sink),
+                        effect,
+                        remedy(side))));
+      }
+    }
+  }
+
+  private String remedy(Side side) {
+    if (side.replicas() < 3) {
+      return "List three members in %s.etcd.endpoints, and run three workers"
+          .formatted(side.name());
+    }
+    return "With three workers up, spread the tasks: picsou connect stop %s && picsou connect start %1$s %s %s"
+        .formatted(link.pair().argument(), link.from().name(), link.to().name());
+  }
+
+  /** Returns how many replicas keep the link going: r + 1 senders, and a quorum of receivers. */
+  private int needed(ConnectorRole source, int replicas) {
+    RegisteredConnector senders = connectors.get(ConnectorRole.PICSOU_SINK);
+    if (source == ConnectorRole.ETCD_SOURCE) {
+      return 1 + number(senders, "picsou.sending.r", 0);
+    }
+    // Only the senders know the quorum. Without them, only a certain risk is reported.
+    if (senders == null || senders.setting(ConnectMirror.ACK_QUORUM).equalsIgnoreCase("one")) {
+      return 1;
+    }
+    int byzantine = number(senders, "picsou.receiving.r", 0);
+    return 1 + number(senders, "picsou.receiving.u", (replicas - 1 - byzantine) / 2);
+  }
+
+  private static int number(RegisteredConnector connector, String key, int otherwise) {
+    String value = connector.setting(key).strip();
+    return value.matches("\\d{1,9}") ? Integer.parseInt(value) : otherwise;
+  }
+
+  /** Returns the worker of each running task. */
+  private List<String> workers(ConnectorRole role) {
+    return Stream.ofNullable(connectors.get(role))
+        .flatMap(each -> each.tasks().stream())
+        .filter(Task::runs)
+        .map(Task::worker)
+        .toList();
+  }
+}

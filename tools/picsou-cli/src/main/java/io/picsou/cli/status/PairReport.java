@@ -1,0 +1,52 @@
+package io.picsou.cli.status;
+
+import io.picsou.cli.rest.RegisteredConnector;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The result of {@code picsou connect status}. The component names are those of its JSON output. A
+ * value that is unknown is null.
+ *
+ * @param risks one sentence for each worker whose loss would stop or pause the copy
+ */
+public record PairReport(
+    String primary,
+    String standby,
+    Double ageSeconds,
+    Boolean survivesWorkerLoss,
+    List<String> problems,
+    List<String> risks) {
+  /** Returns what {@code picsou status} reports about connectors without their metrics. */
+  public static List<String> problemsOf(Collection<RegisteredConnector> connectors) {
+    List<String> problems = new ArrayList<>();
+    for (RegisteredConnector each : connectors) {
+      if (ConnectorReader.kind(each) != null) {
+        Verdict.addFailures(
+            ConnectorReader.connector(each, "", CommittedOffsets.UNKNOWN), problems);
+      }
+    }
+    return problems;
+  }
+
+  public void print(PrintWriter out) {
+    out.println(primary == null ? "The primary is unknown." : "The primary is " + primary + ".");
+    out.println(
+        standby == null
+            ? "No standby was found."
+            : new CopyStatus(primary + " in " + standby, ageSeconds).sentence());
+    if (survivesWorkerLoss == null) {
+      out.println("It is unknown whether the copy would survive the loss of any one worker.");
+    } else if (survivesWorkerLoss) {
+      out.println("The copy would survive the loss of any one worker.");
+    } else {
+      out.println("The loss of one worker can stop the copy.");
+    }
+    Stream.concat(problems.stream(), risks.stream())
+        .forEach(each -> out.println("* " + StatusText.printable(each)));
+    out.flush();
+  }
+}
