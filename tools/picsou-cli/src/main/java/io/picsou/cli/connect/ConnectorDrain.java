@@ -1,19 +1,19 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -24,6 +24,15 @@ import java.util.function.Predicate;
 final class ConnectorDrain {
   /** How long the sink may make no progress before it is restarted, which happens once. */
   private static final Duration SINK_IDLE = Duration.ofSeconds(3);
+
+  /** After this time, the tasks may be those of a worker that has crashed and returned empty. */
+  private static final Duration SINK_LOST = Duration.ofSeconds(20);
+
+  /** The default session timeout of Kafka's consumers. */
+  private static final long DEFAULT_SESSION_MILLIS = 45_000;
+
+  /** After that timeout, the group's heartbeat and the applier's takeover need this long. */
+  private static final Duration TAKEOVER = Duration.ofSeconds(6);
 
   private static final long POLL_MILLIS = 300;
 
@@ -37,6 +46,9 @@ final class ConnectorDrain {
 
   /** Whether a handover was interrupted. It has drained the topics, and must stay stopped. */
   private boolean isHandingOver;
+
+  /** The connectors when the drain began. */
+  private Map<ConnectorRole, RegisteredConnector> connectors;
 
   /**
    * @param linkTimeout how long to wait for a link that makes no progress
@@ -56,7 +68,7 @@ final class ConnectorDrain {
    *
    * @param found the link's connectors at the sides whose workers answer
    */
-  void begin(Map<ConnectorRole, JsonNode> found) throws InterruptedException {
+  void begin(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
     begin(found, link.settings(ConnectorRole.ETCD_SINK), Side::isEtcdConnection);
   }
 
@@ -66,38 +78,54 @@ final class ConnectorDrain {
    * @param changes selects the settings that get their wanted value, or are removed
    */
   void begin(
-      Map<ConnectorRole, JsonNode> found, Map<String, String> wanted, Predicate<String> changes)
+      Map<ConnectorRole, RegisteredConnector> found,
+      Map<String, String> wanted,
+      Predicate<String> changes)
       throws InterruptedException {
+    connectors = found;
     isHandingOver = Handover.isUnfinished(link, found);
     if (isHandingOver) {
       return;
     }
     reconfigureSink(found.get(ConnectorRole.ETCD_SINK), wanted, changes);
     for (ConnectorRole role : List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK)) {
-      workers.start(link, role, found.get(role));
+      start(role, found.get(role));
     }
     try {
       if (found.containsKey(ConnectorRole.ETCD_SOURCE)) {
         lastAtSource = workers.lastSequence(link, ConnectorRole.ETCD_SOURCE);
       }
       if (found.containsKey(ConnectorRole.PICSOU_SINK)) {
-        workers.start(link, ConnectorRole.PICSOU_SINK, found.get(ConnectorRole.PICSOU_SINK));
+        start(ConnectorRole.PICSOU_SINK, found.get(ConnectorRole.PICSOU_SINK));
       }
     } catch (RsmException e) {
       workers.say("Cannot drain the topic at %s: %s".formatted(link.from().name(), e.getMessage()));
     }
   }
 
-  private void reconfigureSink(JsonNode sink, Map<String, String> wanted, Predicate<String> changes)
+  /** One live task is enough for a drain, so the others are not moved. */
+  private void start(ConnectorRole role, RegisteredConnector connector)
       throws InterruptedException {
-    Map<String, String> settings = ConnectCluster.settings(sink);
-    settings.keySet().removeIf(changes.or("name"::equals));
+    int lost = workers.lostTasks(link.sideOf(role), connector).size();
+    if (lost > 0 && lost == connector.tasks().size()) {
+      workers.reassign(link, role);
+    } else if (workers.start(link, role, connector)) {
+      workers.ensureTasks(link, role);
+    }
+  }
+
+  private void reconfigureSink(
+      RegisteredConnector sink, Map<String, String> wanted, Predicate<String> changes)
+      throws InterruptedException {
+    Map<String, String> settings = new TreeMap<>(sink.settings());
+    settings.keySet().removeIf(changes);
     wanted.keySet().stream().filter(changes).forEach(key -> settings.put(key, wanted.get(key)));
-    if (ConnectCluster.hasSettings(sink, settings)) {
+    if (sink.settings().equals(settings)) {
       return;
     }
     try {
       workers.change(link, ConnectorRole.ETCD_SINK, settings);
+      workers.ensureInstance(link, ConnectorRole.ETCD_SINK);
     } catch (RsmException e) {
       // The old settings may still work. If they do not, the drain reports it.
       workers.say("The sink keeps its settings: " + e.getMessage());
@@ -114,6 +142,7 @@ final class ConnectorDrain {
       return Optional.empty();
     }
     awaitLink(lastAtSource, applied);
+    long stopNanos = System.nanoTime();
     // Without exactly-once support, a connector's offsets are current only after it has stopped.
     workers.stop(link, ConnectorRole.PICSOU_SOURCE);
     long received = workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
@@ -122,7 +151,57 @@ final class ConnectorDrain {
           "Entries %d to %d are still in the topic at %s, because the link does not deliver them."
               .formatted(received + 1, lastAtSource, link.from().name()));
     }
-    return awaitSink(applied, received);
+    Optional<String> problem = awaitSink(applied, received);
+    return problem.isEmpty() && mayHaveEntriesAfter(received)
+        ? awaitIdleSink(applied, stopNanos)
+        : problem;
+  }
+
+  /**
+   * Whether a receiver may have acknowledged entries that no offset shows. Without exactly-once
+   * support, one that is killed commits none, and with a quorum of one no other needs to have them.
+   */
+  private boolean mayHaveEntriesAfter(long received) throws InterruptedException {
+    RegisteredConnector receivers = connectors.get(ConnectorRole.PICSOU_SOURCE);
+    if (receivers.setting("exactly.once.support").equalsIgnoreCase("required")) {
+      return false;
+    }
+    long current =
+        workers.offsets(link, ConnectorRole.PICSOU_SOURCE).stream()
+            .filter(offset -> SourceOffsets.sequence(offset) == received)
+            .count();
+    int replicas = Side.items(receivers.setting("picsou.receiving.replicas")).size();
+    return (replicas > 1 && current < replicas)
+        || !workers.lostTasks(link.to(), receivers).isEmpty();
+  }
+
+  /**
+   * Waits until live tasks have had time to get the partitions of one that was lost before the
+   * receivers were stopped, and until the checkpoint stands still. The REST API does not show where
+   * partitions end.
+   */
+  private Optional<String> awaitIdleSink(Position applied, long stopNanos)
+      throws InterruptedException {
+    String session =
+        connectors.get(ConnectorRole.ETCD_SINK).setting("consumer.override.session.timeout.ms");
+    long millis = session.matches("\\d{1,9}") ? Long.parseLong(session) : DEFAULT_SESSION_MILLIS;
+    Duration quiet = Collections.min(List.of(TAKEOVER, sinkTimeout));
+    long rebalanced =
+        stopNanos + Math.min(TAKEOVER.plusMillis(millis).toNanos(), sinkTimeout.toNanos());
+    workers.say("  waiting for entries that only a lost receiver has written");
+    long position = -1;
+    long deadline = 0;
+    while (true) {
+      long current = applied.read();
+      if (current > position) {
+        position = current;
+        deadline = System.nanoTime() + quiet.toNanos();
+      } else if (System.nanoTime() - deadline >= 0 && System.nanoTime() - rebalanced >= 0) {
+        return sinkFailures().stream().findFirst();
+      } else {
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
   }
 
   /** Whether the source's topic is known to have entries after a checkpoint. */
@@ -143,10 +222,10 @@ final class ConnectorDrain {
    * @return false if the link has stopped making progress before that
    */
   boolean awaitRevision(long revision, Position applied) throws InterruptedException {
-    JsonNode newest =
-        workers.offsets(link, ConnectorRole.ETCD_SOURCE).values().stream()
+    Map<String, Object> newest =
+        workers.offsets(link, ConnectorRole.ETCD_SOURCE).stream()
             .max(Comparator.comparingLong(SourceOffsets::sequence))
-            .orElse(NullNode.instance);
+            .orElse(Map.of());
     return awaitLink(revision + SourceOffsets.shift(newest, link.baseRevision()), applied);
   }
 
@@ -172,6 +251,7 @@ final class ConnectorDrain {
     long position = applied.read();
     long progressNanos = System.nanoTime();
     boolean restarted = false;
+    boolean reassigned = false;
     while (position < received) {
       Thread.sleep(POLL_MILLIS);
       long current = applied.read();
@@ -186,7 +266,7 @@ final class ConnectorDrain {
       }
       if (!restarted) {
         // An idle sink rarely checkpoints entries without changes, but a restarted task soon does.
-        workers.restartTasks(link, ConnectorRole.ETCD_SINK);
+        workers.restart(link, ConnectorRole.ETCD_SINK, /* onlyFailed= */ false);
         restarted = true;
         progressNanos = System.nanoTime();
         continue;
@@ -195,13 +275,17 @@ final class ConnectorDrain {
       if (!failures.isEmpty() || idle.compareTo(sinkTimeout) > 0) {
         return Optional.of(unapplied(received - position, failures));
       }
+      if (!reassigned && idle.compareTo(SINK_LOST) > 0) {
+        workers.reassign(link, ConnectorRole.ETCD_SINK);
+        reassigned = true;
+      }
     }
     return Optional.empty();
   }
 
   private List<String> sinkFailures() throws InterruptedException {
-    JsonNode sink = workers.find(link, link.to()::equals).get(ConnectorRole.ETCD_SINK);
-    return sink == null ? List.of() : PairWorkers.failures(Map.of(ConnectorRole.ETCD_SINK, sink));
+    RegisteredConnector sink = workers.find(link, link.to()::equals).get(ConnectorRole.ETCD_SINK);
+    return sink == null ? List.of() : sink.failures();
   }
 
   private String unapplied(long entries, List<String> failures) {

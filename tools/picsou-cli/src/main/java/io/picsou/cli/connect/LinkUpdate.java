@@ -1,19 +1,20 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.check.LinkEndsCheck;
 import io.picsou.cli.connect.check.TopicCheck;
-import io.picsou.cli.connect.pair.ConnectCluster;
+import io.picsou.cli.connect.check.TopicReplication;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Secrets;
 import io.picsou.cli.connect.pair.SettingKind;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,7 +56,12 @@ final class LinkUpdate {
     this.registered = registered;
     this.needsHandover = needsHandover;
     for (ConnectorRole role : ConnectorRole.values()) {
-      wanted.put(role, workers.accepted(link, role));
+      if (needsHandover) {
+        wanted.put(role, workers.forNewTopic(link, role));
+      } else {
+        wanted.put(role, workers.accepted(link, role));
+        wanted.get(role).putAll(TopicReplication.chosen(link, role, registered.get(role)));
+      }
     }
   }
 
@@ -66,7 +72,7 @@ final class LinkUpdate {
    * @param found its four connectors
    */
   static LinkUpdate plan(
-      PairWorkers workers, ConnectMirror link, Map<ConnectorRole, JsonNode> found)
+      PairWorkers workers, ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
     Map<ConnectorRole, Map<String, String>> registered = settingsOf(found);
     int generation = 0;
@@ -80,15 +86,15 @@ final class LinkUpdate {
   }
 
   private static Map<ConnectorRole, Map<String, String>> settingsOf(
-      Map<ConnectorRole, JsonNode> found) {
+      Map<ConnectorRole, RegisteredConnector> found) {
     Map<ConnectorRole, Map<String, String>> all = new EnumMap<>(ConnectorRole.class);
-    found.forEach((role, connector) -> all.put(role, ConnectCluster.settings(connector)));
-    all.values().forEach(settings -> settings.remove("name"));
+    found.forEach((role, connector) -> all.put(role, connector.settings()));
+
     return all;
   }
 
   /** Whether the connectors still have the settings that were compared. */
-  boolean wasPlannedFor(Map<ConnectorRole, JsonNode> found) {
+  boolean wasPlannedFor(Map<ConnectorRole, RegisteredConnector> found) {
     return registered.equals(settingsOf(found));
   }
 
@@ -232,20 +238,29 @@ final class LinkUpdate {
   }
 
   /**
-   * Carries out an update that needs no handover, and starts the connectors that are stopped or
-   * have failed.
+   * Carries out an update that needs no handover, and starts the connectors that are stopped, have
+   * failed or have lost a worker.
    *
    * @return false if all connectors were current and running
    */
-  boolean applyInPlace(Map<ConnectorRole, JsonNode> found) throws InterruptedException {
-    boolean restarted = false;
+  boolean applyInPlace(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
+    Set<ConnectorRole> restarted = EnumSet.noneOf(ConnectorRole.class);
     for (ConnectorRole role : ConnectorRole.values()) {
       if (!registered.get(role).equals(wanted.get(role))) {
         workers.change(link, role, wanted.get(role));
-        restarted = true;
+        workers.ensureInstance(link, role);
+        restarted.add(role);
       }
-      restarted |= workers.start(link, role, found.get(role));
+      if (!workers.lostTasks(link.sideOf(role), found.get(role)).isEmpty()) {
+        workers.reassign(link, role);
+        restarted.add(role);
+      } else if (workers.start(link, role, found.get(role))) {
+        restarted.add(role);
+      }
     }
-    return restarted;
+    for (ConnectorRole role : restarted) {
+      workers.ensureTasks(link, role);
+    }
+    return !restarted.isEmpty();
   }
 }

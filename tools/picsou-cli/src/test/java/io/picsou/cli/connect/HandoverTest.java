@@ -3,16 +3,18 @@ package io.picsou.cli.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.Replication;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +29,7 @@ class HandoverTest {
   private LinkModel model;
   private final FakePrimary primary = new FakePrimary();
 
-  private static final class FakePrimary implements Handover.Primary {
+  private static final class FakePrimary implements Replication.Primary {
     int snapshotRequests;
     long compacted;
 
@@ -158,6 +160,64 @@ class HandoverTest {
   }
 
   @Test
+  void everyCommandWorksAfterTheLossOfAWorker() throws InterruptedException {
+    for (int seed = 0; seed < 40; seed++) {
+      Random random = new Random(seed);
+      Map<String, String> file = file("012", "012", false);
+      begin(file);
+      continueWith(random.nextInt(4) == 0 ? Sequel.STOP : Sequel.REPEAT, file);
+      for (ConnectorRole role : ConnectorRole.values()) {
+        if (random.nextBoolean()) {
+          model.loseInstance(role);
+        }
+        if (random.nextBoolean()) {
+          model.loseTasks(role);
+        }
+      }
+      continueWith(Sequel.values()[random.nextInt(Sequel.values().length)], file);
+      file = file("012", random.nextBoolean() ? "012" : "01234", false);
+      start(file, NEVER, null);
+      assertReplicates(file);
+    }
+  }
+
+  @Test
+  void aChangedConnectorGetsAWorkerThatReconfiguresItsTasks() throws InterruptedException {
+    begin(file("0", "0", false));
+    model.loseInstance(ConnectorRole.ETCD_SINK);
+    start(file("0", "1", false), NEVER, null);
+    assertThat(model.isOrphaned(ConnectorRole.ETCD_SINK)).isFalse();
+    assertReplicates(file("0", "1", false));
+  }
+
+  @Test
+  void aDrainIncludesWhatOnlyALostReceiverHasWritten() throws InterruptedException {
+    Map<String, String> file = file("0", "012", false);
+    file.put("exactly.once.support", "");
+    begin(file);
+    model.setCut(true);
+    AtomicLong applied = new AtomicLong(model.settle());
+    model.receiveWithoutCommit(1);
+    ConnectMirror link = LinkModel.link(file);
+    ConnectorDrain drain = drain(link);
+    drain.begin(model.workers(link).find(link, link.to()::equals));
+
+    // The sink applies one entry between two reads of its checkpoint.
+    assertThat(drain.finish(() -> applied.updateAndGet(last -> Math.min(last + 1, model.settle()))))
+        .isEmpty();
+    assertThat(applied).hasValue(model.received());
+  }
+
+  @Test
+  void aRunningLinkGetsAQuorumOfOneWithoutNewTopics() throws InterruptedException {
+    begin(file("0", "012", false));
+    start(file("0", "012", false), NEVER, null);
+    assertThat(model.changes()).isOne();
+    assertThat(model.settings(ConnectorRole.PICSOU_SINK))
+        .containsEntry(ConnectMirror.ACK_QUORUM, "one");
+  }
+
+  @Test
   void aLinkWithoutAnyEntryIsHandedOver() throws InterruptedException {
     model = new LinkModel(file("0", "0", false));
     model.kill("a0:1");
@@ -250,7 +310,7 @@ class HandoverTest {
           }
         });
     try {
-      Map<ConnectorRole, JsonNode> found = workers.find(link);
+      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       LinkUpdate update = LinkUpdate.plan(workers, link, found);
       if (update.needsHandover()) {
         new Handover(workers, update, drain(link), model::settle, primary).run(found);
@@ -281,7 +341,7 @@ class HandoverTest {
         PairConnectors.find(workers, link, side).stop(workers);
       }
     } else if (sequel == Sequel.DRAIN || sequel == Sequel.DRAIN_WITHOUT_PRIMARY) {
-      Map<ConnectorRole, JsonNode> found = workers.find(link);
+      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       found
           .keySet()
           .removeIf(role -> sequel != Sequel.DRAIN && link.sideOf(role).equals(link.from()));
@@ -295,13 +355,14 @@ class HandoverTest {
     }
   }
 
-  private void assertReplicates(Map<String, String> file) {
+  private void assertReplicates(Map<String, String> file) throws InterruptedException {
     model.write();
     assertThat(model.settle()).as("%s", model.output()).isEqualTo(model.head());
     ConnectMirror link = LinkModel.link(file);
     for (ConnectorRole role : ConnectorRole.values()) {
       int generation = link.generationOf(role, model.settings(role));
-      assertThat(model.settings(role)).isEqualTo(link.inGeneration(generation).settings(role));
+      assertThat(model.settings(role))
+          .isEqualTo(model.workers(link).accepted(link.inGeneration(generation), role));
       if (role.isSource()) {
         assertThat(model.offsetPartitions(role)).hasSize(link.sideOf(role).replicas());
       }

@@ -1,17 +1,20 @@
 package io.picsou.cli.connect.check;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.failover.Probes;
+import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks the etcd members that the pair file adds to a running link. Changes nothing. */
+/** Checks the etcd members of a side. Changes nothing. */
 public final class MemberCheck {
   private static final Duration NEW_MEMBER_TIMEOUT = Duration.ofSeconds(10);
 
@@ -59,14 +62,39 @@ public final class MemberCheck {
     }
   }
 
+  /**
+   * Returns a side's connection settings, with leading members that do not answer moved to the end.
+   * A command opens many clients, and each would wait for a silent first member.
+   */
+  public static EtcdConfig answeringFirst(Side side) {
+    MirrorEnd end = side.etcd();
+    EtcdConfig config = end.config();
+    List<String> endpoints = new ArrayList<>(Side.items(end.settings().get(EtcdConfig.ENDPOINTS)));
+    int minority = (config.endpoints().size() - 1) / 2;
+    for (int i = 0; i < minority && isDown(config.member(i)); i++) {
+      Collections.rotate(endpoints, -1);
+    }
+    Map<String, String> settings = new HashMap<>(end.settings());
+    settings.put(EtcdConfig.ENDPOINTS, String.join(",", endpoints));
+    return new MirrorEnd(settings, end.names()).config();
+  }
+
+  private static boolean isDown(EtcdConfig member) {
+    try {
+      clusterId(member, /* isNew= */ false);
+      return false;
+    } catch (RsmException e) {
+      return e.retriable();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   private static long clusterId(EtcdConfig member, boolean isNew) throws InterruptedException {
-    RangeRequest request =
-        RangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX))
-            .setCountOnly(true)
-            .build();
+
     try (KvClient etcd = new KvClient(member, isNew ? NEW_MEMBER_TIMEOUT : OLD_MEMBER_TIMEOUT)) {
-      return etcd.range("reading the cluster ID", request).getHeader().getClusterId();
+      return Probes.clusterId(etcd);
     }
   }
 }

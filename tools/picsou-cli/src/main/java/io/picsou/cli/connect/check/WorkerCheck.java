@@ -1,6 +1,5 @@
 package io.picsou.cli.connect.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
@@ -28,7 +27,13 @@ final class WorkerCheck {
   WorkerCheck(Side side, ConnectCluster workers) throws InterruptedException {
     this.side = side;
     for (WorkerAddress address : side.addresses()) {
-      check(side.name() + ": worker " + address, workers.clientOf(List.of(address)));
+      String worker = side.name() + ": worker " + address;
+      String outage = workers.unreachable().get(address);
+      if (outage == null) {
+        check(worker, workers.clientOf(List.of(address)));
+      } else {
+        addUnreachable(worker, outage);
+      }
     }
     if (kafkaClusters.size() > 1) {
       findings.add(
@@ -49,26 +54,30 @@ final class WorkerCheck {
 
   private void check(String worker, ConnectClient client) throws InterruptedException {
     try {
-      checkVersion(worker, client.send(Request.get("/")).json());
+      checkVersion(worker, client.send(Request.get("/")).worker());
       RestResponse plugins = client.send(Request.get("/connector-plugins"));
-      if (plugins.json().isArray()) {
-        checkPlugins(worker, plugins.json());
+      if (plugins.plugins().isPresent()) {
+        checkPlugins(worker, plugins.plugins().get());
       } else {
         findings.add(Finding.unknown(worker + " does not list its plugins: " + plugins.error()));
       }
     } catch (UnreachableException e) {
-      findings.add(
-          Finding.warning(
-              "%s is unreachable (%s). Start it, or correct %s.workers"
-                  .formatted(worker, e.getMessage(), side.name())));
+      addUnreachable(worker, e.getMessage());
     }
   }
 
-  private void checkVersion(String worker, JsonNode about) {
-    if (about.hasNonNull("kafka_cluster_id")) {
-      kafkaClusters.add(about.get("kafka_cluster_id").asText());
+  private void addUnreachable(String worker, String reason) {
+    findings.add(
+        Finding.warning(
+            "%s is unreachable (%s). Start it, or correct %s.workers"
+                .formatted(worker, reason, side.name())));
+  }
+
+  private void checkVersion(String worker, RestResponse.Worker about) {
+    if (!about.kafkaCluster().isEmpty()) {
+      kafkaClusters.add(about.kafkaCluster());
     }
-    String text = about.path("version").asText();
+    String text = about.version();
     Matcher version = VERSION.matcher(text);
     if (!version.matches()) {
       findings.add(Finding.unknown(worker + " does not report its version. It needs Kafka 3.7"));
@@ -88,18 +97,13 @@ final class WorkerCheck {
     return major < 3 || ((major == 3 || major == 7) && minor < 7);
   }
 
-  private void checkPlugins(String worker, JsonNode plugins) {
+  private void checkPlugins(String worker, List<RestResponse.Plugin> plugins) {
     Set<String> versions = new TreeSet<>();
     Set<String> missing = new TreeSet<>();
     for (ConnectorRole role : ConnectorRole.values()) {
-      boolean found = false;
-      for (JsonNode plugin : plugins) {
-        if (plugin.path("class").asText().equals(role.type())) {
-          found = true;
-          versions.add(plugin.path("version").asText());
-        }
-      }
-      if (!found) {
+      var found = plugins.stream().filter(each -> each.type().equals(role.type())).toList();
+      found.forEach(each -> versions.add(each.version()));
+      if (found.isEmpty()) {
         missing.add(role.isSource() ? "picsou-connect-source" : "picsou-connect-sink");
       }
     }

@@ -5,20 +5,25 @@ import static io.picsou.cli.rest.ConnectClient.connectorPath;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
+import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.rest.RestResponse;
+import io.picsou.cli.rest.RestResponse.Offset;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.cli.rest.UnreachableException;
 import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The operations on connectors that the commands need, at the Connect cluster of one side. */
@@ -31,6 +36,12 @@ public final class ConnectCluster {
   /** Validation does not wait for a rebalance, so an error that lasts is permanent. */
   private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(5);
 
+  /** A worker answers {@code GET /} without Kafka and without its leader. */
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(4);
+
+  /** Covers one request that is forwarded to a silent worker, and its repetition. */
+  private static final Duration OWNER_TIMEOUT = REQUEST_TIMEOUT.plusSeconds(10);
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Side side;
@@ -40,6 +51,9 @@ public final class ConnectCluster {
 
   /** Whether a worker has shown that it knows all connectors. */
   private boolean started;
+
+  /** Null until the workers were pinged. */
+  private Map<WorkerAddress, String> unreachable;
 
   /** Delivers a request to the workers, and repeats it while they are not ready for it. */
   public interface Transport {
@@ -66,20 +80,9 @@ public final class ConnectCluster {
    * All connectors by name, each with its info and status. It takes two requests, because Connect
    * omits a connector that has no status yet from a list that expands the status.
    */
-  public Map<String, JsonNode> connectors() throws InterruptedException {
+  public Map<String, RegisteredConnector> connectors() throws InterruptedException {
     awaitStartup();
-    JsonNode infos = get("/connectors?expand=info");
-    JsonNode statuses = get("/connectors?expand=status");
-    Map<String, JsonNode> connectors = new TreeMap<>();
-    for (Map.Entry<String, JsonNode> each : infos.properties()) {
-      String name = each.getKey();
-      JsonNode status = statuses.path(name).path("status");
-      ObjectNode connector = JSON.createObjectNode();
-      connector.set("info", each.getValue().path("info"));
-      connector.set("status", status.isObject() ? status : unassigned(name));
-      connectors.put(name, connector);
-    }
-    return connectors;
+    return get("/connectors?expand=info").connectors(get("/connectors?expand=status"));
   }
 
   /**
@@ -100,11 +103,6 @@ public final class ConnectCluster {
     }
   }
 
-  private static JsonNode unassigned(String name) {
-    return JSON.valueToTree(
-        Map.of("name", name, "connector", Map.of("state", "UNASSIGNED"), "tasks", List.of()));
-  }
-
   /**
    * The errors that the workers find in a connector's settings, by setting. Absent if a gateway
    * does not route validation requests.
@@ -118,45 +116,78 @@ public final class ConnectCluster {
     if (response.status() == RestResponse.NOT_FOUND) {
       return Optional.empty();
     }
-    Map<String, String> errors = new TreeMap<>();
-    for (JsonNode config : json(request, response).path("configs")) {
-      JsonNode value = config.path("value");
-      for (JsonNode error : value.path("errors")) {
-        errors.putIfAbsent(value.path("name").asText(), Secrets.redact(error.asText(), settings));
-      }
-    }
+    Map<String, String> errors = checked(request, response).invalidSettings();
+    errors.replaceAll((key, error) -> Secrets.redact(error, settings));
     return Optional.of(errors);
   }
 
+  /**
+   * Whether each listed worker that answers is known to accept the settings. A worker validates
+   * with its own plugins, which differ during an upgrade.
+   */
+  public boolean allAccept(String name, Map<String, String> settings) throws InterruptedException {
+    for (WorkerAddress address : side.addresses()) {
+      ConnectCluster worker =
+          side.addresses().size() == 1
+              ? this
+              : new ConnectCluster(side, overHttp(clientOf(List.of(address))));
+      if (!unreachable().containsKey(address)
+          && !worker.validate(name, settings).map(Map::isEmpty).orElse(false)) {
+        return false;
+      }
+    }
+    return unreachable().size() < side.addresses().size();
+  }
+
   /** The committed offsets of a connector. */
-  public JsonNode offsets(String name) throws InterruptedException {
-    return get(connectorPath(name) + "/offsets").path("offsets");
+  public Optional<List<Offset>> offsets(String name) throws InterruptedException {
+    return get(connectorPath(name) + "/offsets").offsets();
   }
 
-  /** Whether a connector in what {@link #connectors} returned has exactly these settings. */
-  public static boolean hasSettings(JsonNode connector, Map<String, String> wanted) {
-    Map<String, String> settings = settings(connector);
-    settings.remove("name");
-    return settings.equals(wanted);
+  /** Returns the listed workers that did not answer at first contact, with the reasons. */
+  public Map<WorkerAddress, String> unreachable() throws InterruptedException {
+    if (unreachable == null) {
+      Map<WorkerAddress, String> reasons = new HashMap<>();
+      // A single address has no alternative, so it always gets the full timeout.
+      if (side.addresses().size() > 1) {
+        for (WorkerAddress each : side.addresses()) {
+          try {
+            clientOf(List.of(each), PING_TIMEOUT).send(Request.get("/"));
+          } catch (UnreachableException e) {
+            reasons.put(each, e.getMessage());
+          }
+        }
+      }
+      unreachable = reasons;
+    }
+    return unreachable;
   }
 
-  /** Whether a connector is stopped or absent, and none of its tasks is still running. */
-  public boolean isFullyStopped(String name) throws InterruptedException {
-    JsonNode connector = connectors().get(name);
-    return connector == null
-        || (isStopped(connector) && connector.path("status").path("tasks").isEmpty());
+  /** Returns the tasks that are known to have no worker, whatever state they last reported. */
+  public List<Task> lostTasks(RegisteredConnector connector) throws InterruptedException {
+    Set<WorkerAddress> down = unreachable().keySet();
+    return connector.tasks().stream()
+        .filter(
+            task ->
+                task.state().equals("UNASSIGNED")
+                    || down.stream().anyMatch(each -> each.isWorker(task.worker())))
+        .toList();
   }
 
-  /** Returns true if a connector from {@link #connectors} is stopped or paused. */
-  public static boolean isStopped(JsonNode connector) {
-    String state = connector.path("status").path("connector").path("state").asText();
-    return state.equals("STOPPED") || state.equals("PAUSED");
+  /**
+   * Whether a connector's instance has no worker. Its status cannot show that, so this asks for a
+   * restart of the instance, which leaves its tasks running.
+   */
+  public boolean isOrphaned(String name) throws InterruptedException {
+    Request request = new Request("POST", connectorPath(name) + "/restart", null);
+    return hasNoOwner(request, send(request, OWNER_TIMEOUT));
   }
 
-  /** The settings of a connector in what {@link #connectors} returned. */
-  public static Map<String, String> settings(JsonNode connector) {
-    return JSON.convertValue(
-        connector.path("info").path("config"), new TypeReference<TreeMap<String, String>>() {});
+  /** Connect words it like this if the leader knows no worker to forward the restart to. */
+  private static boolean hasNoOwner(Request request, RestResponse response) {
+    return request.path().endsWith("/restart")
+        && response.status() == RestResponse.CONFLICT
+        && response.body().contains("no known leader URL");
   }
 
   /** Creates a connector in the state STOPPED. */
@@ -169,8 +200,8 @@ public final class ConnectCluster {
       return;
     }
     // An existing connector counts as success only if this same request was delivered twice.
-    JsonNode existing = connectors().get(name);
-    if (existing == null || !hasSettings(existing, settings)) {
+    RegisteredConnector existing = connectors().get(name);
+    if (existing == null || !existing.settings().equals(settings)) {
       throw RsmException.fatal(
           "connector %s already exists at %s with other settings. Run this command again"
               .formatted(name, side.name()));
@@ -184,6 +215,10 @@ public final class ConnectCluster {
   /** Stops the connector's tasks. It keeps its offsets. */
   public void stop(String name) throws InterruptedException {
     apply("PUT", name, "/stop");
+  }
+
+  public void pause(String name) throws InterruptedException {
+    apply("PUT", name, "/pause");
   }
 
   public void resume(String name) throws InterruptedException {
@@ -200,18 +235,9 @@ public final class ConnectCluster {
     apply("DELETE", name, "/offsets");
   }
 
-  /**
-   * Changes offsets of a stopped source connector.
-   *
-   * @param offsets the offset of each source partition, or JSON's null to delete it
-   */
-  public void alterOffsets(String name, Map<JsonNode, JsonNode> offsets)
-      throws InterruptedException {
-    ObjectNode body = JSON.createObjectNode();
-    ArrayNode list = body.putArray("offsets");
-    offsets.forEach(
-        (partition, offset) ->
-            list.addObject().<ObjectNode>set("partition", partition).set("offset", offset));
+  /** Changes offsets of a stopped source connector. A null offset deletes that of its partition. */
+  public void alterOffsets(String name, List<Offset> offsets) throws InterruptedException {
+    JsonNode body = JSON.valueToTree(Map.of("offsets", offsets));
     apply(new Request("PATCH", connectorPath(name) + "/offsets", body));
   }
 
@@ -221,7 +247,11 @@ public final class ConnectCluster {
 
   /** A client for some of the side's workers. */
   public ConnectClient clientOf(List<WorkerAddress> addresses) {
-    return new ConnectClient(addresses, side.restSecurity().orElse(defaults), REQUEST_TIMEOUT);
+    return clientOf(addresses, REQUEST_TIMEOUT);
+  }
+
+  private ConnectClient clientOf(List<WorkerAddress> addresses, Duration timeout) {
+    return new ConnectClient(addresses, side.restSecurity().orElse(defaults), timeout);
   }
 
   private void apply(String method, String name, String action) throws InterruptedException {
@@ -236,20 +266,19 @@ public final class ConnectCluster {
     }
   }
 
-  private JsonNode get(String path) throws InterruptedException {
+  private RestResponse get(String path) throws InterruptedException {
     Request request = Request.get(path);
-    return json(request, send(request, REBALANCE_TIMEOUT));
+    return checked(request, send(request, REBALANCE_TIMEOUT));
   }
 
-  private JsonNode json(Request request, RestResponse response) {
+  private RestResponse checked(Request request, RestResponse response) {
     requireSuccess(request, response);
-    JsonNode json = response.json();
-    if (!json.isObject()) {
+    if (!response.isObject()) {
       throw RsmException.fatal(
           "the response to %s is not Kafka Connect's. Check %s.workers"
               .formatted(request, side.name()));
     }
-    return json;
+    return response;
   }
 
   private void requireSuccess(Request request, RestResponse response) {
@@ -272,7 +301,9 @@ public final class ConnectCluster {
 
   private RestResponse send(Request request, Duration limit) throws InterruptedException {
     if (transport == null) {
-      transport = overHttp(clientOf(side.addresses()));
+      List<WorkerAddress> addresses = new ArrayList<>(side.addresses());
+      addresses.sort(Comparator.comparing(unreachable()::containsKey));
+      transport = overHttp(clientOf(addresses));
     }
     try {
       return transport.send(request, limit);
@@ -287,7 +318,7 @@ public final class ConnectCluster {
         client.retry(
             request,
             limit,
-            ConnectCluster::isTemporary,
+            response -> isTemporary(response) && !hasNoOwner(request, response),
             reason ->
                 out.accept(
                     "  waiting for the workers of %s: %s"
@@ -295,7 +326,7 @@ public final class ConnectCluster {
   }
 
   /** Whether the cluster is rebalancing, or the tasks of a stopped connector still run. */
-  private static boolean isTemporary(RestResponse response) {
+  public static boolean isTemporary(RestResponse response) {
     return !response.isSuccess()
         && ((response.status() == RestResponse.CONFLICT && !existsAlready(response))
             || response.isServerError()

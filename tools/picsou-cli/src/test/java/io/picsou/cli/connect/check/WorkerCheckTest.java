@@ -68,6 +68,11 @@ class WorkerCheckTest {
                   .filter(role -> role.type().contains(installed))
                   .map(role -> Map.of("class", role.type(), "version", pluginVersion))
                   .toList();
+          case "/old/" -> Map.of();
+          case "/old/connector-plugins/io.picsou.connect.sink.PicsouSinkConnector/config/validate" ->
+              Map.of(
+                  "configs",
+                  List.of(Map.of("value", Map.of("errors", List.of("Unknown setting")))));
           default -> validation(JSON.readTree(exchange.getRequestBody()));
         };
     try (exchange) {
@@ -92,7 +97,7 @@ class WorkerCheckTest {
   }
 
   private ConnectMirror link(Map<String, String> common) {
-    Side other = new Side("b", Map.of("workers", "b0", "etcd.endpoints", "b0:1"));
+    Side other = new Side("b", Map.of("workers", "b0", "etcd.endpoints", "b0:1,b1:1,b2:1"));
     return ConnectMirror.withNewId(
         new Pair("pair", List.of(side, other), common), side, other, false);
   }
@@ -141,6 +146,29 @@ class WorkerCheckTest {
         .contains("Upgrade the plugins");
   }
 
+  private String quorum(Map<String, String> file) throws InterruptedException {
+    AcceptedSettings result =
+        AcceptedSettings.negotiate(workers, link(file), ConnectorRole.PICSOU_SINK);
+    assertThat(result.errors()).isEmpty();
+    return result.settings().get(ConnectMirror.ACK_QUORUM);
+  }
+
+  @Test
+  void oneReceiverIsAQuorumUnlessTheFileOrThePluginObjects() throws InterruptedException {
+    assertThat(quorum(Map.of())).isEqualTo("one");
+    assertThat(quorum(Map.of(ConnectMirror.ACK_QUORUM, "standard"))).isEqualTo("standard");
+    unknown = ConnectMirror.ACK_QUORUM;
+    assertThat(quorum(Map.of())).isNull();
+  }
+
+  @Test
+  void oneOldWorkerKeepsTheStandardQuorum() throws InterruptedException {
+    String address = side.workers().get(0);
+    Side mixed = new Side("a", Map.of("workers", address + "," + address + "/old"));
+    workers = new ConnectCluster(mixed, new RestSecurity(null, null, null, null), line -> {});
+    assertThat(quorum(Map.of())).isNull();
+  }
+
   @Test
   void dropsOnlyTheDefaultsThatTheWorkersForbid() throws InterruptedException {
     refused = "producer.override.(linger.ms|batch.size)|exactly.once.support|etcd.password";
@@ -178,5 +206,27 @@ class WorkerCheckTest {
     assertThat(check.checkConfig(Map.of(key, value)))
         .extracting(Finding::level)
         .containsExactly(level);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,1,,WARNING", "2,2,,WARNING", "3,1,3,OK", "5,4,,OK"})
+  void requestsThreeReplicasWhereThatIsPossibleAndNeeded(
+      int brokers, int byDefault, String requested, Finding.Level level) throws Exception {
+    TopicReplication choice =
+        TopicReplication.choose(
+            link(Map.of()),
+            ConnectorRole.PICSOU_SOURCE,
+            factor -> factor.map(wanted -> wanted <= brokers ? (int) wanted : 0).orElse(byDefault));
+    assertThat(choice.settings().get("topic.creation.default.replication.factor"))
+        .isEqualTo(requested);
+    assertThat(choice.finding().level()).isEqualTo(level);
+  }
+
+  @Test
+  void warnsIfItCannotAskKafkaForTheReplicationFactor() throws InterruptedException {
+    TopicReplication choice =
+        TopicReplication.of(link(Map.of()), ConnectorRole.PICSOU_SOURCE, null);
+    assertThat(choice.settings()).isEmpty();
+    assertThat(choice.finding().toString()).startsWith("warning: b: the replication factor");
   }
 }
