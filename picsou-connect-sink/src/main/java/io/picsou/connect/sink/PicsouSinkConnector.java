@@ -82,7 +82,9 @@ public final class PicsouSinkConnector extends AbstractSinkConnector {
   static AckQuorum ackQuorum(AbstractConfig config) {
     AckQuorum quorum = AckQuorum.valueOf(config.getString(ACK_QUORUM).toUpperCase(Locale.ROOT));
     if (quorum == AckQuorum.ONE) {
-      LinkConfig link = link(config);
+      // A validation passes only the settings of this rule's own group.
+      LinkConfig link =
+          link(new AbstractConfig(LinkConfig.define(new ConfigDef()), config.originals(), false));
       if (link.link().toleratesByzantine()
           || link.options().strategy() != Strategy.PICSOU
           || link.options().link().acks() != LinkOptions.Acks.DURABLE) {

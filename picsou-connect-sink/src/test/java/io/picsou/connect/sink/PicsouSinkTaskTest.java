@@ -63,6 +63,8 @@ class PicsouSinkTaskTest {
     settings.put(PicsouSinkConnector.ACK_QUORUM, "one");
     assertThat(PicsouSinkConnector.ackQuorum(PicsouSinkConnector.SETTINGS.parse(settings)))
         .isEqualTo(AckQuorum.ONE);
+    assertThat(PicsouSinkConnector.SETTINGS.validate(settings).configValues())
+        .allMatch(value -> value.errorMessages().isEmpty());
 
     settings.put("picsou.acks", "memory");
     assertThatThrownBy(() -> task.start(settings)).hasMessageContaining("picsou.acks=durable");
