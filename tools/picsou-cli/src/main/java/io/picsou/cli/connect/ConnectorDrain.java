@@ -108,7 +108,11 @@ final class ConnectorDrain {
       throws InterruptedException {
     int lost = workers.lostTasks(link.sideOf(role), connector).size();
     if (lost > 0 && lost == connector.tasks().size()) {
-      workers.reassign(link, role);
+      // Moving tasks may register the connector again. Without senders, that risk gains nothing.
+      if (role != ConnectorRole.PICSOU_SOURCE
+          || connectors.containsKey(ConnectorRole.PICSOU_SINK)) {
+        workers.reassign(link, role);
+      }
     } else if (workers.start(link, role, connector)) {
       workers.ensureTasks(link, role);
     }
@@ -171,7 +175,11 @@ final class ConnectorDrain {
             .filter(offset -> SourceOffsets.sequence(offset) == received)
             .count();
     int replicas = Side.items(receivers.setting("picsou.receiving.replicas")).size();
+    // An instance that does not report the stop has lost its worker, even if that has returned.
+    RegisteredConnector stopped =
+        workers.find(link, link.to()::equals).get(ConnectorRole.PICSOU_SOURCE);
     return (replicas > 1 && current < replicas)
+        || (stopped != null && !stopped.isStopped())
         || !workers.lostTasks(link.to(), receivers).isEmpty();
   }
 
@@ -189,6 +197,13 @@ final class ConnectorDrain {
     long rebalanced =
         stopNanos + Math.min(TAKEOVER.plusMillis(millis).toNanos(), sinkTimeout.toNanos());
     workers.say("  waiting for entries that only a lost receiver has written");
+    if (TAKEOVER.plusMillis(millis).compareTo(sinkTimeout) > 0) {
+      workers.say("The timeout is shorter than the sink's session, so the drain may miss them.");
+    }
+    if (workers.lostTasks(link.to(), connectors.get(ConnectorRole.ETCD_SINK)).isEmpty()) {
+      // The tasks of a worker that has returned empty still appear to run.
+      workers.reassign(link, ConnectorRole.ETCD_SINK);
+    }
     long position = -1;
     long deadline = 0;
     while (true) {

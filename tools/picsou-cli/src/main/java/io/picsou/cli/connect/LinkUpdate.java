@@ -58,6 +58,8 @@ final class LinkUpdate {
     for (ConnectorRole role : ConnectorRole.values()) {
       if (needsHandover) {
         wanted.put(role, workers.forNewTopic(link, role));
+        TopicReplication.warningOfLoss(link, role, registered.get(role), wanted.get(role))
+            .ifPresent(workers::say);
       } else {
         wanted.put(role, workers.accepted(link, role));
         wanted.get(role).putAll(TopicReplication.chosen(link, role, registered.get(role)));

@@ -103,6 +103,24 @@ public record TopicReplication(Map<String, String> settings, Finding finding) {
     return kept;
   }
 
+  /**
+   * Returns a warning if a new topic falls back from an explicit factor to the brokers' default.
+   */
+  public static Optional<String> warningOfLoss(
+      ConnectMirror mirror,
+      ConnectorRole source,
+      Map<String, String> before,
+      Map<String, String> after) {
+    String factor = before.getOrDefault(FACTOR, "-1");
+    if (factor.equals("-1") || !after.getOrDefault(FACTOR, "").equals("-1")) {
+      return Optional.empty();
+    }
+    String side = mirror.sideOf(source).name();
+    return Optional.of(
+        "%s: the new topic gets the brokers' default replication factor. To keep %s, set %s.%s."
+            .formatted(side, factor, side, FACTOR));
+  }
+
   private static TopicReplication report(Side side, String topics, int factor) {
     String text = "%s: the replication factor of %s is %d".formatted(side.name(), topics, factor);
     String remedy =
