@@ -206,6 +206,7 @@ class PeerNetworkTest {
       network.remote(peer).flush(later);
       fill(peer);
     }
+    network.flush(later);
     network.flush(later + CongestionTimer.MAX_PAUSE_NANOS - 1);
     assertThat(listener.handled).isEmpty();
 
