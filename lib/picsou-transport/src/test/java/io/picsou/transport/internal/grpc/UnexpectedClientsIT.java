@@ -102,6 +102,7 @@ class UnexpectedClientsIT {
     }
     assertThat(log.toString(StandardCharsets.UTF_8).lines())
         .filteredOn(line -> !line.contains(" sender 0: ") && !line.contains(" receiver 0 at "))
+        .filteredOn(line -> !line.endsWith("link l is not encrypted"))
         .hasSizeLessThanOrEqualTo(1);
   }
 

@@ -97,7 +97,7 @@ public final class HistoryReplay {
   private List<Long> lastLoggedGap = List.of();
 
   /** The last entry that the sender had accepted when the latest replay began. */
-  private long takenAtStart;
+  private long takenAtStart = Long.MAX_VALUE;
 
   /** Whether new entries were read and sent between the previous replay and this one. */
   private boolean delaysNewEntries;
