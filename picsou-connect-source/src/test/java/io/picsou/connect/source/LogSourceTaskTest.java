@@ -54,7 +54,7 @@ class LogSourceTaskTest {
 
   @Test
   void aPollAfterATransactionCollectsEntriesUntilItIsFull() throws Exception {
-    LogSourceTask task = afterATransaction();
+    LogSourceTask task = afterAPoll();
 
     assertThat(task.poll()).hasSize(6);
     task.stop();
@@ -62,7 +62,7 @@ class LogSourceTaskTest {
 
   @Test
   void aFailureWhileCollectingLosesNoEntry() throws Exception {
-    LogSourceTask task = afterATransaction();
+    LogSourceTask task = afterAPoll();
     failure = new RsmException("unreachable", true, null);
     readsBeforeFailure = 2;
 
@@ -73,7 +73,7 @@ class LogSourceTaskTest {
     task.stop();
   }
 
-  private LogSourceTask afterATransaction() throws InterruptedException {
+  private LogSourceTask afterAPoll() throws InterruptedException {
     LogSourceTask task = new Fake();
     task.initialize(new FakeWorkerContext(Map.of(), new StoredOffsets().offsetStorageReader()));
     task.start(
@@ -89,7 +89,7 @@ class LogSourceTaskTest {
             "poll.max.records",
             "6"));
     assertThat(task.poll()).hasSize(2);
-    task.commit();
+
     return task;
   }
 

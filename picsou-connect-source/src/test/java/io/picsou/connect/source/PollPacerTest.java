@@ -11,10 +11,9 @@ class PollPacerTest {
       new PollPacer(Duration.ofMillis(100), () -> nowMillis * 1_000_000);
 
   @Test
-  void theTimeOfATransactionCountsTowardsTheInterval() {
+  void theTimeBetweenPollsCountsTowardsTheInterval() {
     pacer.onBatch();
     nowMillis += 30;
-    pacer.onCommit();
 
     assertThat(pacer.linger()).hasMillis(70);
   }
@@ -23,16 +22,7 @@ class PollPacerTest {
   void aRecordAfterAPauseIsNotDelayed() {
     assertThat(pacer.linger()).isZero();
     pacer.onBatch();
-    pacer.onCommit();
     nowMillis += 100;
-
-    assertThat(pacer.linger()).isZero();
-  }
-
-  @Test
-  void pollsWithoutTransactionsAreNotDelayed() {
-    pacer.onCommit();
-    pacer.onBatch();
 
     assertThat(pacer.linger()).isZero();
   }

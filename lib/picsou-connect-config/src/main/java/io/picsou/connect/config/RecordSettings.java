@@ -21,6 +21,7 @@ public final class RecordSettings {
   public static final String MIN_INTERVAL = "poll.min.interval.ms";
   public static final String PACKED = "records.packed";
   public static final String WORKER_INSPECTION = "picsou.worker.inspection";
+  public static final String CHECK_ZSTD = "picsou.worker.check.zstd";
   public static final String LINK_ID = "topic.link.id";
 
   /** The record header that carries {@link #LINK_ID}. */
@@ -64,19 +65,23 @@ public final class RecordSettings {
                 + " records, and to fail when its producer is permanently blocked. If false,"
                 + " name the converters in the connector's configuration, and monitor the"
                 + " stall metric.");
+    Setting.inPlace(def, CHECK_ZSTD, ConfigDef.Type.BOOLEAN, false)
+        .importance(Importance.LOW)
+        .documentedAs(
+            "Whether the configuration is invalid on a worker whose Kafka clients cannot load zstd."
+                + " picsou connect validates with it before it compresses a topic.");
     return new SettingsGroup(
         GROUP, defineLinkId(defineMinInterval(def)), RecordSettings::checkOutput);
   }
 
-  /** Adds the setting that limits the rate of a source task's transactions. */
+  /** Adds the setting that limits the rate of a source task's batches. */
   public static ConfigDef defineMinInterval(ConfigDef def) {
     return Setting.inPlace(def, MIN_INTERVAL, ConfigDef.Type.INT, 100)
         .valid(Range.between(0, 1_000))
         .documentedAs(
-            "With exactly-once support, each poll is a Kafka transaction. A poll collects records until"
-                + " this time has passed since the previous one, or until it is full. That saves CPU"
-                + " time, and delays a record by at most this time. A record that follows a pause is"
-                + " not delayed.");
+            "A poll collects records until this time has passed since the previous one, or until it"
+                + " is full. That saves requests, transactions and CPU time, and improves compression."
+                + " It delays a record by at most this time, and one that follows a pause not at all.");
   }
 
   /**
@@ -142,7 +147,24 @@ public final class RecordSettings {
       throw new ConfigException(
           TOLERANCE, "all", "a skipped record would be a gap in the log: leave it at none");
     }
+    if (config.getBoolean(CHECK_ZSTD)) {
+      checkZstd();
+    }
     ConverterSettings.check(config);
+  }
+
+  /** Loads the copy of zstd that belongs to Kafka's clients, and not the plugin's own. */
+  private static void checkZstd() {
+    try {
+      Class.forName("com.github.luben.zstd.util.Native", true, ConfigDef.class.getClassLoader())
+          .getMethod("load")
+          .invoke(null);
+    } catch (ReflectiveOperationException | LinkageError e) {
+      throw new ConfigException(
+          CHECK_ZSTD,
+          true,
+          "this worker cannot load zstd: " + (e.getCause() == null ? e : e.getCause()));
+    }
   }
 
   /**

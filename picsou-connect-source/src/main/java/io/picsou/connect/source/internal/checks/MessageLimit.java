@@ -60,8 +60,13 @@ public final class MessageLimit {
    */
   public static long maxEntryBytes(AbstractConfig config) {
     long request = number(config, SETTING, RECOMMENDED_BYTES);
-    long producer = Math.min(request, number(config, BUFFER_SETTING, DEFAULT_BUFFER_BYTES));
+    long producer = Math.min(request, bufferBytes(config));
     return Math.min(producer, number(config, TOPIC_SETTING, Long.MAX_VALUE)) - MAX_OVERHEAD;
+  }
+
+  /** Returns the size of the producer's buffer. */
+  static long bufferBytes(AbstractConfig config) {
+    return number(config, BUFFER_SETTING, DEFAULT_BUFFER_BYTES);
   }
 
   private static long number(AbstractConfig config, String name, long otherwise) {

@@ -13,6 +13,7 @@ import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.connect.config.PluginVersion;
+import io.picsou.connect.config.RecordSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -146,6 +147,24 @@ class WorkerCheckTest {
         .contains("Upgrade the plugins");
   }
 
+  @Test
+  void topicsAreCompressedOnlyIfTheWorkersProveThatTheyLoadZstd() throws InterruptedException {
+    assertThat(compression(Map.of())).isEqualTo("zstd");
+    refused = RecordSettings.CHECK_ZSTD;
+    assertThat(compression(Map.of())).isNull();
+    assertThat(compression(Map.of(ConnectMirror.COMPRESSION, "gzip"))).isEqualTo("gzip");
+    refused = ConnectMirror.COMPRESSION;
+    assertThat(compression(Map.of())).isNull();
+  }
+
+  private String compression(Map<String, String> file) throws InterruptedException {
+    AcceptedSettings result =
+        AcceptedSettings.negotiate(workers, link(file), ConnectorRole.ETCD_SOURCE);
+    assertThat(result.errors()).isEmpty();
+    assertThat(result.settings()).doesNotContainKey(RecordSettings.CHECK_ZSTD);
+    return result.settings().get(ConnectMirror.COMPRESSION);
+  }
+
   private String quorum(Map<String, String> file) throws InterruptedException {
     AcceptedSettings result =
         AcceptedSettings.negotiate(workers, link(file), ConnectorRole.PICSOU_SINK);
@@ -177,8 +196,7 @@ class WorkerCheckTest {
 
     AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.ETCD_SOURCE);
 
-    assertThat(result.dropped())
-        .containsExactly("exactly.once.support", "producer.override.batch.size");
+    assertThat(result.dropped()).containsExactly("producer.override.batch.size");
     assertThat(result.settings()).containsKey("producer.override.max.request.size");
     assertThat(result.errors()).containsOnlyKeys("etcd.password", "producer.override.linger.ms");
     assertThat(result.findings(link, ConnectorRole.ETCD_SOURCE).toString())
