@@ -115,7 +115,7 @@ class PicsouSinkTaskTest {
 
     worker.appendStray();
     worker.append(42, 42);
-    assertThatThrownBy(worker::round).hasMessageContaining("entry 41 belongs there");
+    assertThatThrownBy(() -> worker.rounds(2)).hasMessageContaining("entry 41 belongs there");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.picsou.connect.sink.internal.link;
 
+import io.picsou.connect.sink.internal.topic.Lookback;
 import io.picsou.connect.sink.internal.topic.OffsetIndex;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
@@ -7,6 +8,7 @@ import io.picsou.core.entry.Frames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.slf4j.Logger;
@@ -80,6 +82,7 @@ public final class HistoryReplay {
   private final OffsetIndex index = new OffsetIndex();
   private final List<Frame> pending = new ArrayList<>();
   private State state = State.IDLE;
+  private Lookback lookback = new Lookback();
   private long pendingBytes;
 
   /** The next sequence number to hand to the sender. */
@@ -200,6 +203,7 @@ public final class HistoryReplay {
   }
 
   private void search() {
+    lookback = new Lookback();
     state = State.SEARCHING;
     Long end = index.removeResumeOffset(next);
     if (end != null) {
@@ -221,6 +225,7 @@ public final class HistoryReplay {
   public boolean accept(Frame entries, SinkRecord record, long nowNanos)
       throws InterruptedException {
     observe(entries, record);
+    lookback.observe(record.kafkaOffset());
     lastRecordNanos = nowNanos;
     if (state == State.SCANNING) {
       return scan(entries, record, nowNanos);
@@ -242,7 +247,22 @@ public final class HistoryReplay {
     if (pendingBytes >= FRAME_BYTES || entries.last() >= log.last()) {
       flush(nowNanos);
     }
+    if (state == State.FEEDING && nextOffset == log.nextOffset() && next <= log.last()) {
+      // The partition ends with repeated records, and the replay has begun among them.
+      lookBack(record);
+    }
     return state == State.FEEDING;
+  }
+
+  /** Seeks to before where this replay began. Returns false if there is nothing before that. */
+  private boolean lookBack(SinkRecord record) {
+    OptionalLong earlier = lookback.next(record.kafkaOffset());
+    if (earlier.isPresent()) {
+      state = State.SEARCHING;
+      searchedFarEnough = true;
+      seek.accept(earlier.getAsLong());
+    }
+    return earlier.isPresent();
   }
 
   /**
@@ -255,9 +275,16 @@ public final class HistoryReplay {
       search();
       return false;
     }
+    boolean mayBeEarlier =
+        state == State.FEEDING
+            ? !entries.isStart() && !TopicLog.declaresGap(record)
+            : lookback.hasBegun();
+    if (mayBeEarlier && lookBack(record)) {
+      return false;
+    }
     if (!pending.isEmpty()) {
       flush(nowNanos);
-      if (state != State.FEEDING) {
+      if (state == State.RETURNING) {
         return false;
       }
     }

@@ -113,7 +113,9 @@ public final class SnapshotStartSearch {
   public boolean accept(Frame entries, SinkRecord record, long head, boolean blocked) {
     nextOffset = record.kafkaOffset() + 1;
     budget -= entries.sizeBytes();
-    if (entries.isStart()) {
+    // Records may repeat, and may be older than the missing entry.
+    long previous = starts.isEmpty() ? missingFrom : starts.get(starts.size() - 1);
+    if (entries.isStart() && entries.first() > previous) {
       starts.add(entries.first());
     }
     if (missingFrom == 1

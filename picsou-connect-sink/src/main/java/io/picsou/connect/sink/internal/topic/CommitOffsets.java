@@ -30,7 +30,7 @@ final class CommitOffsets {
   private final ArrayDeque<Run> runs = new ArrayDeque<>();
   private long lastResult = UNKNOWN;
 
-  /** Adds a record. Its sequence number and offset must exceed all earlier ones. */
+  /** Adds a record. Its sequence number must exceed all earlier ones. */
   void add(long sequence, long offset) {
     Run last = runs.peekLast();
     if (last != null && last.continuesWith(sequence, offset)) {

@@ -37,7 +37,7 @@ public final class OffsetIndex {
    */
   private long latest = Long.MIN_VALUE / 2;
 
-  /** Adds a point, unless there is one less than a stride before it. */
+  /** Adds a point, unless there is one less than a stride before it, or the record is a repeat. */
   public void add(long sequence, long offset) {
     if (sequence >= latest && sequence - latest < stride) {
       return;
@@ -45,6 +45,10 @@ public final class OffsetIndex {
     latest = sequence;
     Map.Entry<Long, Long> below = points.floorEntry(sequence);
     if (below != null && sequence - below.getKey() < stride) {
+      return;
+    }
+    Map.Entry<Long, Long> above = points.higherEntry(sequence);
+    if (above != null && above.getValue() < offset) {
       return;
     }
     points.put(sequence, offset);

@@ -9,11 +9,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The log in one topic partition. It checks that records continue the log without a gap, joins
@@ -31,11 +34,14 @@ public final class TopicLog {
   /** If no record arrives for this long, a search assumes that it has reached the end. */
   public static final Duration END_OF_TOPIC_TIMEOUT = Duration.ofSeconds(5);
 
+  private static final Logger LOG = LoggerFactory.getLogger(TopicLog.class);
+
   private final int frameBytes;
   private final boolean queuesRepeats;
   private final ArrayDeque<Frame> queue = new ArrayDeque<>();
   private final List<Frame> parts = new ArrayList<>();
   private final CommitOffsets offsets = new CommitOffsets();
+  private final Lookback lookback = new Lookback();
   private TopicPartition partition;
   private long partsBytes;
 
@@ -128,7 +134,7 @@ public final class TopicLog {
     return queue.isEmpty() ? last + 1 : Math.max(removed + 1, queue.peek().first());
   }
 
-  /** Returns the offset after the last record read. */
+  /** Returns the offset at which reading continues, normally the one after the last record. */
   public long nextOffset() {
     return nextOffset;
   }
@@ -139,19 +145,16 @@ public final class TopicLog {
    * the start of a snapshot.
    *
    * @throws ConnectException if entries are missing before the record
+   * @throws UncertainGapException if earlier offsets may have those entries
    */
   public void append(Frame entries, SinkRecord record) {
     long sequence = entries.first();
     if (isUninitialized()) {
       last = sequence - 1;
     }
+    lookback.observe(record.kafkaOffset());
     if (sequence > last + 1 && !entries.isStart()) {
-      throw new ConnectException(
-          "%s is entry %d, but entry %d belongs there: entries are missing in the topic. It must"
-                  .formatted(RecordDecoder.describe(record), sequence, last + 1)
-              + " have one writer, neither compaction nor skipped records; rewrite it from the"
-              + " log. If the topic has the entries, check the settings transforms and"
-              + " errors.tolerance, by which the worker drops records.");
+      throw gapBefore(sequence, record);
     }
     nextOffset = record.kafkaOffset() + 1;
     if (queuesRepeats && sequence <= last) {
@@ -162,6 +165,34 @@ public final class TopicLog {
       addPart(entries.slice(Math.max(sequence, last + 1), entries.last()));
       last = entries.last();
     }
+  }
+
+  private ConnectException gapBefore(long sequence, SinkRecord record) {
+    String message =
+        "%s is entry %d, but entry %d belongs there: entries are missing in the topic. It must"
+                .formatted(RecordDecoder.describe(record), sequence, last + 1)
+            + " have one writer, neither compaction nor skipped records; rewrite it from the"
+            + " log. If the topic has the entries, check the settings transforms and"
+            + " errors.tolerance, by which the worker drops records.";
+    OptionalLong earlier =
+        declaresGap(record) ? OptionalLong.empty() : lookback.next(record.kafkaOffset());
+    if (earlier.isEmpty()) {
+      return new ConnectException(message);
+    }
+    endFrame();
+    nextOffset = earlier.getAsLong();
+    LOG.warn(
+        "{} is entry {}, but entry {} is next. Looking for it from offset {}",
+        RecordDecoder.describe(record),
+        sequence,
+        last + 1,
+        nextOffset);
+    return new UncertainGapException(message);
+  }
+
+  /** Returns whether a record's own source has skipped the entries before it. */
+  public static boolean declaresGap(SinkRecord record) {
+    return record.headers().lastWithName(EntryHeaders.GAP) != null;
   }
 
   private void addPart(Frame entries) {
