@@ -1,6 +1,7 @@
 package io.picsou.cli.rest;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,9 +21,7 @@ public record RestResponse(int status, String body) {
   private static final int FORBIDDEN = 403;
   private static final int MESSAGE_CHARACTERS = 1_000;
   private static final ObjectMapper JSON =
-      new ObjectMapper()
-          .enable(DeserializationFeature.USE_LONG_FOR_INTS)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+      new ObjectMapper().enable(DeserializationFeature.USE_LONG_FOR_INTS);
 
   /** A committed offset. Each connector defines the fields of both maps. */
   public record Offset(Map<String, Object> partition, Map<String, Object> offset) {}
@@ -86,8 +85,17 @@ public record RestResponse(int status, String body) {
 
   /** Returns the offsets without deleted ones, or nothing if the body has no such list. */
   public Optional<List<Offset>> offsets() {
-    return list(json().path("offsets"), each -> JSON.convertValue(each, Offset.class))
+    return list(
+            json().path("offsets"),
+            each -> new Offset(fields(each.path("partition")), fields(each.path("offset"))))
         .map(all -> all.stream().filter(each -> each.offset() != null).toList());
+  }
+
+  /** Returns null for anything but an object. */
+  private static Map<String, Object> fields(JsonNode node) {
+    return node.isObject()
+        ? JSON.convertValue(node, new TypeReference<Map<String, Object>>() {})
+        : null;
   }
 
   /** Returns the first error of each setting that has failed a validation. */
@@ -121,7 +129,8 @@ public record RestResponse(int status, String body) {
 
   private static Task task(JsonNode task) {
     String state = task.path("state").asText("UNASSIGNED");
-    String error = task.has("trace") ? StackTraces.summary(task.path("trace").asText()) : null;
+    String error =
+        task.hasNonNull("trace") ? StackTraces.summary(task.path("trace").asText()) : null;
     return new Task(task.path("id").asInt(), task.path("worker_id").asText(), state, error);
   }
 
