@@ -54,6 +54,16 @@ final class SettingsCommand implements Callable<Integer> {
         .to()
         .gatewayWarning()
         .ifPresent(text -> spec.commandLine().getErr().println("warning: " + text));
+    if (mirror.to().replicas() > 1
+        && !mirror.isSetInFile(ConnectorRole.PICSOU_SINK, ConnectMirror.ACK_QUORUM)) {
+      // Only the workers know whether their plugins have the setting.
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "note: unlike 'start', this does not set %s=one. Add it to the pair file, unless a"
+                  + " replica may be Byzantine or the plugins are older than 1.3.0.%n",
+              ConnectMirror.ACK_QUORUM);
+    }
     for (ConnectorRole role : ConnectorRole.values()) {
       Path file =
           directory.resolve(mirror.sideOf(role).name()).resolve(mirror.name(role) + ".json");
