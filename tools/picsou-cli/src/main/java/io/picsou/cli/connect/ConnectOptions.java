@@ -35,8 +35,12 @@ final class ConnectOptions {
    *
    * @param lost the side that is expected not to answer; null if both are needed
    */
-  PairSession open(Pair pair, Side lost) {
+  PairSession open(Pair pair, Side lost, boolean dryRun) {
     PairWorkers workers = new PairWorkers(pair, login, this::say);
-    return new PairSession(pair, workers, this::say, Duration.ofSeconds(timeoutSeconds), lost);
+    workers.retryFor(Duration.ofSeconds(timeoutSeconds));
+    PairSession session =
+        new PairSession(pair, workers, this::say, Duration.ofSeconds(timeoutSeconds), lost);
+    session.allowChanges(!dryRun);
+    return session;
   }
 }

@@ -4,6 +4,7 @@ import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.time.Duration;
@@ -33,6 +34,12 @@ final class ConnectorDrain {
 
   /** After that timeout, the group's heartbeat and the applier's takeover need this long. */
   private static final Duration TAKEOVER = Duration.ofSeconds(6);
+
+  /**
+   * New tasks need this long: brokers delay an empty group's first rebalance by 3 s, repeatedly,
+   * and a consumer may first wait 10 s for a silent broker.
+   */
+  private static final Duration GROUP_START = Duration.ofSeconds(20);
 
   private static final long POLL_MILLIS = 300;
 
@@ -70,6 +77,38 @@ final class ConnectorDrain {
    */
   void begin(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
     begin(found, link.settings(ConnectorRole.ETCD_SINK), Side::isEtcdConnection);
+    RegisteredConnector source = found.get(ConnectorRole.ETCD_SOURCE);
+    if (!isHandingOver
+        && source != null
+        && !source.isExactlyOnce()
+        && source.tasks().stream().anyMatch(Task::runs)) {
+      try {
+        lastAtSource = Math.max(lastAtSource, lastAfterCommit());
+      } catch (RsmException e) {
+        workers.say(
+            "Cannot find the end of the topic at %s: %s"
+                .formatted(link.from().name(), e.getMessage()));
+      }
+    }
+  }
+
+  /** Stops the etcd source for a moment, which commits its offsets, and returns its last entry. */
+  private long lastAfterCommit() throws InterruptedException {
+    try {
+      return PairSession.askLostSide(
+          link.from(),
+          () -> {
+            workers.stop(link, ConnectorRole.ETCD_SOURCE);
+            return workers.lastSequence(link, ConnectorRole.ETCD_SOURCE);
+          });
+    } finally {
+      PairSession.askLostSide(
+          link.from(),
+          () -> {
+            workers.resume(link, ConnectorRole.ETCD_SOURCE);
+            return null;
+          });
+    }
   }
 
   /**
@@ -156,7 +195,7 @@ final class ConnectorDrain {
               .formatted(received + 1, lastAtSource, link.from().name()));
     }
     Optional<String> problem = awaitSink(applied, received);
-    return problem.isEmpty() && mayHaveEntriesAfter(received)
+    return problem.isEmpty() && mayHaveEntriesAfter(received, applied)
         ? awaitIdleSink(applied, stopNanos)
         : problem;
   }
@@ -165,10 +204,16 @@ final class ConnectorDrain {
    * Whether a receiver may have acknowledged entries that no offset shows. Without exactly-once
    * support, one that is killed commits none, and with a quorum of one no other needs to have them.
    */
-  private boolean mayHaveEntriesAfter(long received) throws InterruptedException {
+  private boolean mayHaveEntriesAfter(long received, Position applied) throws InterruptedException {
     RegisteredConnector receivers = connectors.get(ConnectorRole.PICSOU_SOURCE);
-    if (receivers.setting("exactly.once.support").equalsIgnoreCase("required")) {
+    if (receivers.isExactlyOnce()) {
       return false;
+    }
+    // After a crash of all receivers, their offsets may be equal and old. Only a sink that has been
+    // running shows that, by being ahead of them.
+    if (applied.read() > received
+        || (!receivers.isStopped() && !connectors.get(ConnectorRole.ETCD_SINK).runsAllTasks())) {
+      return true;
     }
     long current =
         workers.offsets(link, ConnectorRole.PICSOU_SOURCE).stream()
@@ -203,6 +248,8 @@ final class ConnectorDrain {
     if (workers.lostTasks(link.to(), connectors.get(ConnectorRole.ETCD_SINK)).isEmpty()) {
       // The tasks of a worker that has returned empty still appear to run.
       workers.reassign(link, ConnectorRole.ETCD_SINK);
+      long joined = System.nanoTime() + Math.min(GROUP_START.toNanos(), sinkTimeout.toNanos());
+      rebalanced += Math.max(0, joined - rebalanced);
     }
     long position = -1;
     long deadline = 0;

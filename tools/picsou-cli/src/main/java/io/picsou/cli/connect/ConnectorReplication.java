@@ -57,6 +57,7 @@ final class ConnectorReplication implements Replication {
   /** The link in the direction of the request: the registered one, or the wanted one. */
   private ConnectMirror link;
 
+  private boolean isSwitch;
   private boolean resumed;
   private long restartedNanos;
   private boolean restarted;
@@ -226,6 +227,7 @@ final class ConnectorReplication implements Replication {
   @Override
   public void checkPlan(Request request, List<Step> steps) throws InterruptedException {
     update = null;
+    isSwitch = request instanceof Request.Switch;
     boolean overwrites =
         request instanceof Request.Replicate replicate
             && (replicate.trigger() == Request.Trigger.NEW_COPY
@@ -352,7 +354,7 @@ final class ConnectorReplication implements Replication {
         ConnectorDrain oldTopics = newDrain(HANDOVER_LINK_TIMEOUT);
         handedOverAfter = new Handover(workers, update, oldTopics, position, source()).run(found);
       }
-      if (update.needsHandover() || update.applyInPlace(found)) {
+      if (update.needsHandover() || update.applyInPlace(found, isSwitch)) {
         restarted = true;
         restartedNanos = System.nanoTime();
       }
@@ -400,7 +402,8 @@ final class ConnectorReplication implements Replication {
     if (update != null && !newDrain(session.timeout()).awaitRevision(source().probe(), applied)) {
       refuseFailures(workers.find(link));
       throw RsmException.fatal(
-          "The link has delivered no entry for %d s. See picsou status."
+          ("The link has delivered no entry for %d s. See picsou status. If a worker has"
+                  + " just returned from a crash, picsou connect stop and start give it tasks.")
               .formatted(session.timeout().toSeconds()));
     }
   }

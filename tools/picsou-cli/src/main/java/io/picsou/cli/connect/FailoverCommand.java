@@ -68,7 +68,7 @@ final class FailoverCommand implements Callable<Integer> {
     ConnectMirror forward = ConnectMirror.withNewId(pair, old, primary, false);
     ConnectMirror reverse = ConnectMirror.withNewId(pair, primary, old, false);
     checkUsage(forward, reverse);
-    try (PairSession session = options.open(pair, lost ? old : null)) {
+    try (PairSession session = options.open(pair, lost ? old : null, rescue.dryRun())) {
       session.use(skip.promotion());
       Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();
       Executor executor =
@@ -122,7 +122,7 @@ final class FailoverCommand implements Callable<Integer> {
       throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
-      try (PairSession session = options.open(reverse.pair(), null)) {
+      try (PairSession session = options.open(reverse.pair(), null, rescue.dryRun())) {
         reverse(session, reverse);
         return;
       } catch (RsmException e) {

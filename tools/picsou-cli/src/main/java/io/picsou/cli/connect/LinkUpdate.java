@@ -243,9 +243,12 @@ final class LinkUpdate {
    * Carries out an update that needs no handover, and starts the connectors that are stopped, have
    * failed or have lost a worker.
    *
+   * @param isEnding whether the link only has to deliver its last entries, for which a majority of
+   *     the tasks is enough
    * @return false if all connectors were current and running
    */
-  boolean applyInPlace(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
+  boolean applyInPlace(Map<ConnectorRole, RegisteredConnector> found, boolean isEnding)
+      throws InterruptedException {
     Set<ConnectorRole> restarted = EnumSet.noneOf(ConnectorRole.class);
     for (ConnectorRole role : ConnectorRole.values()) {
       if (!registered.get(role).equals(wanted.get(role))) {
@@ -253,7 +256,8 @@ final class LinkUpdate {
         workers.ensureInstance(link, role);
         restarted.add(role);
       }
-      if (!workers.lostTasks(link.sideOf(role), found.get(role)).isEmpty()) {
+      int lost = workers.lostTasks(link.sideOf(role), found.get(role)).size();
+      if (lost > 0 && (!isEnding || 2 * lost >= found.get(role).tasks().size())) {
         workers.reassign(link, role);
         restarted.add(role);
       } else if (workers.start(link, role, found.get(role))) {

@@ -47,6 +47,7 @@ final class PairSession implements Operator, AutoCloseable {
   private final Map<Side, String> outages = new HashMap<>();
   private final LogNames logNames = new LogNames(this);
   private Promotion promotion = new Promotion(Set.of());
+  private boolean mayChange;
 
   /**
    * @param timeout the longest time to wait without progress
@@ -58,6 +59,11 @@ final class PairSession implements Operator, AutoCloseable {
     this.out = out;
     this.timeout = timeout;
     this.lost = lost;
+  }
+
+  /** Lets {@link #find} restore the connectors that an interrupted command has deleted. */
+  void allowChanges(boolean allowed) {
+    mayChange = allowed;
   }
 
   /** Makes later executors promote with the operator's options. */
@@ -154,6 +160,9 @@ final class PairSession implements Operator, AutoCloseable {
       return null;
     }
     try {
+      if (mayChange && !isLost(side)) {
+        workers.restoreBackups(direction, side);
+      }
       return side.equals(lost)
           ? askLostSide(side, () -> PairConnectors.find(workers, direction, side))
           : PairConnectors.find(workers, direction, side);

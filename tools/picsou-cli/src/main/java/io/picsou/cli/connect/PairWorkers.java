@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * each change. Not thread-safe.
  */
 final class PairWorkers {
-  private static final long STOP_NANOS = 60_000_000_000L;
+
   private static final long PAUSE_MILLIS = 200;
 
   /** How long the worker of a connector's instance normally needs to act on a new state. */
@@ -41,6 +41,9 @@ final class PairWorkers {
   private static final Duration FIRST_RECORD_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration OFFSETS_INTERVAL = Duration.ofSeconds(2);
+
+  /** Ends the name of a stopped copy, which keeps a connector's settings while that is deleted. */
+  private static final String BACKUP = "-backup";
 
   private final Map<Side, ConnectCluster> workers = new HashMap<>();
   private final Consumer<String> out;
@@ -57,6 +60,11 @@ final class PairWorkers {
     this.instanceDelay = instanceDelay;
     this.workers.putAll(workers);
     this.out = out;
+  }
+
+  /** See {@link ConnectCluster#retryFor}. */
+  void retryFor(Duration timeout) {
+    workers.values().forEach(cluster -> cluster.retryFor(timeout));
   }
 
   /** Prints one line. */
@@ -221,12 +229,14 @@ final class PairWorkers {
 
   /**
    * Waits until each replica has written to its partition, or a task has failed. One replica is
-   * enough for the first copy, but a link stalls later if the others cannot write. Workers without
-   * exactly-once support commit offsets late, so this ends when such a task would have failed.
+   * enough for the first copy, but a link stalls later if the others cannot write. The wait ends
+   * when such a task would have failed.
    *
    * @param after the entry after which the topics begin
    */
   void awaitAllReplicas(ConnectMirror mirror, long after) throws InterruptedException {
+    commitFirstOffsets(mirror, ConnectorRole.ETCD_SOURCE, after);
+    commitFirstOffsets(mirror, ConnectorRole.PICSOU_SOURCE, after);
     long end = System.nanoTime() + FIRST_RECORD_TIMEOUT.toNanos();
     for (int round = 0; System.nanoTime() - end < 0; round++) {
       if ((haveWritten(mirror, ConnectorRole.ETCD_SOURCE, after)
@@ -238,6 +248,21 @@ final class PairWorkers {
         out.accept("  waiting for every replica to write to its partition of the topic");
       }
       Thread.sleep(OFFSETS_INTERVAL.toMillis());
+    }
+  }
+
+  /** Restarts a new source that would otherwise show no offset for a minute, by default. */
+  private void commitFirstOffsets(ConnectMirror mirror, ConnectorRole source, long after)
+      throws InterruptedException {
+    // New tasks would wait for the broker of a lost host, which pauses replication.
+    if (!workers.get(mirror.sideOf(source)).unreachable().isEmpty()
+        || haveWritten(mirror, source, after)
+        || lastSequence(mirror, source) > after) {
+      return;
+    }
+    RegisteredConnector connector = current(mirror, source);
+    if (connector != null && !connector.isExactlyOnce() && connector.runsAllTasks()) {
+      restart(mirror, source, /* onlyFailed= */ false);
     }
   }
 
@@ -352,10 +377,32 @@ final class PairWorkers {
           "%s has lost its worker, and the others refuse its settings: %s".formatted(name, errors));
     }
     stop(mirror, role);
+    cluster.create(name + BACKUP, orphan.settings());
     cluster.remove(name);
     cluster.create(name, orphan.settings());
+    cluster.remove(name + BACKUP);
     say("found a new worker for", mirror, role);
     resume(mirror, role);
+  }
+
+  /**
+   * Restores the connectors of a side that an interrupted {@link #ensureInstance} has deleted. They
+   * are stopped afterwards.
+   */
+  void restoreBackups(ConnectMirror mirror, Side side) throws InterruptedException {
+    ConnectCluster cluster = workers.get(side);
+    Map<String, RegisteredConnector> all = cluster.connectors();
+    for (ConnectorRole role : ConnectorRole.values()) {
+      String name = mirror.name(role);
+      RegisteredConnector backup = all.get(name + BACKUP);
+      if (backup != null && mirror.sideOf(role).equals(side)) {
+        if (!all.containsKey(name)) {
+          cluster.create(name, backup.settings());
+          say("restored", mirror, role);
+        }
+        cluster.remove(backup.name());
+      }
+    }
   }
 
   /**
@@ -366,11 +413,15 @@ final class PairWorkers {
     ConnectCluster cluster = workers.get(mirror.sideOf(role));
     String name = mirror.name(role);
     RegisteredConnector connector = current(mirror, role);
-    if (connector == null || (connector.isStopped() && connector.tasks().isEmpty())) {
+    if (connector == null) {
       return;
     }
+    // An instance without a worker still reports STOPPED after it was resumed.
     cluster.stop(name);
-    long end = System.nanoTime() + STOP_NANOS;
+    if (connector.isStopped() && connector.tasks().isEmpty()) {
+      return;
+    }
+    long end = System.nanoTime() + cluster.retryTimeout().toNanos();
     long reportDue = System.nanoTime() + instanceDelay.toNanos();
     while ((connector = current(mirror, role)) != null) {
       if (connector.tasks().isEmpty()
@@ -379,8 +430,8 @@ final class PairWorkers {
       }
       if (System.nanoTime() - end > 0) {
         throw RsmException.fatal(
-            "%s has not stopped within a minute; check the logs of %s's workers, then run this command again"
-                .formatted(name, mirror.sideOf(role).name()));
+            "%s has not stopped within %d s; check the logs of %s's workers, then run this command again"
+                .formatted(name, cluster.retryTimeout().toSeconds(), mirror.sideOf(role).name()));
       }
       Thread.sleep(PAUSE_MILLIS);
     }

@@ -52,7 +52,7 @@ final class StartCommand implements Callable<Integer> {
             replace ? Consent.REPLACE : Consent.NONE,
             replace ? Trigger.NEW_COPY : Trigger.START,
             discardedEpoch);
-    try (PairSession session = options.open(wanted.pair(), null)) {
+    try (PairSession session = options.open(wanted.pair(), null, rescue.dryRun())) {
       Scope scope = wanted.keys();
       if (!scope.equals(Scope.ALL)) {
         session.say("The pair replicates " + scope + " only.");

@@ -35,7 +35,7 @@ final class StopCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Pair pair = file.read();
-    try (PairSession session = options.open(pair, null)) {
+    try (PairSession session = options.open(pair, null, /* dryRun= */ false)) {
       Set<String> problems = new HashSet<>();
       List<PairConnectors> own = new ArrayList<>();
       for (Side from : pair.sides()) {

@@ -25,6 +25,14 @@ public record RegisteredConnector(
     return settings.getOrDefault(key, "");
   }
 
+  /**
+   * Whether a source commits its offsets with its records. Otherwise it may do so only every {@code
+   * offset.flush.interval.ms}, and when it stops.
+   */
+  public boolean isExactlyOnce() {
+    return setting("exactly.once.support").equalsIgnoreCase("required");
+  }
+
   public boolean isStopped() {
     return instance.state().equals("STOPPED") || instance.state().equals("PAUSED");
   }

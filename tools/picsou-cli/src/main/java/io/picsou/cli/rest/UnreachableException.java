@@ -14,7 +14,7 @@ public final class UnreachableException extends IOException {
   }
 
   /** Whether a worker accepted the connection and was only slow. */
-  boolean timedOut() {
+  public boolean timedOut() {
     return timedOut;
   }
 }

@@ -104,6 +104,23 @@ class FailoverCommandIT {
   }
 
   @Test
+  void theNextCommandRestoresAConnectorThatWasBeingMoved() throws Exception {
+    operator.connect(0, "start", "a", "b");
+    operator.connect(0, "stop");
+    mirror.workers("b").keepOnlyBackup("a-to-b-etcd-sink");
+    assertThat(operator.connect(0, "start", "a", "b"))
+        .contains("restored a-to-b-etcd-sink")
+        .doesNotContain("registered");
+
+    operator.connect(0, "stop");
+    mirror.workers("b").keepOnlyBackup("a-to-b-picsou-source");
+    assertThat(operator.connect(0, "failover", "b", "--lost", "--dry-run"))
+        .doesNotContain("restored");
+    assertThat(operator.connect(0, "failover", "b", "--lost"))
+        .contains("started a-to-b-picsou-source", "started a-to-b-etcd-sink");
+  }
+
+  @Test
   void aSecondCommandLeavesTheNewConnectorsOfTheFirstAlone() throws Exception {
     List<String> outputs = new ArrayList<>();
     StringWriter output =

@@ -55,6 +55,11 @@ final class FakeWorkers implements AutoCloseable {
         List.of(Map.of("partition", Map.of(), "offset", Map.of("seq", sequence, "shift", shift)));
   }
 
+  /** Leaves what a command does that is killed while it registers a stopped connector again. */
+  synchronized void keepOnlyBackup(String name) {
+    connectors.put(name + "-backup", connectors.remove(name));
+  }
+
   String address() {
     return "localhost:" + port;
   }

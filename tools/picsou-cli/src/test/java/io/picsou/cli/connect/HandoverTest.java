@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Interrupts changes of a {@link LinkModel} after every request, and continues in every way. */
 class HandoverTest {
@@ -208,6 +210,105 @@ class HandoverTest {
     assertThat(applied).hasValue(model.received());
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void anInterruptionWhileAConnectorGetsANewWorkerKeepsTheLink(ConnectorRole role)
+      throws InterruptedException {
+    Map<String, String> file = file("0", "0", false);
+    boolean interrupted = true;
+    for (int requests = 1; interrupted; requests++) {
+      begin(file);
+      model.loseInstance(role);
+      model.loseTasks(role);
+      interrupted = !start(file, requests, new Killed());
+      start(file, NEVER, null);
+      assertReplicates(file);
+      assertThat(model.backups()).isEmpty();
+    }
+  }
+
+  @Test
+  void aStopHoldsWhenALostWorkerReturns() throws InterruptedException {
+    Map<String, String> file = file("0", "0", false);
+    begin(file);
+    continueWith(Sequel.STOP, file);
+    model.loseInstance(ConnectorRole.ETCD_SINK);
+    ConnectMirror link = LinkModel.link(file);
+    model.workers(link).resume(link, ConnectorRole.ETCD_SINK);
+
+    continueWith(Sequel.STOP, file);
+    assertThat(model.wouldStart(ConnectorRole.ETCD_SINK)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "012"})
+  void aDrainIncludesWhatReceiversWroteBeforeAllWorkersCrashed(String members)
+      throws InterruptedException {
+    Map<String, String> file = file("0", members, false);
+    begin(file);
+    model.delayCommits(ConnectorRole.PICSOU_SOURCE);
+    model.settle();
+    model.write();
+    model.setCut(true);
+    model.crash(ConnectorRole.PICSOU_SOURCE);
+    model.returnWithoutTasks(ConnectorRole.ETCD_SINK);
+
+    continueWith(Sequel.DRAIN_WITHOUT_PRIMARY, file);
+  }
+
+  @Test
+  void aDrainDoesNotTrustTheOffsetOfAWorkerThatHasReturnedEmpty() throws InterruptedException {
+    Map<String, String> file = file("0", "0", false);
+    begin(file);
+    model.settle();
+    model.delayCommits(ConnectorRole.PICSOU_SOURCE);
+    model.write();
+    model.crash(ConnectorRole.PICSOU_SOURCE);
+    model.loseInstance(ConnectorRole.PICSOU_SOURCE);
+    model.returnWithoutTasks(ConnectorRole.PICSOU_SOURCE);
+    model.returnWithoutTasks(ConnectorRole.ETCD_SINK);
+
+    continueWith(Sequel.DRAIN_WITHOUT_PRIMARY, file);
+  }
+
+  @Test
+  void aDrainOfAHealthyLinkWaitsForNoTimer() throws InterruptedException {
+    Map<String, String> file = file("012", "012", false);
+    begin(file);
+    model.delayCommits(ConnectorRole.PICSOU_SOURCE);
+
+    continueWith(Sequel.DRAIN, file);
+    assertThat(model.output()).noneMatch(line -> line.contains("waiting"));
+    assertThat(model.settle()).as("the link continues").isEqualTo(model.head());
+  }
+
+  @Test
+  void aDrainKnowsOfEntriesWhoseOffsetsTheSourceHasNotCommitted() throws InterruptedException {
+    Map<String, String> file = file("0", "0", false);
+    begin(file);
+    model.settle();
+    model.setCut(true);
+    model.delayCommits(ConnectorRole.ETCD_SOURCE);
+    model.write();
+
+    continueWith(Sequel.DRAIN, file);
+    assertThat(model.output()).anyMatch(line -> line.contains("still in the topic at a"));
+  }
+
+  @Test
+  void aNewLinkDoesNotWaitForTheFlushOfItsOffsets() throws InterruptedException {
+    Map<String, String> file = file("012", "012", false);
+    model = new LinkModel(file);
+    model.delayCommits(ConnectorRole.ETCD_SOURCE);
+    model.delayCommits(ConnectorRole.PICSOU_SOURCE);
+    model.write();
+    ConnectMirror link = LinkModel.link(file);
+
+    model.workers(link).awaitAllReplicas(link, 0);
+    model.workers(link).awaitAllReplicas(link, 0);
+    assertThat(model.output()).hasSize(2).allMatch(line -> line.contains("restarted"));
+  }
+
   @Test
   void aRunningLinkGetsAQuorumOfOneWithoutNewTopics() throws InterruptedException {
     begin(file("0", "012", false));
@@ -310,12 +411,15 @@ class HandoverTest {
           }
         });
     try {
+      for (Side side : link.pair().sides()) {
+        workers.restoreBackups(link, side);
+      }
       Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       LinkUpdate update = LinkUpdate.plan(workers, link, found);
       if (update.needsHandover()) {
         new Handover(workers, update, drain(link), model::settle, primary).run(found);
       } else {
-        update.applyInPlace(found);
+        update.applyInPlace(found, /* isEnding= */ false);
       }
       return true;
     } catch (Killed | RsmException e) {

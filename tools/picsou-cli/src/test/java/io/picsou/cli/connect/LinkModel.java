@@ -51,6 +51,18 @@ final class LinkModel {
 
   private final Set<ConnectorRole> unassigned = EnumSet.noneOf(ConnectorRole.class);
 
+  /** Connectors whose tasks appear to run on a worker that has returned without them. */
+  private final Set<ConnectorRole> phantoms = EnumSet.noneOf(ConnectorRole.class);
+
+  /** Orphans that were resumed, and would start if their worker returned. */
+  private final Set<ConnectorRole> resumedOrphans = EnumSet.noneOf(ConnectorRole.class);
+
+  private final Set<ConnectorRole> deleted = EnumSet.noneOf(ConnectorRole.class);
+  private final Map<String, JsonNode> backups = new TreeMap<>();
+
+  /** The offsets that sources report until they stop or restart. */
+  private final Map<ConnectorRole, Map<String, Long>> flushed = new EnumMap<>(ConnectorRole.class);
+
   private Runnable afterChange = () -> {};
   private int changes;
   private long head;
@@ -128,6 +140,29 @@ final class LinkModel {
     offsets.get(PICSOU_SOURCE).remove(partition(replica));
   }
 
+  /** The source commits no further offset while it runs. */
+  void delayCommits(ConnectorRole source) {
+    flushed.put(source, new TreeMap<>(offsets.get(source)));
+  }
+
+  /** All tasks of the source crash, and resume at the offsets of {@link #delayCommits}. */
+  void crash(ConnectorRole source) {
+    offsets.put(source, flushed.remove(source));
+  }
+
+  void returnWithoutTasks(ConnectorRole role) {
+    running.remove(role);
+    phantoms.add(role);
+  }
+
+  boolean wouldStart(ConnectorRole orphan) {
+    return resumedOrphans.contains(orphan);
+  }
+
+  Set<String> backups() {
+    return backups.keySet();
+  }
+
   void loseTasks(ConnectorRole role) {
     if (running.remove(role)) {
       unassigned.add(role);
@@ -169,6 +204,12 @@ final class LinkModel {
     }
     for (ConnectorRole role : ConnectorRole.values()) {
       String name = path.length > 2 ? path[2] : request.body().path("name").asText();
+      if (name.equals(link.name(role) + "-backup")) {
+        backups.compute(
+            name, (key, old) -> request.body() == null ? null : request.body().path("config"));
+        changes++;
+        afterChange.run();
+      }
       if (!name.equals(link.name(role))) {
         continue;
       }
@@ -179,7 +220,11 @@ final class LinkModel {
       }
       if (request.method().equals("GET")) {
         body =
-            Map.of("offsets", offsets.get(role).entrySet().stream().map(LinkModel::json).toList());
+            Map.of(
+                "offsets",
+                flushed.getOrDefault(role, offsets.get(role)).entrySet().stream()
+                    .map(LinkModel::json)
+                    .toList());
       } else {
         change(role, path.length > 3 ? path[3] : request.method(), request.body());
         changes++;
@@ -199,11 +244,11 @@ final class LinkModel {
     Map<String, Object> all = new TreeMap<>();
     settings.forEach(
         (role, config) -> {
-          Map<String, String> state =
-              Map.of("state", running.contains(role) ? "RUNNING" : "STOPPED");
+          boolean runs = running.contains(role) || phantoms.contains(role);
+          Map<String, String> state = Map.of("state", runs ? "RUNNING" : "STOPPED");
           boolean hasFailed = role == ETCD_SINK && failsSink.test(config);
           Object task = hasFailed ? Map.of("state", "FAILED") : state;
-          List<?> tasks = running.contains(role) ? List.of(task) : List.of();
+          List<?> tasks = runs ? List.of(task) : List.of();
           Object status =
               Map.of(
                   "connector",
@@ -212,25 +257,36 @@ final class LinkModel {
                   unassigned.contains(role) ? List.of(Map.of("state", "UNASSIGNED")) : tasks);
           all.put(link.name(role), Map.of("info", Map.of("config", config), "status", status));
         });
+    deleted.forEach(role -> all.remove(link.name(role)));
+    backups.forEach((name, config) -> all.put(name, Map.of("info", Map.of("config", config))));
     return all;
   }
 
   private void change(ConnectorRole role, String action, JsonNode body) {
+    flushed.remove(role);
     switch (action) {
       case "stop" -> {
         running.remove(role);
         unassigned.remove(role);
+        phantoms.remove(role);
+        resumedOrphans.remove(role);
       }
       case "resume", "restart" -> {
-        if (!isOrphaned(role) && !unassigned.contains(role)) {
+        if (isOrphaned(role)) {
+          resumedOrphans.add(role);
+        } else if (!unassigned.contains(role) && !phantoms.contains(role)) {
           running.add(role);
         }
       }
       case "DELETE" -> {
         assertThat(running).doesNotContain(role);
         assertThat(orphans.remove(role)).as("only orphans are deleted").isNotNull();
+        deleted.add(role);
       }
-      case "POST" -> change(role, "config", body.path("config"));
+      case "POST" -> {
+        deleted.remove(role);
+        change(role, "config", body.path("config"));
+      }
       case "config" ->
           settings.put(role, JSON.convertValue(body, new TypeReference<Map<String, String>>() {}));
       case "offsets" -> {

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.rsm.RsmException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,5 +115,36 @@ class LinkUpdateTest {
         .put("topic.creation.default.min.insync.replicas", "2");
     assertThat(plan("picsou.phi=64").needsHandover()).isFalse();
     assertThat(plan("b.topic.creation.default.replication.factor=4").needsHandover()).isTrue();
+  }
+
+  @Test
+  void aHandoverWarnsIfItsTopicsLoseTheirReplicationFactor() throws InterruptedException {
+    String factor = "topic.creation.default.replication.factor";
+    model.settings(ConnectorRole.PICSOU_SOURCE).put(factor, "3");
+
+    plan("picsou.receiving.u=0 b." + factor + "=3");
+    assertThat(model.output()).isEmpty();
+    plan("picsou.receiving.u=0");
+    assertThat(model.output()).singleElement().asString().contains("To keep 3, set b." + factor);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false, true", "1, true, false", "2, true, true"})
+  void aPlannedFailoverMovesTasksOnlyIfMostAreLost(int lost, boolean isEnding, boolean moves)
+      throws InterruptedException {
+    ConnectMirror link = LinkModel.link(FILE);
+    PairWorkers workers = model.workers(link);
+    Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
+    RegisteredConnector sink = found.get(ConnectorRole.ETCD_SINK);
+    List<Task> tasks =
+        IntStream.range(0, 3)
+            .mapToObj(id -> new Task(id, "w" + id, id < lost ? "UNASSIGNED" : "RUNNING", null))
+            .toList();
+    found.put(
+        ConnectorRole.ETCD_SINK,
+        new RegisteredConnector(sink.name(), sink.settings(), sink.instance(), tasks));
+
+    assertThat(LinkUpdate.plan(workers, link, found).applyInPlace(found, isEnding))
+        .isEqualTo(moves);
   }
 }

@@ -18,7 +18,7 @@ import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +48,7 @@ public final class ConnectCluster {
   private final RestSecurity defaults;
   private final Consumer<String> out;
   private Transport transport;
+  private Duration retryTimeout = REBALANCE_TIMEOUT;
 
   /** Whether a worker has shown that it knows all connectors. */
   private boolean started;
@@ -77,6 +78,19 @@ public final class ConnectCluster {
   }
 
   /**
+   * Repeats requests for at least this long. A worker's idle Kafka clients each wait for a silent
+   * broker in turn, which can take longer than any rebalance.
+   */
+  public void retryFor(Duration timeout) {
+    retryTimeout = Collections.max(List.of(REBALANCE_TIMEOUT, timeout));
+  }
+
+  /** Returns how long the workers may take for a change. */
+  public Duration retryTimeout() {
+    return retryTimeout;
+  }
+
+  /**
    * All connectors by name, each with its info and status. It takes two requests, because Connect
    * omits a connector that has no status yet from a list that expands the status.
    */
@@ -92,7 +106,7 @@ public final class ConnectCluster {
   private void awaitStartup() throws InterruptedException {
     if (!started) {
       Request request = Request.get(connectorPath("picsou-startup-check"));
-      RestResponse response = send(request, REBALANCE_TIMEOUT);
+      RestResponse response = send(request, retryTimeout);
       if (isTemporary(response)) {
         throw new RsmException(
             "the workers of %s are not ready: %s".formatted(side.name(), response.error()),
@@ -194,7 +208,7 @@ public final class ConnectCluster {
   public void create(String name, Map<String, String> settings) throws InterruptedException {
     Object body = Map.of("name", name, "config", settings, "initial_state", "STOPPED");
     Request request = new Request("POST", "/connectors", JSON.valueToTree(body));
-    RestResponse response = send(request, REBALANCE_TIMEOUT);
+    RestResponse response = send(request, retryTimeout);
     if (!existsAlready(response)) {
       requireSuccess(request, response);
       return;
@@ -259,7 +273,7 @@ public final class ConnectCluster {
   }
 
   private void apply(Request request) throws InterruptedException {
-    RestResponse response = send(request, REBALANCE_TIMEOUT);
+    RestResponse response = send(request, retryTimeout);
     // A request is repeated if its response was lost, so a DELETE may find nothing to delete.
     if (response.status() != RestResponse.NOT_FOUND || !request.method().equals("DELETE")) {
       requireSuccess(request, response);
@@ -268,7 +282,7 @@ public final class ConnectCluster {
 
   private RestResponse get(String path) throws InterruptedException {
     Request request = Request.get(path);
-    return checked(request, send(request, REBALANCE_TIMEOUT));
+    return checked(request, send(request, retryTimeout));
   }
 
   private RestResponse checked(Request request, RestResponse response) {
@@ -302,8 +316,12 @@ public final class ConnectCluster {
   private RestResponse send(Request request, Duration limit) throws InterruptedException {
     if (transport == null) {
       List<WorkerAddress> addresses = new ArrayList<>(side.addresses());
-      addresses.sort(Comparator.comparing(unreachable()::containsKey));
-      transport = overHttp(clientOf(addresses));
+      Transport all = overHttp(clientOf(addresses));
+      addresses.removeAll(unreachable().keySet());
+      transport =
+          addresses.isEmpty() || unreachable().isEmpty()
+              ? all
+              : preferring(overHttp(clientOf(addresses)), all);
     }
     try {
       return transport.send(request, limit);
@@ -311,6 +329,20 @@ public final class ConnectCluster {
       throw new RsmException(
           "no worker of %s answers (%s)".formatted(side.name(), e.getMessage()), true, null);
     }
+  }
+
+  /** Asks silent workers only if the others are gone, because each attempt would wait for them. */
+  private static Transport preferring(Transport answering, Transport all) {
+    return (request, limit) -> {
+      try {
+        return answering.send(request, limit);
+      } catch (UnreachableException e) {
+        if (e.timedOut()) {
+          throw e;
+        }
+        return all.send(request, limit);
+      }
+    };
   }
 
   private Transport overHttp(ConnectClient client) {
