@@ -2,6 +2,7 @@ package io.picsou.it;
 
 import io.picsou.testkit.Host;
 import io.picsou.testkit.KafkaBrokers;
+import io.picsou.testkit.ServerProcess;
 import io.picsou.testkit.Unchecked;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,9 +87,13 @@ final class KafkaProcess implements AutoCloseable {
 
   /** Sends a signal to the broker, such as STOP or CONT. */
   void signal(String name) throws IOException, InterruptedException {
-    String pid = Long.toString(broker.process(0).pid());
+    signal(broker.process(0), name);
+  }
+
+  static void signal(ServerProcess server, String name) throws IOException, InterruptedException {
+    String pid = Long.toString(server.pid());
     if (new ProcessBuilder("kill", "-" + name, pid).start().waitFor() != 0) {
-      throw new IOException("the broker did not get SIG" + name);
+      throw new IOException(server.host().name() + " did not get SIG" + name);
     }
   }
 

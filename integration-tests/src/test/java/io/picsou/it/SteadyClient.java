@@ -3,8 +3,10 @@ package io.picsou.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,35 +25,67 @@ final class SteadyClient implements AutoCloseable {
   private EtcdClient primary;
   private RepeatedAction writer;
 
+  /** The member of each cluster that is used for writes and reads, if the cluster has it. */
+  private int member;
+
+  /**
+   * The first key of the current primary. A failover and its new copy may write earlier ones again.
+   */
+  private int first;
+
+  /** Moves to another member, before a fault of the current one. */
+  void useMember(int other) {
+    stop();
+    member = other;
+    writeTo(cluster);
+  }
+
+  EtcdClient clientOf(EtcdCluster any) {
+    return any.client(member % any.size());
+  }
+
   void writeTo(EtcdCluster newPrimary) {
+    if (!newPrimary.equals(cluster)) {
+      first = written.get();
+    }
     cluster = newPrimary;
-    primary = cluster.client(0);
+    primary = clientOf(cluster);
     long lease = primary.grant(Duration.ofHours(1).toSeconds());
     writer = new RepeatedAction(PAUSE, () -> write(lease));
   }
 
   private void write(long lease) {
     int number = written.get();
+    // A frozen leader may carry out a request long after the client has repeated it.
+    TxnRequest create =
+        TxnRequest.newBuilder()
+            .addCompare(Requests.exists(EtcdClient.bytes(PREFIX + number)))
+            .addFailure(
+                EtcdClient.putOp(PREFIX + number, "" + number, number % 10 == 0 ? lease : 0))
+            .build();
     await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .ignoreExceptions()
-        .untilAsserted(
-            () -> primary.put(PREFIX + number, "" + number, number % 10 == 0 ? lease : 0));
+        .untilAsserted(() -> primary.member().kv().txn(create));
     written.incrementAndGet();
   }
 
   /** Waits until a write that the client has yet to make has reached the standby. */
   void awaitReplicationTo(EtcdCluster standby) {
+    awaitReplicationTo(standby, TIMEOUT);
+  }
+
+  void awaitReplicationTo(EtcdCluster standby, Duration timeout) {
     String key = PREFIX + (written.get() + 1);
-    try (EtcdClient client = standby.client(0)) {
-      await(key + " is replicated").atMost(TIMEOUT).until(() -> client.get(key).getVersion() > 0);
+    try (EtcdClient client = clientOf(standby)) {
+      await(key + " is replicated").atMost(timeout).until(() -> client.get(key).getVersion() > 0);
     }
   }
 
   /** Asserts that a cluster has exactly the keys of the stopped client. */
   void assertHasAll(EtcdCluster other) {
-    try (EtcdClient client = other.client(0)) {
+    try (EtcdClient client = clientOf(other)) {
       assertThat(client.content(PREFIX))
           .hasSize(written.get())
           .allSatisfy((key, value) -> assertThat(key).isEqualTo(PREFIX + value));
@@ -65,12 +99,14 @@ final class SteadyClient implements AutoCloseable {
   void assertEachKeyWasWrittenOnce(EtcdCluster standby) {
     stop();
     await().atMost(TIMEOUT).untilAsserted(() -> assertHasAll(standby));
-    try (EtcdClient source = cluster.client(0);
-        EtcdClient target = standby.client(0)) {
+    try (EtcdClient source = clientOf(cluster);
+        EtcdClient target = clientOf(standby)) {
       target.read(
           stored -> {
             String key = stored.getKey().toStringUtf8();
-            if (key.startsWith(PREFIX) && stored.getVersion() > 1) {
+            if (key.startsWith(PREFIX)
+                && stored.getVersion() > 1
+                && Integer.parseInt(key.substring(PREFIX.length())) >= first) {
               assertThat(stored.getVersion())
                   .as("writes of " + key)
                   .isLessThanOrEqualTo(source.get(key).getVersion());
