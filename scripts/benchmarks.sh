@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about 75 minutes
+# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about 95 minutes
 # on two CPUs. Each one writes its rounds to docs/results/NAME.json, and its command and tables to NAME.txt. A failed
 # measurement changes no file. Run `make charts` afterwards.
 #
@@ -26,13 +26,23 @@ compare='compare --rounds 1 --no-ceiling'
 kafka="$compare --strategies PICSOU,KAFKA --replicas 3 $links --warmup 2 --seconds 20"
 loopback="$compare --strategies PICSOU,ATA,KAFKA --warmup 15 --set topic.retention.bytes=536870912"
 nic="$compare --bytes 10000 --nic-mbit 100 --warmup 2 --seconds 5"
+etcd='connect --etcd --members 3 --loads 100,0 --seconds 5 --warm-up 20 --rounds 3'
+# Timers determine a pause, so these JVMs only have to start quickly.
+worker_loss='connect --etcd --systems PICSOU,MIRRORMAKER --workers 3 --loads 100 --seconds 3 --warm-up 0 --rounds 1 --runs 3'
+worker_loss+=' --give-up 20 --java=-XX:+UseSerialGC --java=-XX:TieredStopAtLevel=1'
+long_line='connect --bytes 10000 --line-mbit 200 --rtt-ms 60 --seconds 8 --rounds 3'
 
-define etcd 'connect --etcd --members 3 --loads 100,0 --seconds 10 --warm-up 24 --rounds 3'
+define etcd "$etcd"
+define etcd-reversed "$etcd --systems MIRRORMAKER,PICSOU"
+define worker-loss-default-delay "$worker_loss --rebalance-delay-ms 300000"
+define worker-loss-no-delay "$worker_loss --rebalance-delay-ms 0"
+define long-line-cubic "$long_line --loss-percent 0.1"
+define long-line-bbr "$long_line --loss-percent 0.1 --congestion-control bbr"
+define long-line-no-loss "$long_line"
 define sites-history-links "connect $all --source history $links --rounds 3"
 define sites-history-line "connect --source history $line --rounds 1"
 define sites-random-links "connect $all --bytes 1800 $links --warm-up 0 --rounds 1"
 define sites-random-line "connect --bytes 1800 $line --warm-up 0 --rounds 1"
-define steady "connect --source history --load 100 --entries 1500 $line --rounds 1"
 define kafka-history "$kafka --source history"
 define kafka-random "$kafka --bytes 1800 --set batch.bytes=32768"
 define loopback-100b "$loopback --bytes 100"

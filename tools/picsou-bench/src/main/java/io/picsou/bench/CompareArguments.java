@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command-line options that describe a comparison. */
@@ -127,6 +128,8 @@ final class CompareArguments {
       description =
           "Round-trip time between the clusters, in ms (Linux, as root). Default: no delay")
   private int rttMillis;
+
+  @Mixin private TcpArguments tcp = new TcpArguments();
 
   @Option(
       names = "--bootstrap",
@@ -277,7 +280,7 @@ final class CompareArguments {
   }
 
   private Hosting hosting() {
-    Limits limits = new Limits(nicMbit, pairMbit, lineMbit, rttMillis);
+    Limits limits = new Limits(nicMbit, pairMbit, lineMbit, rttMillis, tcp.conditions());
     return new Hosting(each(limits.shaped()), javaOptions(limits), limits, bootstrap);
   }
 

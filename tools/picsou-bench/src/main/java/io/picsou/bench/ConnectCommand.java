@@ -11,6 +11,7 @@ import io.picsou.bench.connect.EtcdResult;
 import io.picsou.bench.connect.Load;
 import io.picsou.bench.connect.Profiler;
 import io.picsou.bench.connect.Replicator;
+import io.picsou.bench.connect.ServerOptions;
 import io.picsou.bench.connect.Topology;
 import io.picsou.bench.net.ControlNamespace;
 import io.picsou.bench.net.Network;
@@ -23,6 +24,8 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -32,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -63,21 +67,24 @@ final class ConnectCommand implements Callable<Integer> {
   /** Roughly what zstd achieves on the history. It only determines the length of a round. */
   private static final int HISTORY_COMPRESSION = 18;
 
-  /** A warm-up round that the load or the links pace is this many times shorter. */
+  /** A warm-up round at a steady load is this many times shorter. */
   private static final int WARM_UP_DIVISOR = 3;
 
   private static final int BYTES = 100;
   private static final int ETCD_BYTES = 500;
+  private static final int ETCD_SECONDS = 10;
 
   private static final List<String> ETCD_OPTIONS =
-      List.of("--members", "--loads", "--seconds", "--give-up");
+      List.of(
+          "--members", "--loads", "--give-up", "--runs", "--exactly-once", "--rebalance-delay-ms");
   private static final List<String> TOPIC_OPTIONS =
       List.of(
           "--source",
           "--entries",
           "--load",
           "--linger-ms",
-          "--workers",
+          "--loss-percent",
+          "--congestion-control",
           "--pair-mbit",
           "--line-mbit",
           "--rtt-ms");
@@ -114,7 +121,7 @@ final class ConnectCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Number of entries. Default: 1 GB, in at most 2,000,000 records; with --load or"
-              + " a bandwidth limit, about 20 seconds' worth")
+              + " a bandwidth limit, enough for --seconds")
   private Long entries;
 
   @Option(
@@ -137,7 +144,8 @@ final class ConnectCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Number of workers, and of Picsou replicas, on each side. With more than one, each"
-              + " side has its own Kafka cluster. Default: 1, on a shaped network 3")
+              + " side has its own Kafka cluster. With --etcd, the number of workers at the standby."
+              + " Default: 1, on a shaped network 3")
   private Integer workers;
 
   @Option(
@@ -161,6 +169,8 @@ final class ConnectCommand implements Callable<Integer> {
       description = "Round-trip time between the sides, in ms (Linux, as root). Default: no delay")
   private int rttMillis;
 
+  @Mixin private TcpArguments tcp = new TcpArguments();
+
   @Option(
       names = "--rounds",
       paramLabel = "N",
@@ -173,8 +183,16 @@ final class ConnectCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Number of warm-up rounds. Default: until no system gets a tenth faster, at most"
-              + " 10; with --load or a bandwidth limit, one short round; with --etcd, one")
+              + " 10; with --load, a bandwidth limit or --etcd, one")
   private Integer warmUp;
+
+  @Option(
+      names = "--java",
+      paramLabel = "OPTION",
+      description =
+          "A JVM option for the brokers and workers. It replaces the defaults in"
+              + " docs/benchmark-method.md.")
+  private List<String> java = new ArrayList<>();
 
   @Option(
       names = "--data",
@@ -193,7 +211,7 @@ final class ConnectCommand implements Callable<Integer> {
   @Option(
       names = "--etcd",
       description =
-          "Replicate etcd to etcd through workers with exactly-once support. Reports the age of the"
+          "Replicate etcd to etcd through Connect workers. Reports the age of the"
               + " copy, CPU times, and the pause after a worker is killed.")
   private boolean etcd;
 
@@ -215,18 +233,43 @@ final class ConnectCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      defaultValue = "10",
-      description = "With --etcd, the duration of each load in a round. Default: ${DEFAULT-VALUE}")
-  private int seconds;
+      description =
+          "Duration of a round with --load, at a bandwidth limit, or with --etcd. Default: "
+              + ROUND_SECONDS
+              + ", with --etcd "
+              + ETCD_SECONDS)
+  private int seconds = ROUND_SECONDS;
 
   @Option(
       names = "--give-up",
       paramLabel = "SECONDS",
       defaultValue = "60",
       description =
-          "With --etcd, how long a copy may take to catch up after the last write. Default:"
-              + " ${DEFAULT-VALUE}")
+          "With --etcd, how long a copy may take to catch up after the last write, or pause after"
+              + " a kill. Default: ${DEFAULT-VALUE}")
   private int giveUpSeconds;
+
+  @Option(
+      names = "--runs",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "With --etcd, how often each system gets new servers for its warm-up, its rounds and one"
+              + " kill. Default: ${DEFAULT-VALUE}")
+  private int runs;
+
+  @Option(
+      names = "--exactly-once",
+      description = "With --etcd, enable exactly-once support on the workers of all systems.")
+  private boolean exactlyOnce;
+
+  @Option(
+      names = "--rebalance-delay-ms",
+      paramLabel = "N",
+      description =
+          "With --etcd, the workers' scheduled.rebalance.max.delay.ms, which Connect sets to 300000."
+              + " Default: 0")
+  private int rebalanceDelayMillis;
 
   @Option(names = "--out", paramLabel = "FILE", description = "Write all rounds to a JSON file.")
   private Path file;
@@ -254,6 +297,11 @@ final class ConnectCommand implements Callable<Integer> {
         file == null
             || (!Files.isDirectory(file) && Files.isDirectory(file.toAbsolutePath().getParent())),
         "--out must name a file in an existing directory");
+    checkArgument(
+        workers == null || (workers >= 1 && workers <= Topology.MAX_WORKERS),
+        "--workers must be 1 to " + Topology.MAX_WORKERS);
+    checkArgument(seconds >= 1, "--seconds must be at least 1");
+    checkArgument(runs >= 1, "--runs must be at least 1");
     checkArgument(rounds >= 1, "--rounds must be at least 1");
     checkArgument(warmUp == null || warmUp >= 0, "--warm-up must not be negative");
     if (etcd) {
@@ -263,9 +311,6 @@ final class ConnectCommand implements Callable<Integer> {
       return;
     }
     checkArgument(!systems.contains(Replicator.MAKE_MIRROR), "MAKE_MIRROR needs --etcd");
-    checkArgument(
-        workers == null || (workers >= 1 && workers <= Topology.MAX_WORKERS),
-        "--workers must be 1 to " + Topology.MAX_WORKERS);
     topology().shape(); // Checks the ranges of the limits.
     checkArgument(
         List.of("generator", "history").contains(source), "--source must be generator or history");
@@ -278,9 +323,6 @@ final class ConnectCommand implements Callable<Integer> {
     checkArgument(load >= 0, "--load must not be negative");
     checkArgument(
         entryCount(Replicator.PICSOU) >= MIN_ENTRIES, "--entries must be at least " + MIN_ENTRIES);
-    checkArgument(
-        profile == null || !topology().isShaped(),
-        "--profile cannot reach workers on a shaped network");
   }
 
   private boolean isGiven(String option) {
@@ -290,20 +332,30 @@ final class ConnectCommand implements Callable<Integer> {
   private EtcdOptions etcdOptions() {
     return new EtcdOptions(
         members,
+        topology().workers(),
+        servers(),
         bytes == null ? ETCD_BYTES : bytes,
         loads,
-        seconds,
+        isGiven("--seconds") ? seconds : ETCD_SECONDS,
         warmUp == null ? 1 : warmUp,
         rounds,
         giveUpSeconds,
         profile);
   }
 
+  private ServerOptions servers() {
+    return new ServerOptions(exactlyOnce, rebalanceDelayMillis, java);
+  }
+
   private Topology topology() {
-    int defaultWorkers = pairMbit > 0 || lineMbit > 0 || rttMillis > 0 ? SHAPED_WORKERS : 1;
-    int count = workers == null ? defaultWorkers : workers;
+    int defaultWorkers = topology(1).isShaped() ? SHAPED_WORKERS : 1;
+    return topology(workers == null ? defaultWorkers : workers);
+  }
+
+  private Topology topology(int count) {
     int sourceBrokers = systems.contains(Replicator.MIRRORMAKER_UNORDERED) ? count : 1;
-    return new Topology(count, pairMbit, lineMbit, rttMillis, sourceBrokers);
+    return new Topology(
+        count, count, pairMbit, lineMbit, rttMillis, tcp.conditions(), sourceBrokers);
   }
 
   private Payloads payloads() {
@@ -323,11 +375,11 @@ final class ConnectCommand implements Callable<Integer> {
       return entries;
     }
     if (load > 0) {
-      return (long) load * ROUND_SECONDS;
+      return (long) load * seconds;
     }
     long roundBytes = MAX_ROUND_BYTES;
     if (topology().isLimited()) {
-      long wireBytes = topology().bytesPerSecond(system.links(topology())) * ROUND_SECONDS;
+      long wireBytes = topology().bytesPerSecond(system.links(topology())) * seconds;
       roundBytes =
           Math.min(roundBytes, wireBytes * (payloads().history() ? HISTORY_COMPRESSION : 1));
     }
@@ -362,7 +414,18 @@ final class ConnectCommand implements Callable<Integer> {
   private int runEtcd() throws IOException, InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
     List<EtcdResult> results = new ArrayList<>();
-    for (Replicator system : isGiven("--systems") ? List.copyOf(systems) : EtcdBench.SYSTEMS) {
+    err.println("warming up the load generator");
+    Path scratch = TemporaryFiles.create(data, "picsou-connect");
+    try {
+      EtcdBench.warmUpClient(etcdOptions(), scratch);
+    } finally {
+      TemporaryFiles.delete(scratch);
+    }
+    List<Replicator> order = new ArrayList<>();
+    for (int run = 1; run <= runs; run++) {
+      order.addAll(inOrder(isGiven("--systems") ? systems : EtcdBench.SYSTEMS, run));
+    }
+    for (Replicator system : order) {
       err.println("starting " + system);
       EtcdBench bench =
           new EtcdBench(
@@ -398,17 +461,27 @@ final class ConnectCommand implements Callable<Integer> {
   private void run(Network network) throws IOException, InterruptedException {
     Path directory = TemporaryFiles.create(data, "picsou-connect");
     Map<Replicator, List<ConnectRound>> results = new EnumMap<>(Replicator.class);
-    try (ConnectBench bench = ConnectBench.start(topology(), network, directory);
+    try (ConnectBench bench = ConnectBench.start(topology(), network, directory, servers());
         Profiler profiler = profile == null ? null : bench.profiler(profile)) {
       for (int done = 0; !isWarm(done, results); done++) {
-        runRound("warm-up " + (done + 1), isPaced() ? WARM_UP_DIVISOR : 1, bench, null, results);
+        // The systems share the JVMs, and each warms them up with the same number of entries.
+        long count = entryCount(Replicator.PICSOU) / (load > 0 ? WARM_UP_DIVISOR : 1);
+        for (Replicator system : systems) {
+          add("warm-up " + (done + 1), system, bench.warmUp(system, load(count)), results);
+        }
       }
       results.clear();
       for (int round = 1; round <= rounds; round++) {
-        runRound("round " + round + " of " + rounds, 1, bench, null, results);
+        for (Replicator system : inOrder(systems, round)) {
+          ConnectRound result = bench.run(system, load(entryCount(system)), /* profiler= */ null);
+          add("round " + round + " of " + rounds, system, result, results);
+        }
       }
       if (profiler != null) {
-        runRound("profile", 1, bench, profiler, new EnumMap<>(Replicator.class));
+        for (Replicator system : systems) {
+          ConnectRound result = bench.run(system, load(entryCount(system)), profiler);
+          add("profile", system, result, new EnumMap<>(Replicator.class));
+        }
       }
     } finally {
       TemporaryFiles.delete(directory);
@@ -422,6 +495,7 @@ final class ConnectCommand implements Callable<Integer> {
     if (topology().isShaped()) {
       out.println();
       out.print(ConnectText.wireBytes(results));
+      out.printf("%n%s%nNetwork: %s%n", ConnectText.cpu(results), topology().tcp().text());
     }
     out.flush();
     save(results);
@@ -464,20 +538,25 @@ final class ConnectCommand implements Callable<Integer> {
     return rounds.get(last).perSecond() > SPEED_UP * best;
   }
 
-  /** Runs each system once, with its entries divided by the divisor, and adds its result. */
-  private void runRound(
-      String name,
-      int divisor,
-      ConnectBench bench,
-      Profiler profiler,
-      Map<Replicator, List<ConnectRound>> results)
-      throws IOException, InterruptedException {
-    for (Replicator system : systems) {
-      long count = Math.max(MIN_ENTRIES, entryCount(system) / divisor);
-      ConnectRound round =
-          bench.run(system, new Load(payloads(), count, load, lingerMillis), profiler);
-      results.computeIfAbsent(system, key -> new ArrayList<>()).add(round);
-      spec.commandLine().getErr().println(ConnectText.round(name, system, round));
+  /** Reverses every second round, so that no system always has the warmer JVMs. */
+  static List<Replicator> inOrder(Collection<Replicator> systems, int round) {
+    List<Replicator> order = new ArrayList<>(systems);
+    if (round % 2 == 0) {
+      Collections.reverse(order);
     }
+    return order;
+  }
+
+  private Load load(long count) {
+    return new Load(payloads(), Math.max(MIN_ENTRIES, count), load, lingerMillis);
+  }
+
+  private void add(
+      String name,
+      Replicator system,
+      ConnectRound round,
+      Map<Replicator, List<ConnectRound>> results) {
+    results.computeIfAbsent(system, key -> new ArrayList<>()).add(round);
+    spec.commandLine().getErr().println(ConnectText.round(name, system, round));
   }
 }

@@ -10,12 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Formats the results of {@code picsou bench connect} as tables with one row for each system. */
 final class ConnectText {
   static final String NONE = "-";
   private static final String RATE_ROW = "%-21s %12s %12s %12s %14s %12s%n";
   private static final String LAG_ROW = "%-21s %12s %12s %12s %14s %12s %12s%n";
+  private static final String CPU_ROW = "%-21s%s%n";
   private static final String WIRE_ROW = "%-21s %12s %12s %12s%n";
 
   private ConnectText() {}
@@ -84,6 +86,37 @@ final class ConnectText {
                   system, twoDigits(forward), twoDigits(back), twoDigits(forward + back)));
         });
     return table.toString();
+  }
+
+  /** Returns the median CPU time per entry of each process. */
+  static String cpu(Map<Replicator, List<ConnectRound>> results) {
+    List<String> processes =
+        results.values().stream()
+            .flatMap(List::stream)
+            .flatMap(round -> round.cpuMicros().keySet().stream())
+            .distinct()
+            .toList();
+    StringBuilder table =
+        new StringBuilder(CPU_ROW.formatted("CPU us/entry", columns(processes, name -> name)));
+    results.forEach(
+        (system, rounds) ->
+            table.append(
+                CPU_ROW.formatted(
+                    system,
+                    columns(
+                        processes, name -> median(rounds, round -> round.cpuMicros().get(name))))));
+    return table.toString();
+  }
+
+  static String columns(List<String> processes, Function<String, String> cell) {
+    return processes.stream()
+        .map(name -> " %9s".formatted(cell.apply(name)))
+        .collect(Collectors.joining());
+  }
+
+  static <T> String median(List<T> rounds, Function<T, Number> metric) {
+    Spread spread = spread(rounds, metric);
+    return spread == null ? NONE : twoDigits(spread.median());
   }
 
   /** Returns one line of progress, with the result of one round. */

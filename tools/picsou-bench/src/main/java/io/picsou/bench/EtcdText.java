@@ -1,15 +1,15 @@
 package io.picsou.bench;
 
+import static io.picsou.bench.ConnectText.columns;
+import static io.picsou.bench.ConnectText.median;
 import static io.picsou.bench.compare.Rounding.twoDigits;
 
-import io.picsou.bench.compare.Spread;
+import io.picsou.bench.connect.CpuMeter;
 import io.picsou.bench.connect.EtcdResult;
 import io.picsou.bench.connect.EtcdResult.Round;
 import io.picsou.bench.connect.Replicator;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Formats the results of {@code picsou bench connect --etcd}. */
 final class EtcdText {
@@ -34,13 +34,20 @@ final class EtcdText {
         AGE_ROW.formatted(
             "system", "load", "writes/s", "median age s", "max age s", "equal after s"));
     cpu.add(CPU_ROW.formatted("CPU s", "load", "total", columns(processes, name -> name)));
-    for (EtcdResult result : results) {
-      for (int load : result.rounds().stream().map(Round::load).distinct().toList()) {
-        List<Round> rounds = result.rounds().stream().filter(each -> each.load() == load).toList();
+    List<String> outcomes = new ArrayList<>();
+    for (Replicator system : results.stream().map(EtcdResult::system).distinct().toList()) {
+      List<EtcdResult> runs = results.stream().filter(run -> run.system() == system).toList();
+      runs.forEach(run -> outcomes.add(outcome(run)));
+      if (runs.size() > 1 && runs.stream().allMatch(run -> run.pause() != null)) {
+        outcomes.add(system + ": median pause " + pause(runs));
+      }
+      List<Round> all = runs.stream().flatMap(run -> run.rounds().stream()).toList();
+      for (int load : all.stream().map(Round::load).distinct().toList()) {
+        List<Round> rounds = all.stream().filter(each -> each.load() == load).toList();
         boolean caughtUp = rounds.stream().allMatch(round -> round.equalAfter() != null);
         ages.add(
             AGE_ROW.formatted(
-                result.system(),
+                system,
                 label(load),
                 median(rounds, Round::perSecond),
                 median(rounds, round -> round.age().median()),
@@ -48,20 +55,20 @@ final class EtcdText {
                 caughtUp ? median(rounds, Round::equalAfter) : BEHIND));
         cpu.add(
             CPU_ROW.formatted(
-                result.system(),
+                system,
                 label(load),
                 median(rounds, EtcdText::totalCpu),
                 columns(processes, name -> median(rounds, round -> round.cpu().get(name)))));
       }
     }
-    List<String> outcomes = results.stream().map(EtcdText::outcome).toList();
     return "%s%n%n%s%n%n%s%n".formatted(lines(ages), lines(cpu), lines(outcomes));
   }
 
   /** Returns the pause of a system, and how its run ended. */
   static String outcome(EtcdResult result) {
+    String fault = result.lost() == null ? "a crash" : "the loss of a worker with " + result.lost();
     String pause =
-        result.pause() == null ? "" : "paused " + twoDigits(result.pause()) + " s after a crash; ";
+        result.pause() == null ? "" : "paused " + pause(List.of(result)) + " after " + fault + "; ";
     String end = result.problem() == null ? "the copy equals the source" : result.problem();
     return result.system() + ": " + pause + (result.failed() ? "FAILED: " : "") + end;
   }
@@ -75,23 +82,21 @@ final class EtcdText {
             name, system, twoDigits(round.perSecond()), twoDigits(round.age().median()), end);
   }
 
-  private static double totalCpu(Round round) {
-    return round.cpu().values().stream().mapToDouble(Double::doubleValue).sum();
+  /** The median is only a lower bound if at least half of the pauses had not ended. */
+  private static String pause(List<EtcdResult> runs) {
+    boolean over = 2 * runs.stream().filter(EtcdResult::gaveUp).count() >= runs.size();
+    return (over ? "over " : "")
+        + twoDigits(ConnectText.spread(runs, EtcdResult::pause).median())
+        + " s";
   }
 
-  private static String median(List<Round> rounds, Function<Round, Number> metric) {
-    Spread spread = ConnectText.spread(rounds, metric);
-    return spread == null ? ConnectText.NONE : twoDigits(spread.median());
+  private static double totalCpu(Round round) {
+    return round.cpu().values().stream().mapToDouble(Double::doubleValue).sum()
+        - round.cpu().getOrDefault(CpuMeter.CLIENT, 0.0);
   }
 
   private static String label(int load) {
     return load == 0 ? "full" : Integer.toString(load);
-  }
-
-  private static String columns(List<String> processes, Function<String, String> cell) {
-    return processes.stream()
-        .map(name -> " %8s".formatted(cell.apply(name)))
-        .collect(Collectors.joining());
   }
 
   private static String lines(List<String> rows) {

@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -66,6 +67,8 @@ final class NetCommand implements Callable<Integer> {
       description = "Round-trip time between the regions, in ms. Default: ${DEFAULT-VALUE}")
   private int rttMillis;
 
+  @Mixin private TcpArguments tcp = new TcpArguments();
+
   @Option(names = "--json", description = "Print the results as JSON.")
   private boolean json;
 
@@ -95,7 +98,12 @@ final class NetCommand implements Callable<Integer> {
   private NetworkShape shape() {
     try {
       return new NetworkShape(
-          List.of(names("a"), names("b")), nicMbit, pairMbit, lineMbit, rttMillis);
+          List.of(names("a"), names("b")),
+          nicMbit,
+          pairMbit,
+          lineMbit,
+          rttMillis,
+          tcp.conditions());
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }

@@ -41,6 +41,12 @@ final class NetText {
     out.printf(
         ROW, "round trip across, ms", shape.rttMillis(), formatMillis(measured.acrossRttMillis()));
     out.printf(ROW, "round trip within a region, ms", "", formatMillis(measured.localRttMillis()));
+    out.printf(
+        ROW,
+        "packet loss across, %",
+        NetworkShape.text(shape.tcp().lossPercent()),
+        "%.2f retransmitted".formatted(measured.retransmittedPercent()));
+    out.printf(ROW, "congestion control", shape.tcp().congestionControl(), "-");
     out.println();
     out.println("Measured is TCP's payload: at most 95.6 % of a limit. Delay: " + measured.delay());
   }

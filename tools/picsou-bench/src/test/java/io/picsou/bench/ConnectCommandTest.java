@@ -2,8 +2,11 @@ package io.picsou.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.bench.connect.Replicator;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -29,7 +32,15 @@ class ConnectCommandTest {
     "--etcd --seconds=0, --seconds must be at least 1",
     "--etcd --give-up=0, --give-up must be at least 1",
     "--entries=9, --entries must be at least 10",
-    "--rtt-ms=60 --profile=out, --profile cannot reach workers on a shaped network"
+    "--loss-percent=11, loss-percent: 11 is not between 0 and 10",
+    "--loss-percent=-0.1, loss-percent: -0.1 is not between",
+    "--loss-percent=NaN, loss-percent: NaN is not between",
+    "--congestion-control=B-R, is not a name such as cubic or bbr",
+    "--etcd --loss-percent=1, --loss-percent does not apply to --etcd",
+    "--etcd --workers=0, --workers must be 1 to 99",
+    "--etcd --runs=0, --runs must be at least 1",
+    "--etcd --rebalance-delay-ms=-1, --rebalance-delay-ms must not be negative",
+    "--exactly-once, --exactly-once needs --etcd"
   })
   void rejectsInvalidArgumentsBeforeItStartsAnything(String arguments, String message) {
     StringWriter err = new StringWriter();
@@ -41,5 +52,14 @@ class ConnectCommandTest {
 
     assertThat(exitCode).isEqualTo(CommandLine.ExitCode.USAGE);
     assertThat(err.toString()).contains(message);
+  }
+
+  @Test
+  void theSystemsTakeTurnsAtRunningFirst() {
+    List<Replicator> given = List.of(Replicator.MIRRORMAKER, Replicator.PICSOU);
+
+    assertThat(ConnectCommand.inOrder(given, 1)).isEqualTo(given);
+    assertThat(ConnectCommand.inOrder(given, 2))
+        .containsExactly(Replicator.PICSOU, Replicator.MIRRORMAKER);
   }
 }

@@ -21,25 +21,40 @@ class ConnectEtcdIT {
   @Test
   void everySystemSurvivesTheCrashAndEndsWithAnEqualCopy(@TempDir Path results) {
     Path raw = results.resolve("raw.json");
+    String out = run("--members=1 --exactly-once --give-up=180 --seconds=2 --out=" + raw);
+
+    for (String system : List.of("PICSOU", "MIRRORMAKER", "MAKE_MIRROR")) {
+      assertThat(out)
+          .containsPattern("(?m)^" + system + " +50( +[0-9.]+){4}$")
+          .containsPattern(system + ": paused [0-9.]+ s after a crash; the copy equals the source");
+    }
+    assertThat(out).contains("broker", "etcd-A0", "etcd-B0", "etcdctl", "worker-A", "worker-B");
+    assertThat(raw).content().contains("pause", "equalAfter").doesNotContain(directory.toString());
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void onlyPicsouResumesBeforeConnectReassignsTheTasksOfALostWorker() {
+    String out =
+        run(
+            "--systems=MIRRORMAKER,PICSOU --workers=3 --rebalance-delay-ms=300000 --give-up=25"
+                + " --seconds=5 --java=-XX:TieredStopAtLevel=1");
+
+    assertThat(out)
+        .contains("MIRRORMAKER: paused over 25 s after the loss of a worker with 1 of 1 tasks")
+        .containsPattern("PICSOU: paused [0-9.]+ s .* 1 of 1 active appliers; the copy equals");
+  }
+
+  private String run(String options) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
-    String options = "--members=1 --loads=50 --seconds=2 --rounds=1 --warm-up=0 --out=" + raw;
-
+    String command = "bench connect --etcd --loads=50 --rounds=1 --warm-up=0 --data=" + directory;
     int exitCode =
         Picsou.commandLine()
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
-            .execute(("bench connect --etcd " + options + " --data=" + directory).split(" "));
-
+            .execute((command + " " + options).split(" "));
     assertThat(exitCode).as("%s%s", out, err).isZero();
-    for (String system : List.of("PICSOU", "MIRRORMAKER", "MAKE_MIRROR")) {
-      assertThat(out.toString())
-          .containsPattern("(?m)^" + system + " +50( +[0-9.]+){4}$")
-          .containsPattern(system + ": paused [0-9.]+ s after a crash; the copy equals the source");
-    }
-    assertThat(out.toString())
-        .contains("broker", "etcd-A0", "etcd-B0", "etcdctl", "worker-A", "worker-B");
-    assertThat(raw).content().contains("pause", "equalAfter").doesNotContain(directory.toString());
-    assertThat(directory).isEmptyDirectory();
+    return out.toString();
   }
 }

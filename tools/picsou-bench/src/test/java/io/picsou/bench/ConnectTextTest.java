@@ -12,11 +12,12 @@ import org.junit.jupiter.api.Test;
 
 class ConnectTextTest {
   private static ConnectRound rate(double perSecond) {
-    return new ConnectRound(perSecond, null, null, List.of(), 0.25, new WireBytes(104.4, 3.21));
+    return new ConnectRound(
+        perSecond, null, null, List.of(), 0.25, new WireBytes(104.4, 3.21), Map.of("line", 12.0));
   }
 
   private static ConnectRound lag(long millis, Long... latencies) {
-    return new ConnectRound(100, 120.0, millis, List.of(latencies), null, null);
+    return new ConnectRound(100, 120.0, millis, List.of(latencies), null, null, Map.of());
   }
 
   @Test
@@ -80,5 +81,11 @@ class ConnectTextTest {
             "system                      lag ms          min          max      median ms      99 % ms    written/s",
             "PICSOU                       1,000        1,000        1,000            3.0        1,000          120",
             "MIRRORMAKER                  6,000        4,000        7,000              -            -          120");
+  }
+
+  @Test
+  void showsTheCpuTimeOfEachProcess() {
+    assertThat(ConnectText.cpu(Map.of(Replicator.PICSOU, List.of(rate(1)))))
+        .isEqualToNormalizingWhitespace("CPU us/entry line PICSOU 12");
   }
 }

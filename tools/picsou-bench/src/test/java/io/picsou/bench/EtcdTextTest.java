@@ -25,9 +25,11 @@ class EtcdTextTest {
     String report =
         EtcdText.report(
             List.of(
-                new EtcdResult(Replicator.PICSOU, keptUp, 15.0, null, false),
-                new EtcdResult(Replicator.MIRRORMAKER, List.of(), null, "no broker", true),
-                new EtcdResult(Replicator.MAKE_MIRROR, fellBehind, 0.5, "too slow", false)));
+                new EtcdResult(Replicator.PICSOU, keptUp, 15.0, false, null, null, false),
+                new EtcdResult(
+                    Replicator.MIRRORMAKER, List.of(), null, false, null, "no broker", true),
+                new EtcdResult(
+                    Replicator.MAKE_MIRROR, fellBehind, 0.5, false, null, "too slow", false)));
 
     assertThat(report.replaceAll(" +", " ").lines())
         .containsExactly(
@@ -42,5 +44,17 @@ class EtcdTextTest {
             "PICSOU: paused 15 s after a crash; the copy equals the source",
             "MIRRORMAKER: FAILED: no broker",
             "MAKE_MIRROR: paused 0.50 s after a crash; too slow");
+  }
+
+  @Test
+  void aPauseThatHasNotEndedIsALowerBound() {
+    EtcdResult ended =
+        new EtcdResult(Replicator.PICSOU, List.of(), 2.0, false, "a task", null, false);
+    EtcdResult open =
+        new EtcdResult(Replicator.PICSOU, List.of(), 20.0, true, "a task", "ended", false);
+
+    assertThat(EtcdText.report(List.of(ended, open, ended)))
+        .contains("paused over 20 s after the loss of a worker with a task", "median pause 2.0 s");
+    assertThat(EtcdText.report(List.of(open, ended, open))).contains("median pause over 20 s");
   }
 }

@@ -3,6 +3,7 @@ package io.picsou.bench.compare;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.picsou.bench.etcd.UpdateGenerator;
+import io.picsou.bench.net.TcpConditions;
 import io.picsou.bench.replica.FaultMode;
 import io.picsou.bench.workload.Payloads;
 import java.time.Duration;
@@ -155,18 +156,24 @@ public record CompareOptions(
    * @param lineMbit the bandwidth that all traffic between the clusters shares, or 0 for no limit
    * @param rttMillis the round-trip time between the clusters
    */
-  public record Limits(int nicMbit, double pairMbit, double lineMbit, int rttMillis) {
+  public record Limits(
+      int nicMbit, double pairMbit, double lineMbit, int rttMillis, TcpConditions tcp) {
     /** No limits, so that the loopback interface is used. */
     public static final Limits NONE = new Limits(0, 0, 0);
 
-    /** Creates limits without a shared line. */
-    public Limits(int nicMbit, double pairMbit, int rttMillis) {
-      this(nicMbit, pairMbit, 0, rttMillis);
+    /** Result files before release 1.3 have no TCP conditions. */
+    public Limits {
+      tcp = tcp == null ? TcpConditions.DEFAULT : tcp;
     }
 
-    /** Returns true if the bandwidth between the regions has its own limit. */
+    /** Creates limits without a shared line and without packet loss. */
+    public Limits(int nicMbit, double pairMbit, int rttMillis) {
+      this(nicMbit, pairMbit, 0, rttMillis, TcpConditions.DEFAULT);
+    }
+
+    /** Returns true if the bandwidth between the regions has its own limit, or packets are lost. */
     boolean limitsLinks() {
-      return pairMbit > 0 || lineMbit > 0;
+      return pairMbit > 0 || lineMbit > 0 || tcp.lossPercent() > 0;
     }
 
     /** Returns true if any limit is set. */

@@ -134,12 +134,13 @@ public final class CompareText {
       CompareOptions.Limits limits = result.parameters().hosting().limits();
       line(
           out,
-          "Network, asked for (and measured): NIC %s, pair %s, line %s Mbit/s, round trip %d (%.1f) ms",
+          "Network, asked for (and measured): NIC %s, pair %s, line %s Mbit/s, round trip %d (%.1f) ms, %s",
           limit(limits.nicMbit(), measured.nicMbit()),
           limit(limits.pairMbit(), measured.pairMbit()),
           limit(limits.lineMbit(), null),
           limits.rttMillis(),
-          measured.acrossRttMillis());
+          measured.acrossRttMillis(),
+          limits.tcp().text());
     }
     String brokers = result.parameters().hosting().bootstrap();
     if (brokers != null) {

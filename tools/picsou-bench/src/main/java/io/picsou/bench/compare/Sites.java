@@ -35,7 +35,8 @@ record Sites(Network network) {
         limits.nicMbit(),
         limits.pairMbit(),
         limits.lineMbit(),
-        limits.rttMillis());
+        limits.rttMillis(),
+        limits.tcp());
   }
 
   private static Stream<String> names(String prefix, int count) {

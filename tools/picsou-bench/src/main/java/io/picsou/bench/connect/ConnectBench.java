@@ -51,15 +51,22 @@ public final class ConnectBench implements AutoCloseable {
    * although the links are meant to be the bottleneck.
    */
   private static final List<String> SHAPED_JVM =
-      List.of("-Xmx1g", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1");
+      List.of("-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1");
 
   /** No topic is replicated within a side. */
   private static final Map<String, String> BROKER =
       Map.of(
-          "min.insync.replicas", "1",
-          "transaction.state.log.replication.factor", "1",
-          "transaction.state.log.min.isr", "1",
-          "transaction.state.log.num.partitions", "1");
+          "min.insync.replicas",
+          "1",
+          // By default, a round's files would be deleted a minute later, during another round.
+          "log.segment.delete.delay.ms",
+          "1000",
+          "transaction.state.log.replication.factor",
+          "1",
+          "transaction.state.log.min.isr",
+          "1",
+          "transaction.state.log.num.partitions",
+          "1");
 
   /** One side's Kafka cluster and workers. */
   private record Side(String bootstrap, Admin admin, ConnectCluster connect) {}
@@ -67,8 +74,8 @@ public final class ConnectBench implements AutoCloseable {
   private final Topology topology;
   private final Network network;
   private final Path directory;
-  private final boolean exactlyOnce;
-  private final List<Long> brokerPids = new ArrayList<>();
+  private final ServerOptions options;
+  private final Map<String, Long> brokerPids = new HashMap<>();
 
   /** What {@link #close} must do, last started first. */
   private final Deque<Runnable> cleanups = new ArrayDeque<>();
@@ -77,11 +84,11 @@ public final class ConnectBench implements AutoCloseable {
   private Side receiving;
   private int rounds;
 
-  private ConnectBench(Topology topology, Network network, Path directory, boolean exactlyOnce) {
+  private ConnectBench(Topology topology, Network network, Path directory, ServerOptions options) {
     this.topology = topology;
     this.network = network;
     this.directory = directory;
-    this.exactlyOnce = exactlyOnce;
+    this.options = options;
   }
 
   /**
@@ -90,14 +97,10 @@ public final class ConnectBench implements AutoCloseable {
    * @param network must have the hosts of the topology, and be reachable from this process
    * @param directory for their data and logs
    */
-  public static ConnectBench start(Topology topology, Network network, Path directory)
+  public static ConnectBench start(
+      Topology topology, Network network, Path directory, ServerOptions options)
       throws IOException, InterruptedException {
-    return start(topology, network, directory, /* exactlyOnce= */ false);
-  }
-
-  static ConnectBench start(Topology topology, Network network, Path directory, boolean exactlyOnce)
-      throws IOException, InterruptedException {
-    ConnectBench bench = new ConnectBench(topology, network, directory, exactlyOnce);
+    ConnectBench bench = new ConnectBench(topology, network, directory, options);
     try {
       bench.startSides();
       return bench;
@@ -144,21 +147,36 @@ public final class ConnectBench implements AutoCloseable {
                 defaults.libs(),
                 defaults.directory(),
                 places,
-                topology.isShaped() ? SHAPED_JVM : defaults.jvm(),
+                topology.isShaped() || !options.java().isEmpty() ? jvm() : defaults.jvm(),
                 BROKER,
                 defaults.startTimeout()));
     cleanups.push(kafka::close);
-    brokerPids.addAll(kafka.pids());
+    for (int i = 0; i < places.size(); i++) {
+      brokerPids.put(
+          topology.sharesBroker() ? "broker" : "broker-" + side + i, kafka.pids().get(i));
+    }
     return kafka.bootstrap();
   }
 
+  private List<String> jvm() {
+    List<String> jvm = new ArrayList<>(List.of("-Xmx1g"));
+    jvm.addAll(topology.isShaped() && options.java().isEmpty() ? SHAPED_JVM : options.java());
+    return jvm;
+  }
+
   private Side startWorkers(String side, String bootstrap, Path plugins) throws IOException {
-    List<String> jvm = new ArrayList<>(topology.isShaped() ? SHAPED_JVM : List.of("-Xmx1g"));
-    jvm.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
-    Jvm kafka = Jvm.withJars(LocalKafkaOptions.in(directory).libs(), jvm);
     List<Host> hosts = topology.workerHosts(side).stream().map(network::host).toList();
+    List<String> jvm = jvm();
+    jvm.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
+    jvm.add(EtcdConnectors.LOG_TAKEOVERS);
+    if (topology.isShaped()) {
+      // The profiler reaches the first worker from another host of this isolated network.
+      jvm.add("-Djava.rmi.server.hostname=" + hosts.get(0).address());
+      jvm.add("-Dcom.sun.management.jmxremote.local.only=false");
+    }
+    Jvm kafka = Jvm.withJars(LocalKafkaOptions.in(directory).libs(), jvm);
     ConnectCluster connect =
-        new ConnectCluster(side, hosts, bootstrap, kafka, plugins, directory, exactlyOnce);
+        new ConnectCluster(side, hosts, bootstrap, kafka, plugins, directory, options);
     cleanups.push(connect.workers()::close);
     connect.workers().start();
     Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
@@ -174,8 +192,13 @@ public final class ConnectBench implements AutoCloseable {
     return new Profiler(output, firstPid(sending), firstPid(receiving));
   }
 
-  List<Long> brokerPids() {
-    return List.copyOf(brokerPids);
+  /** Returns the IDs of all processes, by name. */
+  Map<String, Long> pids() {
+    Map<String, Long> pids = new HashMap<>(brokerPids);
+    pids.putAll(network.pids());
+    pids.putAll(sendingCluster().pids());
+    pids.putAll(receivingCluster().pids());
+    return pids;
   }
 
   ConnectCluster sendingCluster() {
@@ -205,7 +228,24 @@ public final class ConnectBench implements AutoCloseable {
       if (!load.isBacklog()) {
         return round.measureLoad();
       }
-      return topology.isLimited() ? round.measureLimitedBacklog() : round.measureBacklog();
+      // Slow start leaves a new connection far above its lasting rate, until it has had several
+      // losses.
+      long leadIn = topology.isLimitedByLoss() ? load.entries() : 0;
+      return topology.isLimited() ? round.measureLimitedBacklog(leadIn) : round.measureBacklog();
+    }
+  }
+
+  /** Runs an uncounted round. A backlog crosses without limits and loss, which takes less time. */
+  public ConnectRound warmUp(Replicator system, Load load)
+      throws IOException, InterruptedException {
+    if (!load.isBacklog() || !topology.isLimited()) {
+      return run(system, load, /* profiler= */ null);
+    }
+    network.limitLinks(false);
+    try (Round round = new Round(system, load, /* profiler= */ null)) {
+      return round.measureLimitedBacklog(0);
+    } finally {
+      network.limitLinks(true);
     }
   }
 
@@ -232,6 +272,8 @@ public final class ConnectBench implements AutoCloseable {
     private final List<Connector> connectors;
     private final TopicFeed feed;
     private final TopicTimestamps arrivals;
+    private CpuMeter meter;
+    private Map<String, Double> cpuSeconds;
 
     Round(Replicator system, Load load, Profiler profiler)
         throws IOException, InterruptedException {
@@ -240,7 +282,11 @@ public final class ConnectBench implements AutoCloseable {
       this.profiler = profiler;
       this.topic = "round-" + rounds++;
       int partitions = system.partitions(topology);
-      createTopics(topic, system.target(topic), partitions);
+      createTopics(
+          topic,
+          system.target(topic),
+          partitions,
+          Map.of("message.timestamp.type", "LogAppendTime"));
       this.connectors = system.connectors(topic, topology, newEndpoints(topology.workers()));
       this.feed = new TopicFeed(system, topology, sending.bootstrap(), topic, load);
       this.arrivals =
@@ -251,21 +297,24 @@ public final class ConnectBench implements AutoCloseable {
       feed.send(load.entries());
       WireBytes wireBefore = network.wireBytes().orElse(null);
       startConnectors();
-      awaitEntry(ConnectRound.skipped(load.entries()));
+      long skipped = awaitEntry(ConnectRound.skipped(load.entries()));
       MachineCpu before = beginMeasurement();
       awaitEntry(load.entries());
       Double cpu = endMeasurement(before);
       WireBytes wire = wireBytesSince(wireBefore, load.entries());
-      return ConnectRound.ofBacklog(arrivals.appendTimes(), cpu, wire);
+      return ConnectRound.ofBacklog(arrivals.appendTimes(), cpu, wire)
+          .withCpu(cpuSeconds, load.entries() - skipped);
     }
 
     /**
      * Over slow links, entries arrive in bursts that are many seconds apart, so only the whole
      * transfer gives an exact rate. The connector that reads the source topic is paused while the
      * backlog is written, and the time runs from its resumption.
+     *
+     * @param leadIn the number of entries that cross before the measurement
      */
-    ConnectRound measureLimitedBacklog() throws IOException, InterruptedException {
-      long first = connect();
+    ConnectRound measureLimitedBacklog(long leadIn) throws IOException, InterruptedException {
+      long first = connect(leadIn);
       Connector reader = connectors.get(connectors.size() - 1);
       clusterOf(reader).pause(reader);
       feed.send(load.entries());
@@ -276,12 +325,12 @@ public final class ConnectBench implements AutoCloseable {
       awaitEntry(first + load.entries());
       Double cpu = endMeasurement(before);
       WireBytes wire = wireBytesSince(wireBefore, load.entries());
-      return ConnectRound.ofTransfer(
-          load.entries(), arrivals.lastAppendMillis() - begin, cpu, wire);
+      return ConnectRound.ofTransfer(load.entries(), arrivals.lastAppendMillis() - begin, cpu, wire)
+          .withCpu(cpuSeconds, load.entries());
     }
 
     ConnectRound measureLoad() throws IOException, InterruptedException {
-      long first = connect();
+      long first = connect(0);
       WireBytes wireBefore = network.wireBytes().orElse(null);
       MachineCpu before = beginMeasurement();
       NavigableMap<Long, Long> written = feed.sendAtRate(load.perSecond(), load.entries());
@@ -294,12 +343,13 @@ public final class ConnectBench implements AutoCloseable {
       network.limitLinks(!liftLimits);
       awaitEntry(first + load.entries());
       network.limitLinks(true);
-      return ConnectRound.ofLoad(written, arrivals.appendTimes(), !liftLimits, cpu, wire);
+      return ConnectRound.ofLoad(written, arrivals.appendTimes(), !liftLimits, cpu, wire)
+          .withCpu(cpuSeconds, arrived);
     }
 
     /** Replicates a few entries, so that every task is ready, and returns their number. */
-    private long connect() throws IOException, InterruptedException {
-      int entries = system.partitions(topology);
+    private long connect(long atLeast) throws IOException, InterruptedException {
+      long entries = Math.max(atLeast, system.partitions(topology));
       feed.send(entries);
       startConnectors();
       awaitEntry(entries);
@@ -323,24 +373,27 @@ public final class ConnectBench implements AutoCloseable {
       if (profiler != null) {
         profiler.start();
       }
+      meter = new CpuMeter(pids());
       return MachineCpu.now();
     }
 
     /** Returns the CPU utilization since the measurement began. */
     private Double endMeasurement(MachineCpu before) throws IOException {
       Double utilization = MachineCpu.now().utilizationSince(before);
+      cpuSeconds = meter.seconds();
       if (profiler != null) {
         profiler.stop(system);
       }
       return utilization;
     }
 
-    private void awaitEntry(long sequence) throws IOException, InterruptedException {
+    /** Returns the number of entries that have arrived by then. */
+    private long awaitEntry(long sequence) throws IOException, InterruptedException {
       long arrived = 0;
       long progressNanos = System.nanoTime();
       while (arrived < sequence) {
         Thread.sleep(profiler == null ? POLL_MILLIS : PROFILED_POLL_MILLIS);
-        long last = arrivals.lastSequence();
+        long last = arrivals.progress(sequence);
         if (last > arrived) {
           arrived = last;
           progressNanos = System.nanoTime();
@@ -357,6 +410,7 @@ public final class ConnectBench implements AutoCloseable {
               "replication stalled after entry %d of %d".formatted(arrived, sequence));
         }
       }
+      return arrived;
     }
 
     @Override
@@ -376,17 +430,18 @@ public final class ConnectBench implements AutoCloseable {
   }
 
   /** Creates a topic on the sending side, and the topic for its copy on the receiving side. */
-  void createTopics(String source, String target, int partitions)
+  void createTopics(String source, String target, int partitions, Map<String, String> settings)
       throws IOException, InterruptedException {
-    createTopic(sending, source, partitions);
-    createTopic(receiving, target, partitions);
+    createTopic(sending, source, partitions, settings);
+    createTopic(receiving, target, partitions, settings);
   }
 
   /**
    * Each broker leads a range of consecutive partitions. MirrorMaker 2 deals partitions out to its
    * tasks in turn, so every task then fetches from every broker.
    */
-  private static void createTopic(Side side, String name, int partitions)
+  private static void createTopic(
+      Side side, String name, int partitions, Map<String, String> settings)
       throws IOException, InterruptedException {
     try {
       List<Node> brokers = List.copyOf(side.admin().describeCluster().nodes().get());
@@ -394,8 +449,7 @@ public final class ConnectBench implements AutoCloseable {
       for (int partition = 0; partition < partitions; partition++) {
         replicas.put(partition, List.of(brokers.get(partition * brokers.size() / partitions).id()));
       }
-      NewTopic topic =
-          new NewTopic(name, replicas).configs(Map.of("message.timestamp.type", "LogAppendTime"));
+      NewTopic topic = new NewTopic(name, replicas).configs(settings);
       side.admin().createTopics(List.of(topic)).all().get();
     } catch (ExecutionException e) {
       throw new IOException("topic " + name + " could not be created", e);

@@ -2,6 +2,9 @@ package io.picsou.bench.connect;
 
 import static io.picsou.cli.connect.pair.ConnectCluster.isTemporary;
 
+import io.picsou.cli.connect.check.AcceptedSettings;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.RegisteredConnector;
@@ -15,8 +18,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The Connect workers of one side of a benchmark, and the requests that a round sends them. Not
@@ -32,6 +37,8 @@ final class ConnectCluster {
       new RestSecurity(
           /* login= */ null, /* authorities= */ null, /* certificate= */ null, /* key= */ null);
 
+  private final String name;
+  private final Set<Integer> lost = new HashSet<>();
   private final ConnectWorkers workers;
   private final io.picsou.cli.connect.pair.ConnectCluster rest;
 
@@ -43,15 +50,17 @@ final class ConnectCluster {
       Jvm jvm,
       Path plugins,
       Path directory,
-      boolean exactlyOnce) {
+      ServerOptions options) {
+    this.name = name;
     Map<String, String> settings = settings(name, bootstrapServers, plugins);
-    settings.put("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled");
+    settings.put("exactly.once.source.support", options.exactlyOnce() ? "enabled" : "disabled");
+    settings.put("scheduled.rebalance.max.delay.ms", "" + options.rebalanceDelayMillis());
     workers = new ConnectWorkers(directory, hosts, jvm, settings);
     List<WorkerAddress> addresses = workers.urls().stream().map(WorkerAddress::parse).toList();
     ConnectClient client = new ConnectClient(addresses, NO_SECURITY, REQUEST_TIMEOUT);
     rest =
         new io.picsou.cli.connect.pair.ConnectCluster(
-            new Side(name, Map.of()),
+            new Side(name, Map.of("workers", String.join(",", workers.urls()))),
             (request, limit) ->
                 client.retry(request, START_TIMEOUT, each -> isTemporary(each), reason -> {}));
   }
@@ -66,8 +75,6 @@ final class ConnectCluster {
     }
     settings.put("offset.storage.partitions", "1");
     settings.put("status.storage.partitions", "1");
-    // A worker that joins late must get its task at once.
-    settings.put("scheduled.rebalance.max.delay.ms", "0");
     settings.put("plugin.path", plugins.toString());
     settings.put("plugin.discovery", "service_load");
     settings.put("key.converter", Replicator.BYTE_ARRAY_CONVERTER);
@@ -77,6 +84,35 @@ final class ConnectCluster {
 
   ConnectWorkers workers() {
     return workers;
+  }
+
+  Map<String, Long> pids() {
+    Map<String, Long> pids = new HashMap<>();
+    for (int i = 0; i < workers.size(); i++) {
+      pids.put("worker-" + name + (workers.size() == 1 ? "" : i), workers.process(i).pid());
+    }
+    return pids;
+  }
+
+  /** Returns the index of the worker that runs a task. */
+  int workerOf(Task task) {
+    return workers.urls().indexOf("http://" + task.worker());
+  }
+
+  /** Kills a worker. It stays down, unless it is the only one. */
+  void kill(int worker) throws IOException {
+    workers.process(worker).close();
+    if (workers.size() == 1) {
+      workers.start(worker);
+    } else {
+      lost.add(worker);
+    }
+  }
+
+  /** Returns the settings that {@code picsou connect start} would register at these workers. */
+  Map<String, String> negotiate(ConnectMirror mirror, ConnectorRole role)
+      throws InterruptedException {
+    return AcceptedSettings.negotiate(rest, mirror, role).settings();
   }
 
   /** Creates or updates a connector, without waiting for its tasks. */
@@ -131,7 +167,11 @@ final class ConnectCluster {
    * @throws IOException if a worker has exited, or the connector or one of its tasks has failed
    */
   List<Task> checkHealthy(String connector) throws IOException, InterruptedException {
-    workers.requireAlive();
+    for (int i = 0; i < workers.size(); i++) {
+      if (!lost.contains(i)) {
+        workers.process(i).requireAlive();
+      }
+    }
     RegisteredConnector found = rest.connectors().get(connector);
     if (found != null && !found.failures().isEmpty()) {
       throw new IOException(String.join(" ", found.failures()));

@@ -20,6 +20,7 @@ import java.util.TreeMap;
  *     empty without a steady load, and if the system could not keep up with the load
  * @param cpuUtilization the busy share of the machine's CPUs, or null if it is unknown
  * @param wire the bytes per entry between the sides, or null on the loopback interface
+ * @param cpuMicros the CPU time per entry of each process, by name
  */
 public record ConnectRound(
     double perSecond,
@@ -27,7 +28,8 @@ public record ConnectRound(
     Long lagMillis,
     List<Long> millis,
     Double cpuUtilization,
-    WireBytes wire) {
+    WireBytes wire,
+    Map<String, Double> cpuMicros) {
   /** The share of a round that is not measured, while connectors start and batches fill. */
   private static final double SKIPPED = 0.2;
 
@@ -47,7 +49,13 @@ public record ConnectRound(
   /** Evaluates the transfer of a number of entries that were already written. */
   static ConnectRound ofTransfer(long entries, long millis, Double cpuUtilization, WireBytes wire) {
     return new ConnectRound(
-        1_000.0 * entries / Math.max(1, millis), null, null, List.of(), cpuUtilization, wire);
+        1_000.0 * entries / Math.max(1, millis),
+        null,
+        null,
+        List.of(),
+        cpuUtilization,
+        wire,
+        Map.of());
   }
 
   /**
@@ -84,7 +92,16 @@ public record ConnectRound(
         lag,
         withLatency ? latencies : List.of(),
         cpuUtilization,
-        wire);
+        wire,
+        Map.of());
+  }
+
+  /** Adds the CPU seconds that the processes took for a number of entries. */
+  ConnectRound withCpu(Map<String, Double> seconds, long entries) {
+    Map<String, Double> micros = new TreeMap<>(entries > 0 ? seconds : Map.of());
+    micros.replaceAll((process, total) -> 1e6 * total / entries);
+    return new ConnectRound(
+        perSecond, writtenPerSecond, lagMillis, millis, cpuUtilization, wire, micros);
   }
 
   private static long arrival(NavigableMap<Long, Long> arrivals, long sequence) {

@@ -5,12 +5,12 @@ import io.picsou.bench.connect.EtcdResult.Round;
 import io.picsou.bench.etcd.EtcdLoad;
 import io.picsou.bench.etcd.EtcdServers;
 import io.picsou.bench.etcd.TimedWrites;
-import io.picsou.bench.replica.ProcessMeter;
 import io.picsou.testkit.EtcdMembers;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,9 +26,19 @@ public final class EtcdBench {
   public static final List<Replicator> SYSTEMS =
       List.of(Replicator.PICSOU, Replicator.MIRRORMAKER, Replicator.MAKE_MIRROR);
 
-  /** It is well above the 60 s after which a broker aborts the transaction of a killed worker. */
   private static final int START_SECONDS = 180;
 
+  /**
+   * Connect and the consumer group notice a lost worker after 10 s, and its peers learn that within
+   * 3 s. Their rebalances may pause a copy that had already resumed.
+   */
+  private static final Duration REBALANCES = Duration.ofSeconds(15);
+
+  /** Several times the number of calls after which the JVM optimizes a method. */
+  private static final long CLIENT_WARM_UP_WRITES = 60_000;
+
+  private static final int CLIENT_WARM_UP_SECONDS = 30;
+  private static final int CLIENT_WARM_UP_BYTES = 500;
   private static final int CRASH_LOAD = 100;
   private static final long CRASH_AFTER_MILLIS = 1_000;
   private static final long HEALTH_MILLIS = 500;
@@ -40,6 +50,8 @@ public final class EtcdBench {
   private final List<Round> rounds = new ArrayList<>();
   private final Map<String, Long> pids = new HashMap<>();
   private Double pause;
+  private boolean gaveUp;
+  private String lost;
 
   /**
    * Prepares a run.
@@ -50,6 +62,32 @@ public final class EtcdBench {
     this.system = system;
     this.options = options;
     this.progress = progress;
+  }
+
+  /**
+   * Warms up this JVM, which all systems share, so that the first one does not pay for that. It
+   * writes to a single etcd member, which also stands in for the copy.
+   */
+  public static void warmUpClient(EtcdOptions options, Path directory)
+      throws IOException, InterruptedException {
+    // At a low rate, a minute's writes get further than a measurement would.
+    long goal =
+        options.highestLoad() == 0
+            ? CLIENT_WARM_UP_WRITES
+            : Math.min(CLIENT_WARM_UP_WRITES, 60L * options.highestLoad());
+    try (EtcdMembers etcd = EtcdServers.of(directory, List.of(Host.loopback("etcd")));
+        TimedWrites writes =
+            new TimedWrites(etcd.endpoints(), etcd.endpoints(), CLIENT_WARM_UP_BYTES)) {
+      etcd.start();
+      etcd.awaitReady();
+      long begin = System.nanoTime();
+      // Short rounds include the code for new connections, whose first use discards compiled code.
+      while (writes.count() < goal && secondsSince(begin) < CLIENT_WARM_UP_SECONDS) {
+        long before = writes.count();
+        write(writes, 0, 1);
+        writes.verifyAfter(before);
+      }
+    }
   }
 
   /**
@@ -64,7 +102,7 @@ public final class EtcdBench {
         EtcdReplication replication =
             system == Replicator.MAKE_MIRROR
                 ? new MakeMirror(directory)
-                : new EtcdConnectors(system, directory);
+                : new EtcdConnectors(system, options, directory);
         TimedWrites writes =
             new TimedWrites(source.endpoints(), target.endpoints(), options.bytes())) {
       source.awaitReady();
@@ -83,16 +121,18 @@ public final class EtcdBench {
         measurePause(replication, writes);
       }
       writes.verifyAfter(0);
-      return new EtcdResult(system, rounds, pause, /* problem= */ null, /* failed= */ false);
+      return new EtcdResult(
+          system, rounds, pause, gaveUp, lost, /* problem= */ null, /* failed= */ false);
     } catch (TimeoutException e) {
-      return new EtcdResult(system, rounds, pause, e.getMessage(), /* failed= */ false);
+      return new EtcdResult(
+          system, rounds, pause, gaveUp, lost, e.getMessage(), /* failed= */ false);
     } catch (IOException | RuntimeException e) {
       // gRPC reports an interruption as a failed call.
       if (Thread.interrupted()) {
         throw new InterruptedException(e.toString());
       }
       String problem = Objects.requireNonNullElse(e.getMessage(), e.toString());
-      return new EtcdResult(system, rounds, pause, problem, /* failed= */ true);
+      return new EtcdResult(system, rounds, pause, gaveUp, lost, problem, /* failed= */ true);
     }
   }
 
@@ -127,14 +167,23 @@ public final class EtcdBench {
     long before = writes.count();
     try (EtcdLoad load = writes.start(CRASH_LOAD)) {
       Thread.sleep(CRASH_AFTER_MILLIS);
-      replication.crash();
+      lost = replication.crash();
       long crashed = System.nanoTime();
-      pause = secondsUntil(() -> writes.readNewestNanos() - crashed > 0, START_SECONDS);
+      long watchedNanos = lost == null ? 0 : REBALANCES.toNanos();
+      double longest = 0;
+      long newest = crashed;
+      while (newest - crashed <= watchedNanos && longest <= options.giveUpSeconds()) {
+        Thread.sleep(SAMPLE_MILLIS);
+        longest = Math.max(longest, Math.min(secondsSince(newest), secondsSince(crashed)));
+        newest = writes.readNewestNanos();
+      }
+      gaveUp = longest > options.giveUpSeconds();
+      pause = Math.min(longest, options.giveUpSeconds());
       load.stop();
     }
-    if (pause == null) {
+    if (gaveUp) {
       replication.checkHealthy();
-      throw new IOException("replication has not resumed " + START_SECONDS + " s after the crash");
+      throw new TimeoutException("the run ended there");
     }
     boolean caughtUp =
         secondsUntil(() -> writes.hasAllAfter(before), options.giveUpSeconds()) != null;
@@ -174,23 +223,12 @@ public final class EtcdBench {
       String name, int rate, EtcdReplication replication, TimedWrites writes, List<Round> results)
       throws IOException, InterruptedException, TimeoutException {
     long before = writes.count();
-    Map<String, Double> cpuBefore = cpuSeconds();
-    List<Double> ages = new ArrayList<>();
+    CpuMeter cpu = new CpuMeter(pids);
     long begin = System.nanoTime();
-    try (EtcdLoad load = writes.start(rate)) {
-      do {
-        Thread.sleep(SAMPLE_MILLIS);
-        // The copy was up to date when the round began, however old its newest value was.
-        ages.add(Math.min(secondsSince(writes.readNewestNanos()), secondsSince(begin)));
-      } while (secondsSince(begin) < options.seconds());
-      load.stop();
-    }
+    Spread age = write(writes, rate, options.seconds());
     double perSecond = (writes.count() - before) / secondsSince(begin);
     Double equalAfter = secondsUntil(() -> writes.hasAllAfter(before), options.giveUpSeconds());
-    Map<String, Double> cpu = cpuSeconds();
-    // A process that has exited reports 0.
-    cpu.replaceAll((process, total) -> Math.max(0.0, total - cpuBefore.get(process)));
-    Round round = new Round(rate, perSecond, Spread.of(ages.stream()), equalAfter, cpu);
+    Round round = new Round(rate, perSecond, age, equalAfter, cpu.seconds());
     results.add(round);
     progress.accept(name, round);
     requireEqual(replication, writes, before, equalAfter != null);
@@ -216,10 +254,20 @@ public final class EtcdBench {
     }
   }
 
-  private Map<String, Double> cpuSeconds() {
-    Map<String, Double> seconds = new HashMap<>();
-    pids.forEach((name, pid) -> seconds.put(name, ProcessMeter.cpuNanos(pid) / 1e9));
-    return seconds;
+  /** Writes for a time, and returns the age of the copy meanwhile. */
+  private static Spread write(TimedWrites writes, int rate, int seconds)
+      throws IOException, InterruptedException {
+    List<Double> ages = new ArrayList<>();
+    long begin = System.nanoTime();
+    try (EtcdLoad load = writes.start(rate)) {
+      do {
+        Thread.sleep(SAMPLE_MILLIS);
+        // The copy was up to date when the round began, however old its newest value was.
+        ages.add(Math.min(secondsSince(writes.readNewestNanos()), secondsSince(begin)));
+      } while (secondsSince(begin) < seconds);
+      load.stop();
+    }
+    return Spread.of(ages.stream());
   }
 
   /** Returns how long it took until a condition held, or null if it did not within the limit. */

@@ -1,75 +1,120 @@
 package io.picsou.bench.connect;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Collections.frequency;
+
 import io.picsou.bench.connect.Replicator.Connector;
 import io.picsou.bench.connect.Replicator.Endpoints;
 import io.picsou.bench.net.Network;
+import io.picsou.bench.net.TcpConditions;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.testkit.ConnectWorkers;
+import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Replicates etcd through a broker and two workers with exactly-once support. A Picsou link or
- * MirrorMaker 2 connects the etcd connectors. Not thread-safe.
+ * Replicates etcd through one broker, one worker at the primary, and the workers of the standby. A
+ * Picsou link or MirrorMaker 2 connects the etcd connectors. Not thread-safe.
  */
 final class EtcdConnectors implements EtcdReplication {
-  private static final Topology TOPOLOGY = new Topology(1, 0, 0, 0, 1);
+  /** Only their log shows which of the appliers is active. */
+  static final String LOG_TAKEOVERS =
+      "-Dorg.slf4j.simpleLogger.log." + StandbyApplier.class.getName() + "=debug";
+
+  /** Provides the settings of one of a pair's connectors. */
+  interface Settings {
+    Map<String, String> of(ConnectMirror mirror, ConnectorRole role) throws InterruptedException;
+  }
 
   private final Replicator system;
   private final ConnectBench bench;
   private List<Connector> connectors = List.of();
 
   /** Starts the broker and the workers. */
-  EtcdConnectors(Replicator system, Path directory) throws IOException, InterruptedException {
+  EtcdConnectors(Replicator system, EtcdOptions options, Path directory)
+      throws IOException, InterruptedException {
     this.system = system;
-    this.bench = ConnectBench.start(TOPOLOGY, Network.LOOPBACK, directory, /* exactlyOnce= */ true);
+    Topology topology = new Topology(options.workers(), 1, 0, 0, 0, TcpConditions.DEFAULT, 1);
+    this.bench = ConnectBench.start(topology, Network.LOOPBACK, directory, options.servers());
   }
 
   @Override
   public void start(List<String> source, List<String> target)
       throws IOException, InterruptedException {
-    connectors = pipeline(system, source, target, bench.newEndpoints(target.size()));
+    connectors =
+        pipeline(system, source, target, bench.newEndpoints(target.size()), this::negotiate);
     Connector first = connectors.get(0);
     Connector last = connectors.get(connectors.size() - 1);
+    Map<String, String> topic = renamed(first.settings(), "topic.creation.default.", "");
+    topic.keySet().removeAll(List.of("partitions", "replication.factor"));
     // MirrorMaker 2 would take minutes to discover a topic that is created after its start.
-    bench.createTopics(first.settings().get("topic"), last.settings().get("topics"), first.tasks());
+    bench.createTopics(
+        first.settings().get("topic"), last.settings().get("topics"), first.tasks(), topic);
     for (Connector connector : connectors) {
       bench.clusterOf(connector).create(connector);
     }
   }
 
-  /**
-   * Returns the connectors in the order in which a write passes them. Picsou's own have the
-   * settings of {@code picsou connect start}.
-   */
+  private Map<String, String> negotiate(ConnectMirror mirror, ConnectorRole role)
+      throws InterruptedException {
+    boolean sending = mirror.sideOf(role).equals(mirror.from());
+    return (sending ? bench.sendingCluster() : bench.receivingCluster()).negotiate(mirror, role);
+  }
+
+  /** Returns the connectors in the order in which a write passes them. */
   static List<Connector> pipeline(
-      Replicator system, List<String> source, List<String> target, Endpoints endpoints) {
-    if (!system.isMirrorMaker()) {
-      ConnectMirror mirror = mirror(source, target, endpoints);
-      return List.of(
-          connector(mirror, ConnectorRole.ETCD_SOURCE, Map.of()),
-          connector(mirror, ConnectorRole.PICSOU_SINK, Map.of()),
-          connector(mirror, ConnectorRole.PICSOU_SOURCE, Map.of()),
-          connector(mirror, ConnectorRole.ETCD_SINK, Map.of()));
-    }
+      Replicator system,
+      List<String> source,
+      List<String> target,
+      Endpoints endpoints,
+      Settings accepted)
+      throws InterruptedException {
     // MirrorMaker 2 needs only one copy of the log, so only one member is read.
-    ConnectMirror mirror = mirror(source.subList(0, 1), target, endpoints);
+    ConnectMirror mirror =
+        mirror(system.isMirrorMaker() ? source.subList(0, 1) : source, target, endpoints);
+    Connector reader = connector(mirror, ConnectorRole.ETCD_SOURCE, accepted);
+    Connector sender = connector(mirror, ConnectorRole.PICSOU_SINK, accepted);
+    Connector receiver = connector(mirror, ConnectorRole.PICSOU_SOURCE, accepted);
+    Connector applier = connector(mirror, ConnectorRole.ETCD_SINK, accepted);
+    if (!system.isMirrorMaker()) {
+      return List.of(reader, sender, receiver, applier);
+    }
+    // It consumes like a sender, but keeps its larger fetches, and produces like a receiver.
+    // The etcd source paces its batches, so a delay of its own would only age the copy.
     String topic = mirror.topic(ConnectorRole.ETCD_SOURCE);
-    Map<String, String> settings = new HashMap<>(system.mirrorMaker(topic, TOPOLOGY, endpoints));
-    settings.put("exactly.once.support", "required");
-    settings.put("source.consumer.isolation.level", "read_committed");
-    Map<String, String> oneCopy = Map.of("topics", system.target(topic), "tasks.max", "1");
-    return List.of(
-        connector(mirror, ConnectorRole.ETCD_SOURCE, Map.of()),
-        new Connector(false, "mirrormaker", settings),
-        connector(mirror, ConnectorRole.ETCD_SINK, oneCopy));
+    Map<String, String> settings =
+        system.mirrorMaker(topic, new Topology(1, 0, 0, 0, 1), endpoints);
+    renamed(sender.settings(), "consumer.override.", "source.consumer.")
+        .forEach(settings::putIfAbsent);
+    for (String prefix : List.of("producer.override.", "consumer.override.")) {
+      settings.putAll(renamed(receiver.settings(), prefix, prefix));
+    }
+    applier.settings().putAll(Map.of("topics", system.target(topic), "tasks.max", "1"));
+    return List.of(reader, new Connector(false, "mirrormaker", settings), applier);
+  }
+
+  /** Returns the settings that have a prefix, with another prefix in its place. */
+  private static Map<String, String> renamed(Map<String, String> settings, String from, String to) {
+    Map<String, String> renamed = new HashMap<>();
+    settings.forEach(
+        (key, value) -> {
+          if (key.startsWith(from)) {
+            renamed.put(to + key.substring(from.length()), value);
+          }
+        });
+    return renamed;
   }
 
   private static ConnectMirror mirror(
@@ -86,10 +131,9 @@ final class EtcdConnectors implements EtcdReplication {
     return ConnectMirror.withNewId(pair, from, to, /* replace= */ false);
   }
 
-  private static Connector connector(
-      ConnectMirror mirror, ConnectorRole role, Map<String, String> overrides) {
-    Map<String, String> settings = new HashMap<>(mirror.settings(role));
-    settings.putAll(overrides);
+  private static Connector connector(ConnectMirror mirror, ConnectorRole role, Settings accepted)
+      throws InterruptedException {
+    Map<String, String> settings = new HashMap<>(accepted.of(mirror, role));
     return new Connector(mirror.sideOf(role).equals(mirror.from()), mirror.name(role), settings);
   }
 
@@ -99,17 +143,52 @@ final class EtcdConnectors implements EtcdReplication {
 
   @Override
   public Map<String, Long> pids() {
-    return Map.of(
-        "broker", bench.brokerPids().get(0),
-        "worker-A", bench.sendingCluster().workers().process(0).pid(),
-        "worker-B", bench.receivingCluster().workers().process(0).pid());
+    return bench.pids();
   }
 
   @Override
-  public void crash() throws IOException {
-    ConnectWorkers workers = bench.receivingCluster().workers();
-    workers.process(0).close();
-    workers.start(0);
+  public String crash() throws IOException, InterruptedException {
+    ConnectCluster standby = bench.receivingCluster();
+    if (standby.workers().size() == 1) {
+      standby.kill(0);
+      return null;
+    }
+    String link = connectors.get(connectors.size() - 2).name();
+    String sink = connectors.get(connectors.size() - 1).name();
+    List<Integer> receivers = standby.checkHealthy(link).stream().map(standby::workerOf).toList();
+    List<Integer> active = new ArrayList<>();
+    for (Task task : standby.checkHealthy(sink)) {
+      int worker = standby.workerOf(task);
+      List<String> log = Files.readAllLines(standby.workers().process(worker).log(), ISO_8859_1);
+      if (isActive(sink + "-" + task.id(), log)) {
+        active.add(worker);
+      }
+    }
+    int victim = victim(receivers, active);
+    standby.kill(victim);
+    return "%d of %d tasks of %s and %d of %d active appliers"
+        .formatted(
+            frequency(receivers, victim),
+            receivers.size(),
+            link,
+            frequency(active, victim),
+            active.size());
+  }
+
+  /** An applier starts as active, and logs each change. */
+  static boolean isActive(String task, List<String> log) {
+    return !log.stream()
+        .filter(line -> line.contains(task + "]") && line.contains(StandbyApplier.class.getName()))
+        .reduce("", (earlier, later) -> later)
+        .endsWith("standing by");
+  }
+
+  /** Given the worker of each task, returns that with most receivers, and then most appliers. */
+  static int victim(List<Integer> receivers, List<Integer> activeAppliers) {
+    return Collections.max(
+        receivers,
+        Comparator.<Integer>comparingInt(worker -> frequency(receivers, worker))
+            .thenComparingInt(worker -> frequency(activeAppliers, worker)));
   }
 
   @Override

@@ -9,12 +9,15 @@ import java.util.List;
 /**
  * The options of a benchmark from etcd to etcd.
  *
+ * @param workers the number of workers at the standby
  * @param loads the writes per second, where 0 is full speed. They are sorted by speed, so that a
  *     system that falls behind has already completed the lower ones
  * @param profile the directory for profiles, or null for none
  */
 public record EtcdOptions(
     int members,
+    int workers,
+    ServerOptions servers,
     int bytes,
     List<Integer> loads,
     int seconds,
@@ -37,7 +40,7 @@ public record EtcdOptions(
     checkArgument(members >= 1 && members <= MAX_MEMBERS, "--members must be 1 to %s", MAX_MEMBERS);
     checkArgument(bytes >= Long.BYTES && bytes <= MAX_BYTES, "--bytes must be 8 to %s", MAX_BYTES);
     checkArgument(!loads.isEmpty() && loads.get(0) >= 0, "--loads must be rates of 0 or more");
-    checkArgument(seconds >= 1, "--seconds must be at least 1");
+    checkArgument(servers.rebalanceDelayMillis() >= 0, "--rebalance-delay-ms must not be negative");
     checkArgument(giveUpSeconds >= 1, "--give-up must be at least 1");
   }
 

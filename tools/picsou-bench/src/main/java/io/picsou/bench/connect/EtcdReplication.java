@@ -12,8 +12,13 @@ interface EtcdReplication extends AutoCloseable {
   /** Returns the current ID of each process, by name. */
   Map<String, Long> pids();
 
-  /** Kills the process that writes to the target, and starts it again without waiting for it. */
-  void crash() throws IOException;
+  /**
+   * Kills the process that matters most to the target. If no other one can replace it, it is
+   * started again without waiting for it.
+   *
+   * @return what was lost for good, or null after a restart
+   */
+  String crash() throws IOException, InterruptedException;
 
   /** Fails with the reason if a process has exited or a task has failed. */
   void checkHealthy() throws IOException, InterruptedException;

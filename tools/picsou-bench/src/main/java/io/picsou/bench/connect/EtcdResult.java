@@ -8,11 +8,19 @@ import java.util.Map;
  * The results of one system from etcd to etcd. All times are in seconds.
  *
  * @param pause how long a crash interrupted the replication, or null if it was not measured
+ * @param gaveUp true if the pause had not ended after that time
+ * @param lost the tasks of the killed worker, or null if the killed process was restarted
  * @param problem why the run ended early, or null if it ended with an equal copy
  * @param failed true if the problem is an error, and not merely that the system fell behind
  */
 public record EtcdResult(
-    Replicator system, List<Round> rounds, Double pause, String problem, boolean failed) {
+    Replicator system,
+    List<Round> rounds,
+    Double pause,
+    boolean gaveUp,
+    String lost,
+    String problem,
+    boolean failed) {
   /**
    * The results of one load in one round.
    *

@@ -34,9 +34,10 @@ final class MakeMirror implements EtcdReplication {
   }
 
   @Override
-  public void crash() throws IOException {
+  public String crash() throws IOException {
     process.close();
     process.start(command);
+    return null;
   }
 
   @Override

@@ -29,6 +29,9 @@ public enum Replicator {
   private static final String STRING_CONVERTER = "org.apache.kafka.connect.storage.StringConverter";
   private static final String FETCH_BYTES = "max.partition.fetch.bytes";
 
+  /** Kafka's default for {@code fetch.max.bytes}. */
+  static final long MAX_REMOTE_FETCH_BYTES = 50 << 20;
+
   /** The producer settings of all systems. They are those of {@code examples/connect}. */
   static final Map<String, String> PRODUCER =
       Map.of(
@@ -126,6 +129,12 @@ public enum Replicator {
     settings.put("header.converter", BYTE_ARRAY_CONVERTER);
     PRODUCER.forEach((name, value) -> settings.put("producer.override." + name, value));
     consumer(topology).forEach((name, value) -> settings.put("source.consumer." + name, value));
+    if (topology.rttMillis() > 0) {
+      // Only MirrorMaker 2 pays a round trip between the sides for each fetch.
+      settings.put(
+          "source.consumer." + FETCH_BYTES,
+          Long.toString(topology.fetchBytes(MAX_REMOTE_FETCH_BYTES)));
+    }
     return settings;
   }
 

@@ -33,6 +33,9 @@ final class TopicFeed implements AutoCloseable {
    */
   private static final int LIMITED_BATCH_BYTES = 32_768;
 
+  /** Batches are larger than that only if a fetch still has this many. */
+  private static final int BATCHES_PER_FETCH = 128;
+
   /**
    * The payload in each compressed batch of a backlog, which is the size of zstd's window at
    * Kafka's default level. The feed ends these batches itself, because {@code batch.size} applies
@@ -83,7 +86,8 @@ final class TopicFeed implements AutoCloseable {
    */
   static Map<String, Object> settings(Topology topology, String bootstrap, Load load) {
     boolean compressed = load.payloads().history();
-    int plainBatchBytes = topology.isLimited() ? LIMITED_BATCH_BYTES : BATCH_BYTES;
+    long share = topology.fetchBytes(Replicator.MAX_REMOTE_FETCH_BYTES) / BATCHES_PER_FETCH;
+    int plainBatchBytes = (int) Math.max(LIMITED_BATCH_BYTES, Math.min(BATCH_BYTES, share));
     int compressedBatchBytes = load.isBacklog() ? 2 * COMPRESSED_BATCH_BYTES : BATCH_BYTES;
     return Map.of(
         "bootstrap.servers",

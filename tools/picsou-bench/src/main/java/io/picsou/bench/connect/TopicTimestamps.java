@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.picsou.core.entry.EntryHeaders;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -27,9 +28,11 @@ final class TopicTimestamps implements AutoCloseable {
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final List<TopicPartition> partitions;
   private final boolean copies;
+  private final boolean packed;
 
   TopicTimestamps(Replicator system, String bootstrap, String topic, int partitionCount) {
     this.copies = !system.isMirrorMaker();
+    this.packed = system == Replicator.PACKED;
     // The consumer prefetches at the end of a partition, which delays its next request.
     Map<String, Object> settings =
         Map.of(
@@ -43,6 +46,16 @@ final class TopicTimestamps implements AutoCloseable {
         IntStream.range(0, partitionCount).mapToObj(i -> new TopicPartition(topic, i)).toList();
     this.consumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /**
+   * Returns {@link #lastSequence}, or the number of records while that is below the goal. Reading
+   * records during a measurement would take CPU time from only one of the systems.
+   */
+  long progress(long goal) {
+    long records =
+        copies && !packed ? Collections.min(consumer.endOffsets(partitions).values()) : goal;
+    return records < goal ? records : lastSequence();
   }
 
   /** Returns the number of entries that have arrived. */

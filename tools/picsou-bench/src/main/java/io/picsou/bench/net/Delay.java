@@ -6,6 +6,6 @@ public enum Delay {
   NONE,
   /** The kernel's netem queueing discipline. */
   NETEM,
-  /** A {@link DelayLine} process, for kernels without netem. */
+  /** A {@link DelayLine} process, for kernels without netem and for packet loss. */
   DELAY_LINE
 }

@@ -1,32 +1,48 @@
 package io.picsou.bench.net;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * A process that delays Ethernet frames between two network devices, in both directions and in
- * order. It replaces netem on kernels that lack it. It is invisible to the hosts, whose TCP sees
- * the longer round trip.
+ * order. It replaces netem on kernels that lack it, and wherever packets are to be lost. It is
+ * invisible to the hosts, whose TCP sees the longer round trip.
  *
  * <p>The devices are {@code macvtap} files, on which one read or write transfers one frame. Each
  * frame starts with a virtio header that lists the offloaded work, such as checksums and
  * segmentation. The header is forwarded unchanged, so a frame may hold up to 64 KiB of segments.
  */
 final class DelayLine {
+  /**
+   * The writer sleeps at least this long, or 2% of a short delay, so that a fast line does not wake
+   * it for every frame.
+   */
+  private static final long MIN_SLEEP_NANOS = 500_000;
+
+  private static volatile double lossPercent;
+
   private final FileChannel in;
-  private final FileChannel out;
+  private final PacketLoss out;
   private final long delayNanos;
   private final FrameQueue queue;
   private final Thread writer;
 
+  /** Only a writer without any frame needs to be woken by the next one. */
+  private volatile boolean idle;
+
   private DelayLine(FileChannel in, FileChannel out, long delayNanos, int capacityBytes) {
     this.in = in;
-    this.out = out;
+    this.out = new PacketLoss(out, () -> ThreadLocalRandom.current().nextDouble(100) < lossPercent);
     this.delayNanos = delayNanos;
     this.queue = new FrameQueue(capacityBytes);
     this.writer = new Thread(() -> orHalt(this::write), "delay-writer");
@@ -34,6 +50,7 @@ final class DelayLine {
 
   /**
    * Forwards frames until standard input is closed, which happens when the parent process exits.
+   * Each line of input sets the percentage of packets to lose.
    *
    * @param arguments the two device files, the one-way delay in nanoseconds, and the buffer size in
    *     bytes for each direction
@@ -45,9 +62,10 @@ final class DelayLine {
         RandomAccessFile far = new RandomAccessFile(arguments[1], "rw")) {
       start(near, far, delayNanos, capacityBytes);
       start(far, near, delayNanos, capacityBytes);
+      BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       System.out.println("ready");
-      while (System.in.read() >= 0) {
-        // Only the end of the input matters.
+      for (String line = input.readLine(); line != null; line = input.readLine()) {
+        lossPercent = Double.parseDouble(line);
       }
     }
     Runtime.getRuntime()
@@ -79,22 +97,28 @@ final class DelayLine {
       }
       int bytes = in.read(frame);
       queue.add(bytes, System.nanoTime() + delayNanos);
-      LockSupport.unpark(writer);
+      if (idle) {
+        LockSupport.unpark(writer);
+      }
     }
   }
 
   private void write() throws IOException {
     while (true) {
       if (queue.isEmpty()) {
-        LockSupport.park(this);
+        idle = true;
+        if (queue.isEmpty()) {
+          LockSupport.park(this);
+        }
+        idle = false;
         continue;
       }
       long wait = queue.dueNanos() - System.nanoTime();
       if (wait > 0) {
-        LockSupport.parkNanos(this, wait);
+        LockSupport.parkNanos(this, Math.max(wait, Math.min(MIN_SLEEP_NANOS, delayNanos / 50)));
         continue;
       }
-      out.write(queue.first());
+      out.forward(queue.first().slice());
       queue.remove();
     }
   }

@@ -68,8 +68,10 @@ final class FrameQueue {
    * Returns true if the queue is empty. Only the consumer may call this and the following methods.
    */
   boolean isEmpty() {
-    skipGap();
-    return removed.get() == added.get();
+    // The producer may add a gap at any time, so both checks must use the same reading.
+    long end = added.get();
+    skipGap(end);
+    return removed.get() == end;
   }
 
   /** Returns the due time of the first frame. The queue must not be empty. */
@@ -89,9 +91,9 @@ final class FrameQueue {
     removed.addAndGet(align(HEADER_BYTES + bytes));
   }
 
-  private void skipGap() {
+  private void skipGap(long end) {
     int at = position(removed.get());
-    if (removed.get() != added.get() && ring.getInt(at + Long.BYTES) == WRAP) {
+    if (removed.get() != end && ring.getInt(at + Long.BYTES) == WRAP) {
       removed.addAndGet(ring.capacity() - at);
     }
   }

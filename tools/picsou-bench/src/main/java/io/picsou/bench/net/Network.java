@@ -2,6 +2,7 @@ package io.picsou.bench.net;
 
 import io.picsou.testkit.Host;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 
 /** The network that the processes of a benchmark run on. */
@@ -33,8 +34,9 @@ public interface Network {
   Host host(String name);
 
   /**
-   * Switches the bandwidth limits between the regions off, or on again. A benchmark switches them
-   * off after its measurement, so that a slow system delivers its backlog in reasonable time.
+   * Switches the bandwidth limits and the packet loss between the regions off, or on again. A
+   * benchmark switches them off after its measurement, so that a slow system delivers its backlog
+   * in reasonable time.
    */
   void limitLinks(boolean limited) throws IOException;
 
@@ -43,4 +45,9 @@ public interface Network {
    * readings are comparable only if the limits were not switched between them.
    */
   Optional<WireBytes> wireBytes() throws IOException;
+
+  /** Returns the IDs of the processes that emulate the network, by name. */
+  default Map<String, Long> pids() {
+    return Map.of();
+  }
 }

@@ -12,6 +12,8 @@ import java.util.List;
  * @param sharedNicMbit the rates when one host sends to several hosts of the other region at once
  * @param localRttMillis the median round-trip time within a region
  * @param acrossRttMillis the median round-trip time between the regions
+ * @param retransmittedPercent the share of its segments that one host sent again while the pairs
+ *     were measured, because the line or a full queue had dropped them
  * @param delay the mechanism of the delay
  */
 public record NetworkMeasurement(
@@ -20,6 +22,7 @@ public record NetworkMeasurement(
     Shared sharedNicMbit,
     Double localRttMillis,
     Double acrossRttMillis,
+    Double retransmittedPercent,
     Delay delay) {
 
   /** The range and the median of rates that should all be equal. */

@@ -58,13 +58,22 @@ public final class NetworkMeter implements AutoCloseable {
   private NetworkMeasurement measure() throws IOException {
     Double localRtt = localRtt();
     if (regions.size() == 1) {
-      return new NetworkMeasurement(nics(), null, null, localRtt, null, network.delay());
+      return new NetworkMeasurement(nics(), null, null, localRtt, null, null, network.delay());
     }
     List<ProbeProcess> near = regions.get(0);
     List<ProbeProcess> far = regions.get(1);
     double acrossRtt = roundTrip(near.get(0), far.get(0));
+    Spread pairs = pairs(near, far);
+    near.get(0).request("retransmitted");
+    double retransmitted = near.get(0).readNumbers().get(0);
     return new NetworkMeasurement(
-        nics(), pairs(near, far), shared(near.get(0), far), localRtt, acrossRtt, network.delay());
+        nics(),
+        pairs,
+        shared(near.get(0), far),
+        localRtt,
+        acrossRtt,
+        retransmitted,
+        network.delay());
   }
 
   /**

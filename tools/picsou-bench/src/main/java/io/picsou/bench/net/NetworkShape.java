@@ -17,7 +17,12 @@ import java.util.regex.Pattern;
  * @param rttMillis the added round-trip time between the regions, at most {@value #MAX_RTT_MILLIS}
  */
 public record NetworkShape(
-    List<List<String>> regions, int nicMbit, double pairMbit, double lineMbit, int rttMillis) {
+    List<List<String>> regions,
+    int nicMbit,
+    double pairMbit,
+    double lineMbit,
+    int rttMillis,
+    TcpConditions tcp) {
   /** More than a round trip to a geostationary satellite. */
   public static final int MAX_RTT_MILLIS = 1_000;
 
@@ -40,10 +45,17 @@ public record NetworkShape(
     checkRate("pair-mbit", pairMbit);
     checkRate("line-mbit", lineMbit);
     check("rtt-ms", rttMillis, 0, MAX_RTT_MILLIS);
-    if (regions.size() == 1 && (pairMbit > 0 || lineMbit > 0 || rttMillis > 0)) {
+    if (regions.size() == 1
+        && (pairMbit > 0 || lineMbit > 0 || rttMillis > 0 || tcp.lossPercent() > 0)) {
       throw new IllegalArgumentException(
-          "pair-mbit, line-mbit and rtt-ms need two regions: they apply between them");
+          "pair-mbit, line-mbit, rtt-ms and loss-percent need two regions: they apply between them");
     }
+  }
+
+  /** Creates a shape without packet loss. */
+  public NetworkShape(
+      List<List<String>> regions, int nicMbit, double pairMbit, double lineMbit, int rttMillis) {
+    this(regions, nicMbit, pairMbit, lineMbit, rttMillis, TcpConditions.DEFAULT);
   }
 
   private static void checkRegions(List<List<String>> regions) {

@@ -10,6 +10,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +26,8 @@ import java.util.concurrent.Future;
  * <ul>
  *   <li>{@code send WARM_MILLIS MEASURED_MILLIS ADDRESS...} sends to all of them at once and
  *       answers with Mbit/s of payload for each, as measured by the receiver;
+ *   <li>{@code retransmitted} answers with the percentage of retransmissions among all segments
+ *       that the host has sent;
  *   <li>{@code rtt COUNT ADDRESS} answers with the median round trip in ms.
  * </ul>
  */
@@ -62,11 +66,25 @@ final class Probe {
       if (words[0].equals("rtt")) {
         return Double.toString(roundTripMillis(Integer.parseInt(words[1]), words[2]));
       }
+      if (words[0].equals("retransmitted")) {
+        return Double.toString(retransmittedPercent());
+      }
       List<String> addresses = Arrays.asList(words).subList(3, words.length);
       return send(Integer.parseInt(words[1]), Integer.parseInt(words[2]), addresses);
     } catch (Exception e) {
       return "failed: " + e;
     }
+  }
+
+  private static double retransmittedPercent() throws IOException {
+    List<List<String>> table =
+        Files.readAllLines(Path.of("/proc/net/snmp")).stream()
+            .filter(line -> line.startsWith("Tcp:"))
+            .map(line -> List.of(line.split(" ")))
+            .toList();
+    double again = Double.parseDouble(table.get(1).get(table.get(0).indexOf("RetransSegs")));
+    double first = Double.parseDouble(table.get(1).get(table.get(0).indexOf("OutSegs")));
+    return 100 * again / (first + again);
   }
 
   private static String send(int warmMillis, int measuredMillis, List<String> addresses)

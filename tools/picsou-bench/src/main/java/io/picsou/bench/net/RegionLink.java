@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Connects the bridges of the two regions. Traffic leaves region i through the device xi, whose
@@ -53,41 +54,59 @@ final class RegionLink {
 
   private final Namespace bridges;
   private final NetworkShape shape;
+  private Delay delay = Delay.NONE;
+
+  /** Null without a delay line. */
+  private Process process;
 
   private RegionLink(Namespace bridges, NetworkShape shape) {
     this.bridges = bridges;
     this.shape = shape;
   }
 
-  /** Connects the bridges br0 and br1, and returns the mechanism of the delay. */
-  static Delay join(Namespace bridges, NetworkShape shape) throws IOException {
+  /** Connects the bridges br0 and br1. */
+  static RegionLink join(Namespace bridges, NetworkShape shape) throws IOException {
     RegionLink link = new RegionLink(bridges, shape);
     link.addDevices();
-    limit(bridges, shape, true);
-    if (shape.rttMillis() == 0) {
+    if (shape.tcp().lossPercent() > 0 || (shape.rttMillis() > 0 && !link.hasNetem())) {
+      link.delayLine();
+      link.delay = Delay.DELAY_LINE;
+    } else {
       link.connectDirectly();
-      return Delay.NONE;
+      if (shape.rttMillis() > 0) {
+        link.netem();
+        link.delay = Delay.NETEM;
+      }
     }
-    if (link.hasNetem()) {
-      link.connectDirectly();
-      link.netem();
-      return Delay.NETEM;
-    }
-    link.delayLine();
-    return Delay.DELAY_LINE;
+    link.limit(true);
+    return link;
   }
 
-  /** Switches the limit of the shared line on or off, which may reset the byte counts. */
-  static void limit(Namespace bridges, NetworkShape shape, boolean limited) throws IOException {
+  Delay delay() {
+    return delay;
+  }
+
+  Map<String, Long> pids() {
+    return process == null ? Map.of() : Map.of("line", process.pid());
+  }
+
+  /** Switches the shared line's limit and the loss on or off, which may reset the byte counts. */
+  void limit(boolean limited) throws IOException {
     TrafficLimits limits = new TrafficLimits(shape);
     bridges.tc(List.of(limits.line("x0", limited), limits.line("x1", limited)));
+    if (process != null) {
+      process
+          .outputWriter(StandardCharsets.UTF_8)
+          .append((limited ? shape.tcp().lossPercent() : 0) + "\n")
+          .flush();
+    }
   }
 
   /**
    * Returns the bytes that have crossed. They come from the queues, because a device's own counters
    * would miss the headers of coalesced segments.
    */
-  static WireBytes bytes(Namespace bridges) throws IOException {
+  WireBytes bytes() throws IOException {
     return new WireBytes(bridges.sentBytes("x0"), bridges.sentBytes("x1"));
   }
 
@@ -120,9 +139,9 @@ final class RegionLink {
   }
 
   private void netem() throws IOException {
-    String delay =
+    String qdisc =
         "root netem delay %dus limit %d".formatted(oneWayMicros(), TrafficLimits.UNLIMITED_PACKETS);
-    bridges.tc(List.of("qdisc add dev y0 " + delay, "qdisc add dev y1 " + delay));
+    bridges.tc(List.of("qdisc add dev y0 " + qdisc, "qdisc add dev y1 " + qdisc));
   }
 
   private void delayLine() throws IOException {
@@ -131,9 +150,17 @@ final class RegionLink {
       lines.add(
           "link add link y%d name tap%d index %d type macvtap mode passthru"
               .formatted(i, i, FIRST_TAP_INDEX + i));
-      lines.add("link set tap%d up".formatted(i));
+      // A short queue would lose packets whenever the delay line waits for a CPU.
+      lines.add("link set tap%d txqueuelen 10000 up".formatted(i));
     }
-    bridges.ip(lines);
+    try {
+      bridges.ip(lines);
+    } catch (IOException e) {
+      throw new IOException(
+          "loss-percent, and rtt-ms without netem, need the kernel's module macvtap: "
+              + e.getMessage(),
+          e);
+    }
     startDelayLine();
   }
 
@@ -146,7 +173,7 @@ final class RegionLink {
     command.add(Long.toString(oneWayMicros() * 1000));
     command.add(Long.toString(capacityBytes()));
     // The delay line exits with this process, and is killed when its namespace is removed.
-    Process process = JavaProcess.start(command);
+    process = JavaProcess.start(command);
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     String first = output.readLine();
     if (!"ready".equals(first)) {

@@ -40,7 +40,10 @@ public final class ShapedNetwork implements Network, AutoCloseable {
 
   private final Map<String, Node> hosts = new LinkedHashMap<>();
   private final Thread hook = new Thread(this::closeAtExit, "shaped-network");
-  private Delay delay = Delay.NONE;
+
+  /** Null with one region. */
+  private RegionLink link;
+
   private boolean linksLimited = true;
   private boolean closed;
 
@@ -80,7 +83,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     }
     bridges.ip(commands);
     if (shape.regions().size() == 2) {
-      delay = RegionLink.join(bridges, shape);
+      link = RegionLink.join(bridges, shape);
     }
     for (int region = 0; region < shape.regions().size(); region++) {
       List<String> names = shape.regions().get(region);
@@ -112,8 +115,8 @@ public final class ShapedNetwork implements Network, AutoCloseable {
         List.of(
             "link set lo up",
             "address add %s/16 dev eth0 noprefixroute".formatted(address),
-            "link set eth0 up",
-            "route add 10.77.0.0/16 dev eth0 " + TcpSettings.ROUTE));
+            "link set eth0 up"));
+    TcpSettings.addRoute(host, "10.77.0.0/16 dev eth0", shape.tcp().congestionControl());
     TrafficLimits limits = new TrafficLimits(shape);
     host.tc(limits.sender("eth0", addressesOutside(region)));
     bridges.tc(limits.nic(port));
@@ -126,8 +129,8 @@ public final class ShapedNetwork implements Network, AutoCloseable {
       return;
     }
     linksLimited = limited;
-    if (shape.lineMbit() > 0) {
-      RegionLink.limit(namespaces.get(0), shape, limited);
+    if (link != null) {
+      link.limit(limited);
     }
     if (shape.pairMbit() > 0) {
       for (Node node : hosts.values()) {
@@ -141,9 +144,12 @@ public final class ShapedNetwork implements Network, AutoCloseable {
   @Override
   public synchronized Optional<WireBytes> wireBytes() throws IOException {
     checkOpen();
-    return shape.regions().size() == 2
-        ? Optional.of(RegionLink.bytes(namespaces.get(0)))
-        : Optional.empty();
+    return link == null ? Optional.empty() : Optional.of(link.bytes());
+  }
+
+  @Override
+  public synchronized Map<String, Long> pids() {
+    return link == null ? Map.of() : link.pids();
   }
 
   private List<String> addressesOutside(int region) {
@@ -162,7 +168,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
 
   /** Returns the mechanism that delays traffic between the regions. */
   public synchronized Delay delay() {
-    return delay;
+    return link == null ? Delay.NONE : link.delay();
   }
 
   @Override

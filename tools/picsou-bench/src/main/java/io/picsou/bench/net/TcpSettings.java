@@ -1,15 +1,16 @@
 package io.picsou.bench.net;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
 /**
  * The TCP settings of a host. They are the same on every machine, so that results are comparable.
  */
 final class TcpSettings {
-  /**
-   * Selects Linux's default congestion control, because some machines configure another one. It is
-   * an option of the route, because the kernel may refuse it as a setting of the namespace.
-   */
-  static final String ROUTE = "congctl cubic";
-
+  private static final Path AVAILABLE =
+      Path.of("/proc/sys/net/ipv4/tcp_available_congestion_control");
   private static final long MIN_MAX_WINDOW_BYTES = 6 << 20;
 
   /** The rate for which the TCP windows are sized if there is no limit. */
@@ -19,6 +20,25 @@ final class TcpSettings {
   private static final int BYTES_PER_MBIT_MILLI = 125;
 
   private TcpSettings() {}
+
+  /**
+   * Adds a route that selects the congestion control, because the kernel may refuse that as a
+   * setting of the namespace. The kernel loads the algorithm's module on demand.
+   */
+  static void addRoute(Namespace host, String route, String algorithm) throws IOException {
+    try {
+      host.ip(List.of("route add %s congctl %s".formatted(route, algorithm)));
+    } catch (IOException e) {
+      String available = Files.readAllLines(AVAILABLE).get(0).strip();
+      if (List.of(available.split(" ")).contains(algorithm)) {
+        throw e;
+      }
+      throw new IOException(
+          "congestion-control: this kernel has no %s. Install its module tcp_%s, or use one of: %s"
+              .formatted(algorithm, algorithm, available),
+          e);
+    }
+  }
 
   /** Returns a shell script that applies the settings. */
   static String script(NetworkShape shape) {

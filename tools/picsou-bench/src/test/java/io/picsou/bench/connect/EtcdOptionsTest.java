@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 class EtcdOptionsTest {
   @Test
   void fullSpeedIsTheLastLoad() {
-    EtcdOptions options = new EtcdOptions(1, 500, List.of(0, 100, 5, 100), 10, 1, 1, 60, null);
+    EtcdOptions options =
+        new EtcdOptions(1, 1, null, 500, List.of(0, 100, 5, 100), 10, 1, 1, 60, null);
 
     assertThat(options.loads()).containsExactly(5, 100, 0);
     assertThat(options.highestLoad()).isZero();

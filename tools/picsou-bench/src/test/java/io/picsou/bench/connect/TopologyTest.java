@@ -2,6 +2,7 @@ package io.picsou.bench.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.bench.net.TcpConditions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,5 +37,16 @@ class TopologyTest {
     assertThat(new Topology(3, 1, 0, 60, 1).fetchBytes(LIMIT)).isEqualTo(1 << 20);
     assertThat(new Topology(3, 400, 0, 60, 1).fetchBytes(LIMIT)).isEqualTo(LIMIT);
     assertThat(new Topology(3, 0, 0, 60, 1).fetchBytes(LIMIT)).isEqualTo(LIMIT);
+  }
+
+  @Test
+  void packetLossLimitsEachConnectionExceptWithBbr() {
+    Topology cubic = new Topology(3, 3, 0, 200, 60, new TcpConditions(0.1, "cubic"), 1);
+    Topology bbr = new Topology(3, 3, 0, 200, 60, new TcpConditions(0.1, "bbr"), 1);
+
+    assertThat(cubic.bytesPerSecond(1)).isBetween(900_000L, 1_000_000L);
+    assertThat(cubic.bytesPerSecond(9)).isBetween(8_100_000L, 9_000_000L);
+    assertThat(bbr.bytesPerSecond(1)).isEqualTo(25_000_000);
+    assertThat(bbr.fetchBytes(Replicator.MAX_REMOTE_FETCH_BYTES)).isEqualTo(48_000_000);
   }
 }

@@ -108,4 +108,15 @@ class ResultStoreTest {
   void aDirectoryWithoutResultsIsAnError() {
     assertThatThrownBy(store::all).hasMessageContaining("has no results");
   }
+
+  @Test
+  void aFileFromBeforePacketLossIsFound() throws Exception {
+    PointResult result = SampleResults.of(POINT, Kind.MEASURED);
+    store.write(result);
+    String old = Files.readString(file()).replaceAll(",\\s*\"tcp\" : \\{[^}]*}", "");
+    Files.writeString(file(), old);
+
+    assertThat(old).contains("rttMillis").doesNotContain("lossPercent");
+    assertThat(store.find(Kind.MEASURED, POINT, SampleResults.TIMING)).contains(result);
+  }
 }

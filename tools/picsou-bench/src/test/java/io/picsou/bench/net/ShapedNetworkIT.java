@@ -68,6 +68,28 @@ class ShapedNetworkIT {
     assertLimited(measured.at("/sharedNicMbit/total").asDouble(), 20);
   }
 
+  /** No queue overflows without a limit, so TCP retransmits only what the line has lost. */
+  @Test
+  void packetLossSlowsCubicFarMoreThanBbr() throws Exception {
+    String lossy = "--hosts=1 --rtt-ms=10 --loss-percent=2";
+    JsonNode cubic = measure(lossy).get("measured");
+    JsonNode bbr = measure(lossy, "--line-mbit=100", "--congestion-control=bbr").get("measured");
+
+    assertThat(cubic.get("retransmittedPercent").asDouble()).isBetween(1.0, 4.0);
+    assertThat(bbr.at("/pairMbit/median").asDouble())
+        .isGreaterThan(2 * cubic.at("/pairMbit/median").asDouble());
+  }
+
+  @Test
+  void namesACongestionControlThatTheKernelLacks() throws Exception {
+    Process process = start("net --hosts=1 --congestion-control=absent");
+
+    assertThat(process.waitFor(LIMIT.toSeconds(), SECONDS)).isTrue();
+    assertThat(process.exitValue()).isOne();
+    assertThat(directory.resolve("err")).content().contains("this kernel has no absent", "reno");
+    assertThat(namespacesOf(process.pid())).isEmpty();
+  }
+
   private void assertLimited(JsonNode spread, double limitMbit) throws Exception {
     assertLimited(spread.get("min").asDouble(), limitMbit);
     assertLimited(spread.get("max").asDouble(), limitMbit);
@@ -171,7 +193,7 @@ class ShapedNetworkIT {
             "connect --source=history --systems=PICSOU,MIRRORMAKER,MIRRORMAKER_UNORDERED"
                 + " --workers=2 --line-mbit=8 --rtt-ms=20 --entries=4000 --warm-up=0 --rounds=1");
 
-    List<String> wireRows = output.lines().skip(6).toList();
+    List<String> wireRows = output.lines().skip(6).takeWhile(line -> !line.isEmpty()).toList();
     assertThat(wireRows).as(output).hasSize(3);
     for (String row : wireRows.subList(1, 3)) {
       double forwardBytes = Double.parseDouble(row.replace(",", "").split(" +", -1)[1]);
