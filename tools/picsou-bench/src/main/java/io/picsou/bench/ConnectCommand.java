@@ -417,7 +417,7 @@ final class ConnectCommand implements Callable<Integer> {
     err.println("warming up the load generator");
     Path scratch = TemporaryFiles.create(data, "picsou-connect");
     try {
-      EtcdBench.warmUpClient(etcdOptions(), scratch);
+      EtcdBench.warmUpClient(scratch);
     } finally {
       TemporaryFiles.delete(scratch);
     }

@@ -66,7 +66,7 @@ final class EtcdText {
 
   /** Returns the pause of a system, and how its run ended. */
   static String outcome(EtcdResult result) {
-    String fault = result.lost() == null ? "a crash" : "the loss of a worker with " + result.lost();
+    String fault = result.lost() == null ? "a crash" : "the loss of " + result.lost();
     String pause =
         result.pause() == null ? "" : "paused " + pause(List.of(result)) + " after " + fault + "; ";
     String end = result.problem() == null ? "the copy equals the source" : result.problem();

@@ -41,7 +41,8 @@ class ConnectEtcdIT {
                 + " --seconds=5 --java=-XX:TieredStopAtLevel=1");
 
     assertThat(out)
-        .contains("MIRRORMAKER: paused over 25 s after the loss of a worker with 1 of 1 tasks")
+        .containsPattern(
+            "MIRRORMAKER: paused (over 25 s .* a worker|[0-9.]+ s .* Connect's leader) with 1 of 1")
         .containsPattern("PICSOU: paused [0-9.]+ s .* 1 of 1 active appliers; the copy equals");
   }
 

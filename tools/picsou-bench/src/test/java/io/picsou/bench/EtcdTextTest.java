@@ -49,12 +49,12 @@ class EtcdTextTest {
   @Test
   void aPauseThatHasNotEndedIsALowerBound() {
     EtcdResult ended =
-        new EtcdResult(Replicator.PICSOU, List.of(), 2.0, false, "a task", null, false);
+        new EtcdResult(Replicator.PICSOU, List.of(), 2.0, false, "a worker", null, false);
     EtcdResult open =
-        new EtcdResult(Replicator.PICSOU, List.of(), 20.0, true, "a task", "ended", false);
+        new EtcdResult(Replicator.PICSOU, List.of(), 20.0, true, "a worker", "ended", false);
 
     assertThat(EtcdText.report(List.of(ended, open, ended)))
-        .contains("paused over 20 s after the loss of a worker with a task", "median pause 2.0 s");
+        .contains("paused over 20 s after the loss of a worker", "median pause 2.0 s");
     assertThat(EtcdText.report(List.of(open, ended, open))).contains("median pause over 20 s");
   }
 }

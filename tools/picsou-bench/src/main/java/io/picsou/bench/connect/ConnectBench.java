@@ -167,11 +167,11 @@ public final class ConnectBench implements AutoCloseable {
   private Side startWorkers(String side, String bootstrap, Path plugins) throws IOException {
     List<Host> hosts = topology.workerHosts(side).stream().map(network::host).toList();
     List<String> jvm = jvm();
-    jvm.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
-    jvm.add(EtcdConnectors.LOG_TAKEOVERS);
+    jvm.addAll(ConnectCluster.LOG_LEVELS);
     if (topology.isShaped()) {
       // The profiler reaches the first worker from another host of this isolated network.
       jvm.add("-Djava.rmi.server.hostname=" + hosts.get(0).address());
+      jvm.add("-Dcom.sun.management.jmxremote");
       jvm.add("-Dcom.sun.management.jmxremote.local.only=false");
     }
     Jvm kafka = Jvm.withJars(LocalKafkaOptions.in(directory).libs(), jvm);

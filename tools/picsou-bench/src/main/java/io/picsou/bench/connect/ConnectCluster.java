@@ -1,6 +1,7 @@
 package io.picsou.bench.connect;
 
 import static io.picsou.cli.connect.pair.ConnectCluster.isTemporary;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.picsou.cli.connect.check.AcceptedSettings;
 import io.picsou.cli.connect.pair.ConnectMirror;
@@ -11,10 +12,12 @@ import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.cli.rest.WorkerAddress;
+import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.Jvm;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,6 +39,17 @@ final class ConnectCluster {
   private static final RestSecurity NO_SECURITY =
       new RestSecurity(
           /* login= */ null, /* authorities= */ null, /* certificate= */ null, /* key= */ null);
+
+  private static final String APPLIER = StandbyApplier.class.getName();
+  private static final String HERDER =
+      "org.apache.kafka.connect.runtime.distributed.DistributedHerder";
+
+  /** Only the logs show which applier is active, and which worker leads. */
+  static final List<String> LOG_LEVELS =
+      List.of(
+          "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+          "-Dorg.slf4j.simpleLogger.log." + APPLIER + "=debug",
+          "-Dorg.slf4j.simpleLogger.log." + HERDER + "=info");
 
   private final String name;
   private final Set<Integer> lost = new HashSet<>();
@@ -97,6 +111,23 @@ final class ConnectCluster {
   /** Returns the index of the worker that runs a task. */
   int workerOf(Task task) {
     return workers.urls().indexOf("http://" + task.worker());
+  }
+
+  /** An applier starts as active, and logs each change. */
+  boolean isActiveApplier(String sink, Task task) throws IOException {
+    return !lastLine(workerOf(task), APPLIER, sink + "-" + task.id() + "]").endsWith("standing by");
+  }
+
+  /** A new leader does not know what was lost, so it assigns the old one's tasks without delay. */
+  boolean isLeader(int worker) throws IOException {
+    return lastLine(worker, HERDER, "leaderUrl=")
+        .contains("leaderUrl='" + workers.urls().get(worker) + "/");
+  }
+
+  private String lastLine(int worker, String logger, String text) throws IOException {
+    return Files.readAllLines(workers.process(worker).log(), ISO_8859_1).stream()
+        .filter(line -> line.contains(logger) && line.contains(text))
+        .reduce("", (earlier, later) -> later);
   }
 
   /** Kills a worker. It stays down, unless it is the only one. */

@@ -68,13 +68,7 @@ public final class EtcdBench {
    * Warms up this JVM, which all systems share, so that the first one does not pay for that. It
    * writes to a single etcd member, which also stands in for the copy.
    */
-  public static void warmUpClient(EtcdOptions options, Path directory)
-      throws IOException, InterruptedException {
-    // At a low rate, a minute's writes get further than a measurement would.
-    long goal =
-        options.highestLoad() == 0
-            ? CLIENT_WARM_UP_WRITES
-            : Math.min(CLIENT_WARM_UP_WRITES, 60L * options.highestLoad());
+  public static void warmUpClient(Path directory) throws IOException, InterruptedException {
     try (EtcdMembers etcd = EtcdServers.of(directory, List.of(Host.loopback("etcd")));
         TimedWrites writes =
             new TimedWrites(etcd.endpoints(), etcd.endpoints(), CLIENT_WARM_UP_BYTES)) {
@@ -82,7 +76,8 @@ public final class EtcdBench {
       etcd.awaitReady();
       long begin = System.nanoTime();
       // Short rounds include the code for new connections, whose first use discards compiled code.
-      while (writes.count() < goal && secondsSince(begin) < CLIENT_WARM_UP_SECONDS) {
+      while (writes.count() < CLIENT_WARM_UP_WRITES
+          && secondsSince(begin) < CLIENT_WARM_UP_SECONDS) {
         long before = writes.count();
         write(writes, 0, 1);
         writes.verifyAfter(before);

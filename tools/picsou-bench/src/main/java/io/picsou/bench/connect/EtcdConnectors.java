@@ -1,6 +1,5 @@
 package io.picsou.bench.connect;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Collections.frequency;
 
 import io.picsou.bench.connect.Replicator.Connector;
@@ -13,9 +12,7 @@ import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,10 +26,6 @@ import java.util.Map;
  * Picsou link or MirrorMaker 2 connects the etcd connectors. Not thread-safe.
  */
 final class EtcdConnectors implements EtcdReplication {
-  /** Only their log shows which of the appliers is active. */
-  static final String LOG_TAKEOVERS =
-      "-Dorg.slf4j.simpleLogger.log." + StandbyApplier.class.getName() + "=debug";
-
   /** Provides the settings of one of a pair's connectors. */
   interface Settings {
     Map<String, String> of(ConnectMirror mirror, ConnectorRole role) throws InterruptedException;
@@ -158,29 +151,20 @@ final class EtcdConnectors implements EtcdReplication {
     List<Integer> receivers = standby.checkHealthy(link).stream().map(standby::workerOf).toList();
     List<Integer> active = new ArrayList<>();
     for (Task task : standby.checkHealthy(sink)) {
-      int worker = standby.workerOf(task);
-      List<String> log = Files.readAllLines(standby.workers().process(worker).log(), ISO_8859_1);
-      if (isActive(sink + "-" + task.id(), log)) {
-        active.add(worker);
+      if (standby.isActiveApplier(sink, task)) {
+        active.add(standby.workerOf(task));
       }
     }
     int victim = victim(receivers, active);
     standby.kill(victim);
-    return "%d of %d tasks of %s and %d of %d active appliers"
+    return "%s with %d of %d tasks of %s and %d of %d active appliers"
         .formatted(
+            standby.isLeader(victim) ? "Connect's leader" : "a worker",
             frequency(receivers, victim),
             receivers.size(),
             link,
             frequency(active, victim),
             active.size());
-  }
-
-  /** An applier starts as active, and logs each change. */
-  static boolean isActive(String task, List<String> log) {
-    return !log.stream()
-        .filter(line -> line.contains(task + "]") && line.contains(StandbyApplier.class.getName()))
-        .reduce("", (earlier, later) -> later)
-        .endsWith("standing by");
   }
 
   /** Given the worker of each task, returns that with most receivers, and then most appliers. */

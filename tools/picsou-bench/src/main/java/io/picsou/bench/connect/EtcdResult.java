@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param pause how long a crash interrupted the replication, or null if it was not measured
  * @param gaveUp true if the pause had not ended after that time
- * @param lost the tasks of the killed worker, or null if the killed process was restarted
+ * @param lost the killed worker and its tasks, or null if the killed process was restarted
  * @param problem why the run ended early, or null if it ended with an equal copy
  * @param failed true if the problem is an error, and not merely that the system fell behind
  */
