@@ -16,7 +16,7 @@ spec:
   offsetStorageTopic: worker-b-offset
   statusStorageTopic: worker-b-status
   config:
-    exactly.once.source.support: enabled
+    offset.flush.interval.ms: 5000
     scheduled.rebalance.max.delay.ms: 0
     config.storage.replication.factor: -1
     offset.storage.replication.factor: -1

@@ -21,7 +21,6 @@ spec:
     etcd.snapshot.interval.ms: "86400000"
     # If the source is restored from a backup or wiped, the target keeps its data.
     etcd.on.restore: "fail"
-    exactly.once.support: "required"
     key.converter: "org.apache.kafka.connect.converters.ByteArrayConverter"
     value.converter: "org.apache.kafka.connect.converters.ByteArrayConverter"
     header.converter: "org.apache.kafka.connect.storage.StringConverter"
@@ -91,7 +90,6 @@ spec:
     picsou.receiving.replicas: "0,1,2"
     picsou.receiving.places: "worker-b-connect-0.worker-b-connect:7100-7109,worker-b-connect-1.worker-b-connect:7100-7109,worker-b-connect-2.worker-b-connect:7100-7109"
     picsou.listen: "0.0.0.0:7100-7109"
-    exactly.once.support: "required"
     key.converter: "org.apache.kafka.connect.converters.ByteArrayConverter"
     value.converter: "org.apache.kafka.connect.converters.ByteArrayConverter"
     header.converter: "org.apache.kafka.connect.storage.StringConverter"
