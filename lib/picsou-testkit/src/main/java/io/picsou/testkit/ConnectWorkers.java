@@ -2,12 +2,15 @@ package io.picsou.testkit;
 
 import io.picsou.local.LocalPorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 
 /**
  * The workers of one Connect cluster in distributed mode. Each worker is named after its host, and
@@ -34,6 +37,22 @@ public final class ConnectWorkers extends Servers {
       urls.add("http://" + host.address() + ":" + LocalPorts.next());
       Path log = directory.toAbsolutePath().resolve(host.name() + ".log");
       processes.add(new ServerProcess("Connect worker " + host.name(), host, log));
+    }
+  }
+
+  /** Unpacks a plugin archive into a directory of {@code plugin.path}, as an operator does. */
+  public static void unpack(Path archive, Path pluginPath) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path target = pluginPath.resolve(entry.getName());
+        if (!target.normalize().startsWith(pluginPath.normalize())) {
+          throw new IOException("entry " + entry.getName() + " leaves the archive's directory");
+        }
+        if (!entry.isDirectory()) {
+          Files.createDirectories(target.getParent());
+          Files.copy(zip, target);
+        }
+      }
     }
   }
 

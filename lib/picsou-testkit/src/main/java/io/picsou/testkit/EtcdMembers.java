@@ -96,8 +96,13 @@ public final class EtcdMembers extends Servers {
 
   /** Starts a member with more flags, which go before those of every member. */
   public void start(int member, List<String> more) throws IOException {
+    List<String> command = new ArrayList<>(List.of("env"));
+    // Variables that configure the user's own etcd would conflict with the flags, or add to them.
+    System.getenv().keySet().stream()
+        .filter(name -> name.startsWith("ETCD_") && !name.equals("ETCD_UNSUPPORTED_ARCH"))
+        .forEach(name -> command.addAll(List.of("-u", name)));
     // etcd would send its Raft traffic to an HTTP proxy that the environment names.
-    List<String> command = new ArrayList<>(List.of("env", "NO_PROXY=*", program.toString()));
+    command.addAll(List.of("NO_PROXY=*", program.toString()));
     command.addAll(identity(member, token));
     command.add("--data-dir=" + member(member).data());
     command.add("--listen-client-urls=" + member(member).clientUrl());

@@ -17,6 +17,11 @@ public final class InstalledProgram {
     return search(product, name).orElseThrow(() -> new IllegalStateException(missing));
   }
 
+  /** Searches PATH alone. */
+  public static Optional<Path> onPath(String name) {
+    return search(name, name, System.getenv("PATH"));
+  }
+
   /** Searches the checkouts that contain the working directory and this class. */
   static Optional<Path> search(String product, String name) {
     return search(product, name, System.getenv("PATH"), Jvm.locationOf(Jvm.class), Path.of(""));

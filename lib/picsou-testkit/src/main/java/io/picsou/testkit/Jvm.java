@@ -8,6 +8,10 @@ import java.util.List;
 
 /** The class path and the options of a child JVM, which uses the same JDK as this process. */
 public record Jvm(String classPath, List<String> options) {
+  /** The options for a small heap and a quick start, where many JVMs share a machine. */
+  public static final List<String> SMALL =
+      List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
   /** Returns a JVM with all jars of a directory. */
   public static Jvm withJars(Path directory, List<String> options) {
     return new Jvm(directory + File.separator + "*", options);

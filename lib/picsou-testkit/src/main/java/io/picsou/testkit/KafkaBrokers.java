@@ -2,8 +2,13 @@ package io.picsou.testkit;
 
 import io.picsou.local.LocalPorts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -19,6 +24,8 @@ import java.util.stream.IntStream;
  * {@link #format} before the first start. Thread-safe.
  */
 public final class KafkaBrokers extends Servers {
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+
   private final Jvm jvm;
   private final List<String> addresses = new ArrayList<>();
   private final List<String> controllers = new ArrayList<>();
@@ -50,7 +57,8 @@ public final class KafkaBrokers extends Servers {
     return process(broker).log().resolveSibling("broker.properties");
   }
 
-  private Path data(int broker) {
+  /** Returns a broker's data directory. */
+  public Path data(int broker) {
     return config(broker).resolveSibling("data");
   }
 
@@ -94,5 +102,23 @@ public final class KafkaBrokers extends Servers {
   @Override
   public void start(int broker) throws IOException {
     process(broker).start(jvm.command("kafka.Kafka", List.of(config(broker).toString())));
+  }
+
+  /** Waits until every broker accepts connections from clients. */
+  public void awaitListening() throws IOException, InterruptedException {
+    for (int i = 0; i < size(); i++) {
+      URI address = URI.create("//" + addresses.get(i));
+      await(i, START_TIMEOUT, () -> listens(address));
+    }
+  }
+
+  private static boolean listens(URI address) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(
+          new InetSocketAddress(address.getHost(), address.getPort()), PROBE_TIMEOUT_MILLIS);
+      return true;
+    } catch (IOException notYet) {
+      return false;
+    }
   }
 }

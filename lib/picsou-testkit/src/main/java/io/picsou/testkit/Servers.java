@@ -1,7 +1,7 @@
 package io.picsou.testkit;
 
 import java.io.IOException;
-import java.io.Writer;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
@@ -16,7 +16,7 @@ import java.util.function.IntFunction;
 
 /** The processes of one cluster, numbered from 0. A restarted server keeps its ports and data. */
 public abstract class Servers implements AutoCloseable {
-  private static final int PROBE_TIMEOUT_MILLIS = 10_000;
+  static final int PROBE_TIMEOUT_MILLIS = 10_000;
 
   final List<ServerProcess> processes = new CopyOnWriteArrayList<>();
 
@@ -97,8 +97,9 @@ public abstract class Servers implements AutoCloseable {
     Properties properties = new Properties();
     properties.putAll(settings);
     Files.createDirectories(file.getParent());
-    try (Writer writer = Files.newBufferedWriter(file)) {
-      properties.store(writer, null);
+    // Kafka reads ISO 8859-1. Unlike a writer, a stream gets escapes for all other characters.
+    try (OutputStream out = Files.newOutputStream(file)) {
+      properties.store(out, null);
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * Starts real servers on this machine for the Kafka baseline, tests and benchmarks. It is not a
- * public API.
+ * Starts real servers on this machine for the demo, the Kafka baseline, tests and benchmarks. It is
+ * not a public API.
  *
  * <p>{@link EtcdMembers}, {@link KafkaBrokers} and {@link ConnectWorkers} each run one {@link
  * ServerProcess} per {@link Host}. They set only what forms a cluster, such as addresses and
