@@ -3,10 +3,13 @@ package io.picsou.cli;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.picsou.baseline.kafka.local.LocalKafkaOptions;
 import io.picsou.cli.demo.Demo;
 import io.picsou.cli.demo.DemoOptions;
 import io.picsou.cli.demo.DemoReport;
 import io.picsou.cli.demo.DemoText;
+import io.picsou.cli.demo.etcd.EtcdDemo;
+import io.picsou.cli.demo.etcd.Installation;
 import io.picsou.cli.page.DemoPage;
 import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.process.Interruption;
@@ -17,6 +20,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
@@ -35,12 +39,38 @@ import picocli.CommandLine.Spec;
     name = "demo",
     description = {
       "Replicates a log from cluster A to every replica of cluster B, and verifies the"
-          + " copies.",
-      "Each cluster has 3 replicas with a log file. Each replica is a process that runs its"
+          + " copies. With --etcd, it fails over an etcd cluster instead.",
+      "Without --etcd, each cluster has 3 replicas with a log file."
+          + " Each replica is a process that runs its"
           + " connectors and uses gRPC on the loopback interface. While A's log grows, one"
           + " replica of each cluster is killed with kill -9."
     })
 final class DemoCommand implements Callable<Integer> {
+  private static final long LIMIT_SECONDS = 180;
+  private static final long ETCD_LIMIT_SECONDS = 600;
+
+  @Option(
+      names = "--etcd",
+      description =
+          "Start two sites with etcd, Kafka and Connect workers on the loopback interface. Replicate"
+              + " keys and a lease, kill a worker, destroy the primary, fail over, and verify the"
+              + " standby. It needs neither Docker nor root.")
+  private boolean etcd;
+
+  @Option(
+      names = "--stay",
+      description = "With --etcd: only start the pair, and leave both sites running until Ctrl-C.")
+  private boolean stay;
+
+  @Option(
+      names = "--kafka-libs",
+      paramLabel = "DIR",
+      defaultValue = "${sys:" + LocalKafkaOptions.LIBS + "}",
+      description =
+          "With --etcd: the libs directory of a Kafka installation. By default, a checkout of the"
+              + " sources downloads the jars, and a release archive uses those in KAFKA_HOME.")
+  private Path kafkaLibs;
+
   @Option(
       names = "--entries",
       paramLabel = "N",
@@ -59,9 +89,13 @@ final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--limit",
       paramLabel = "SECONDS",
-      defaultValue = "180",
-      description = "Fail if the demo takes longer than this. Default: ${DEFAULT-VALUE}")
-  private long limitSeconds;
+      description =
+          "Fail if the demo takes longer than this. Default: "
+              + LIMIT_SECONDS
+              + ", or "
+              + ETCD_LIMIT_SECONDS
+              + " with --etcd")
+  private Long limitSeconds;
 
   @Option(
       names = "--keep",
@@ -101,9 +135,21 @@ final class DemoCommand implements Callable<Integer> {
     if (entries < 100) {
       throw new ParameterException(spec.commandLine(), "--entries must be at least 100");
     }
-    if (limitSeconds < 1) {
+    if (limit().toSeconds() < 1) {
       throw new ParameterException(spec.commandLine(), "--limit must be at least 1");
     }
+    if (etcd) {
+      refuse(
+          "does not apply to --etcd",
+          "--entries",
+          "--seed",
+          "--page",
+          "--liar",
+          "--compare",
+          "--json");
+      return Interruption.guard(this::runEtcd);
+    }
+    refuse("needs --etcd", "--stay", "--kafka-libs");
     if (page != null && !Files.isDirectory(page.toAbsolutePath().getParent())) {
       throw new ParameterException(
           spec.commandLine(), "--page: there is no directory for " + page.toAbsolutePath());
@@ -116,9 +162,36 @@ final class DemoCommand implements Callable<Integer> {
     return Interruption.guard(this::run);
   }
 
+  private Duration limit() {
+    return Duration.ofSeconds(
+        Objects.requireNonNullElse(limitSeconds, etcd ? ETCD_LIMIT_SECONDS : LIMIT_SECONDS));
+  }
+
+  private void refuse(String reason, String... options) {
+    for (String option : options) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw new ParameterException(spec.commandLine(), option + " " + reason);
+      }
+    }
+  }
+
+  private int runEtcd(Interruption interruption) throws IOException, InterruptedException {
+    boolean keep = keepDirectory != null;
+    // Kafka splits log.dirs and plugin.path at commas, and the shell splits PATH at colons.
+    if (keep && keepDirectory.toAbsolutePath().toString().matches(".*[,:].*")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--keep: " + keepDirectory.toAbsolutePath() + " must not contain a comma or a colon");
+    }
+    Installation installation = Installation.find(kafkaLibs);
+    var options = new EtcdDemo.Options(createDirectory().toRealPath(), keep, stay, limit());
+    return new EtcdDemo(
+            installation, options, spec.commandLine().getOut(), spec.commandLine().getErr())
+        .run(interruption);
+  }
+
   private int run(Interruption interruption) throws IOException, InterruptedException {
-    Path directory =
-        keepDirectory == null ? Files.createTempDirectory("picsou-demo") : createKeepDirectory();
+    Path directory = createDirectory();
     try {
       return runAndReport(directory, interruption);
     } finally {
@@ -128,7 +201,10 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private Path createKeepDirectory() throws IOException {
+  private Path createDirectory() throws IOException {
+    if (keepDirectory == null) {
+      return Files.createTempDirectory("picsou-demo");
+    }
     Path directory = Files.createDirectories(keepDirectory.toAbsolutePath());
     try (var files = Files.list(directory)) {
       if (files.findAny().isPresent()) {
@@ -183,8 +259,7 @@ final class DemoCommand implements Callable<Integer> {
   private DemoReport runDemo(Path directory, Interruption interruption, DemoPage content)
       throws IOException, InterruptedException {
     DemoOptions options =
-        new DemoOptions(
-            Picsou.class, directory, entries, seed, Duration.ofSeconds(limitSeconds), byzantine);
+        new DemoOptions(Picsou.class, directory, entries, seed, limit(), byzantine);
     DemoReport report;
     try (Progress progress = Progress.start("delivered", entries);
         Demo demo = new Demo(options, progress::to, interruption::requested)) {

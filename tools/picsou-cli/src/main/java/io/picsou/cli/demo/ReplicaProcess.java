@@ -1,5 +1,6 @@
 package io.picsou.cli.demo;
 
+import io.picsou.testkit.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,10 +12,6 @@ import java.util.concurrent.TimeUnit;
  * The {@code picsou run} process of one replica. It exits when this process does, for any reason.
  */
 final class ReplicaProcess implements AutoCloseable {
-  /** Small heaps and a quick start, because a demo has six of these processes. */
-  private static final List<String> JVM =
-      List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-
   /** The file that receives its standard output and standard error. */
   static final String OUTPUT = "output";
 
@@ -39,12 +36,9 @@ final class ReplicaProcess implements AutoCloseable {
    * @param files of the replica; relative paths start at their directory
    */
   static ReplicaProcess start(String name, Class<?> main, ReplicaFiles files) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(JVM);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    command.addAll(List.of("run", "--until-eof", "--until-failure"));
-    command.addAll(ReplicaFiles.arguments());
+    List<String> arguments = new ArrayList<>(List.of("run", "--until-eof", "--until-failure"));
+    arguments.addAll(ReplicaFiles.arguments());
+    List<String> command = Jvm.withOwnClassPath(Jvm.SMALL).command(main.getName(), arguments);
     Path output = files.directory().resolve(OUTPUT);
     Process process =
         new ProcessBuilder(command)

@@ -1,0 +1,74 @@
+package io.picsou.cli.demo.etcd;
+
+import io.picsou.connect.config.PluginVersion;
+import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.testkit.InstalledProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The absolute paths of the programs and archives that the demo runs. */
+public record Installation(
+    Path kafkaLibs, Path etcd, Path etcdctl, Path launcher, List<Path> plugins) {
+  /** The launcher sets this property to its directory, in a checkout or a release archive. */
+  private static final String HOME = "picsou.home";
+
+  /**
+   * Finds everything, or says in one line what to install.
+   *
+   * @param kafkaLibs null if the user has named no Kafka installation
+   */
+  public static Installation find(Path kafkaLibs) throws IOException {
+    if (kafkaLibs == null
+        || !has(kafkaLibs, "kafka_*.jar")
+        || !has(kafkaLibs, "connect-runtime*.jar")) {
+      throw missing(
+          (kafkaLibs == null ? "" : kafkaLibs + " lacks the jars of a broker or a worker. ")
+              + "Set KAFKA_HOME to an installation of Kafka 3.7 or newer"
+              + " (https://kafka.apache.org/downloads), or --kafka-libs to its libs directory.");
+    }
+    if (System.getProperty(HOME) == null) {
+      throw missing("Start the demo with the picsou script, which knows where the plugins are.");
+    }
+    Path home = Path.of(System.getProperty(HOME));
+    return new Installation(
+        kafkaLibs.toAbsolutePath(),
+        program("etcd"),
+        program("etcdctl"),
+        home.resolve("picsou"),
+        List.of(plugin(home, "picsou-connect-source"), plugin(home, "picsou-connect-sink")));
+  }
+
+  private static boolean has(Path directory, String pattern) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return false;
+    }
+    try (var files = Files.newDirectoryStream(directory, pattern)) {
+      return files.iterator().hasNext();
+    }
+  }
+
+  private static Path program(String name) {
+    String problem =
+        "There is no %s on PATH. Install etcd 3.4 or newer, such as with 'apt-get install etcd-server etcd-client'."
+            .formatted(name);
+    return InstalledProgram.onPath(name).orElseThrow(() -> missing(problem)).toAbsolutePath();
+  }
+
+  private static Path plugin(Path home, String module) {
+    boolean isCheckout = Files.isDirectory(home.resolve(module));
+    Path archive =
+        home.resolve(isCheckout ? module + "/target" : "plugins")
+            .resolve("%s-%s-plugin.zip".formatted(module, PluginVersion.current()));
+    if (!Files.isRegularFile(archive)) {
+      String remedy = isCheckout ? "Run 'make build'." : "Unpack the whole release archive.";
+      throw missing("There is no %s. %s".formatted(archive, remedy));
+    }
+    return archive;
+  }
+
+  private static InvalidConfigurationException missing(String problem) {
+    return new InvalidConfigurationException(List.of(problem));
+  }
+}
