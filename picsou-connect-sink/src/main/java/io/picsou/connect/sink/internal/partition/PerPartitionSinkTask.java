@@ -29,6 +29,7 @@ public abstract class PerPartitionSinkTask extends SinkTask {
   private final SharedCommit commit = new SharedCommit();
   private Map<String, String> settings;
   private SharedTimeout timeout;
+  private PollBuffer buffer;
 
   /** Creates the task for one partition, without starting it. */
   protected abstract SinkTask newTask(int partition);
@@ -47,6 +48,7 @@ public abstract class PerPartitionSinkTask extends SinkTask {
   public final void start(Map<String, String> props) {
     settings = Map.copyOf(props);
     timeout = new SharedTimeout(context);
+    buffer = new PollBuffer(settings);
   }
 
   /**
@@ -75,14 +77,16 @@ public abstract class PerPartitionSinkTask extends SinkTask {
    */
   @Override
   public final void put(Collection<SinkRecord> records) {
+    if (buffer.hold(records)) {
+      context.timeout(1);
+      return;
+    }
     Map<TopicPartition, List<SinkRecord>> batches = new HashMap<>();
-    for (SinkRecord record : records) {
+    for (SinkRecord record : buffer.followedBy(records)) {
       if (alreadyPut.contains(record)) {
         continue;
       }
-      TopicPartition origin =
-          new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
-      batches.computeIfAbsent(origin, each -> new ArrayList<>()).add(record);
+      batches.computeIfAbsent(PollBuffer.origin(record), each -> new ArrayList<>()).add(record);
     }
     batches.forEach((origin, batch) -> commit.startsAt(origin, batch.get(0).originalKafkaOffset()));
     List<SinkRecord> done = new ArrayList<>();
@@ -107,28 +111,31 @@ public abstract class PerPartitionSinkTask extends SinkTask {
       throw failure;
     }
     alreadyPut.clear();
+    buffer.clear();
   }
 
   @Override
   public final Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
+    Map<TopicPartition, OffsetAndMetadata> positions = buffer.positionsBefore(currentOffsets);
     Map<TopicPartition, OffsetAndMetadata> safe = new HashMap<>();
     tasks.forEach(
         (partition, task) -> {
-          OffsetAndMetadata current = currentOffsets.get(partition);
+          OffsetAndMetadata current = positions.get(partition);
           if (current != null) {
             commit.startsAt(partition, current.offset());
           }
           safe.putAll(task.preCommit(current == null ? Map.of() : Map.of(partition, current)));
         });
     timeout.apply();
-    return commit.complete(safe, currentOffsets);
+    return commit.complete(safe, positions);
   }
 
   @Override
   public final void close(Collection<TopicPartition> partitions) {
     for (TopicPartition partition : partitions) {
       commit.forget(partition);
+      buffer.forget(partition);
       SinkTask task = tasks.remove(partition);
       if (task != null) {
         task.close(List.of(partition));

@@ -199,6 +199,51 @@ class PerPartitionSinkTaskTest {
     assertThat(tasks.preCommit(leaving)).isEqualTo(leaving);
   }
 
+  private void restartWithPollsOfTwo() {
+    tasks.close(List.of(ZERO, ONE));
+    tasks.start(Map.of(PollBuffer.POLL_RECORDS, "2"));
+    tasks.open(List.of(ZERO, ONE));
+  }
+
+  @Test
+  void fullPollsAreJoinedAndNotCommittedMeanwhile() {
+    restartWithPollsOfTwo();
+    tasks.put(List.of(from(0, 7), from(0, 8)));
+    tasks.put(List.of(from(0, 9), from(1, 3)));
+    assertThat(children.get(0).offsets).isEmpty();
+    assertThat(worker.timeout).isOne();
+    assertThat(tasks.preCommit(offsets(10, 4))).isEqualTo(offsets(7, 3));
+
+    tasks.close(List.of(ONE));
+    tasks.open(List.of(ONE));
+    tasks.put(List.of());
+    assertThat(children.get(0).offsets).containsExactly(7L, 8L, 9L);
+    assertThat(children.get(1).offsets).as("revoked").isEmpty();
+  }
+
+  @Test
+  void joinedPollsAreRetriedTogether() {
+    restartWithPollsOfTwo();
+    tasks.put(List.of(from(0, 7), from(1, 3)));
+    List<SinkRecord> last = List.of(from(0, 8));
+    children.get(0).failure = new RetriableException("unreachable");
+    assertThatThrownBy(() -> tasks.put(last)).hasMessage("unreachable");
+    children.get(0).failure = null;
+    tasks.put(last);
+    tasks.put(List.of());
+
+    assertThat(children.get(0).offsets).containsExactly(7L, 8L, 7L, 8L);
+    assertThat(children.get(1).offsets).containsExactly(3L);
+  }
+
+  @Test
+  void largeRecordsAreNotHeld() {
+    restartWithPollsOfTwo();
+    tasks.put(
+        List.of(from(0, 7), new SinkRecord("log", 0, null, null, null, new byte[4 << 20], 8)));
+    assertThat(children.get(0).offsets).containsExactly(7L, 8L);
+  }
+
   private static Map<TopicPartition, OffsetAndMetadata> offsets(long zero, long one) {
     return Map.of(ZERO, new OffsetAndMetadata(zero), ONE, new OffsetAndMetadata(one));
   }
