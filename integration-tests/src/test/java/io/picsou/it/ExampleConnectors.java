@@ -9,7 +9,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Loads the connectors of both sides of a link from JSON files, one for each connector. */
@@ -18,27 +17,24 @@ final class ExampleConnectors {
 
   private final Path directory;
   private final Map<String, String> addresses;
-  private final Set<String> omitted;
 
-  private ExampleConnectors(Path directory, Map<String, String> addresses, Set<String> omitted) {
+  private ExampleConnectors(Path directory, Map<String, String> addresses) {
     this.directory = directory;
     this.addresses = Map.copyOf(addresses);
-    this.omitted = Set.copyOf(omitted);
   }
 
   /**
    * The connectors of {@code examples/connect}, which docker-compose.yml also uses.
    *
    * @param addresses maps addresses in the examples to the addresses that this test uses
-   * @param omitted the settings that are left at their defaults
    */
-  static ExampleConnectors wholeSides(Map<String, String> addresses, Set<String> omitted) {
-    return new ExampleConnectors(TestFiles.examples().resolve("connect"), addresses, omitted);
+  static ExampleConnectors wholeSides(Map<String, String> addresses) {
+    return new ExampleConnectors(TestFiles.examples().resolve("connect"), addresses);
   }
 
   /** The older layout with one connector per replica, which every release must still accept. */
   static ExampleConnectors connectorPerReplica() {
-    return new ExampleConnectors(TestFiles.resource("connector-per-replica"), Map.of(), Set.of());
+    return new ExampleConnectors(TestFiles.resource("connector-per-replica"), Map.of());
   }
 
   /** Registers all connectors of side a or b with a worker, and waits until they run. */
@@ -57,7 +53,6 @@ final class ExampleConnectors {
         String name = file.getFileName().toString().replace(".json", "");
         Map<String, String> settings =
             JSON.readValue(replaced(Files.readString(file)), new TypeReference<>() {});
-        settings.keySet().removeAll(omitted);
         connectors.put(name, settings);
       }
     } catch (IOException e) {

@@ -84,7 +84,7 @@ class LockedDownClusterIT {
 
     writePairFile();
     assertThat(connect(0, "check"))
-        .contains("no exactly-once support", "consumer.isolation.level=read_committed")
+        .contains("the workers' own compression", "consumer.isolation.level=read_committed")
         .contains("ok: b: topic picsou-b-sent is suitable")
         .doesNotContain("error:", "unknown:");
     assertThat(atB.revision()).as("a check changes nothing").isEqualTo(revision);

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +41,7 @@ class MirrorStatusIT {
         KafkaProcess kafka = KafkaProcess.start(WORK.resolve("kafka"));
         ConnectProcess workerA = worker("a", kafka, plugins, jmxA);
         ConnectProcess workerB = worker("b", kafka, plugins, jmxB)) {
-      ExampleConnectors connectors = ExampleConnectors.wholeSides(addresses(a, b), Set.of());
+      ExampleConnectors connectors = ExampleConnectors.wholeSides(addresses(a, b));
       connectors.register("b", workerB.rest());
       connectors.register("a", workerA.rest());
       String workers = workerA.address() + "," + workerB.address();

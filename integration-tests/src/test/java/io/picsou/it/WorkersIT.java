@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,9 +58,7 @@ class WorkersIT {
         workersA.add(worker("a", i, kafka));
         workersB.add(worker("b", i, kafka));
       }
-      ExampleConnectors connectors =
-          ExampleConnectors.wholeSides(
-              addresses(source, target), EXACTLY_ONCE ? Set.of() : Set.of("exactly.once.support"));
+      ExampleConnectors connectors = ExampleConnectors.wholeSides(addresses(source, target));
       connectors.register("b", workersB.get(0).rest());
       connectors.register("a", workersA.get(0).rest());
 

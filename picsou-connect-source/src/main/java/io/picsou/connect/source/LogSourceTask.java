@@ -62,6 +62,16 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     return 0;
   }
 
+  /** Returns whether the reader only waits for new entries, and buffers them by itself. */
+  boolean isCaughtUp() {
+    return false;
+  }
+
+  @Override
+  final boolean maySleep() {
+    return remainder == null && isCaughtUp();
+  }
+
   /** Returns additional metrics of this kind of source. Any thread may call the suppliers. */
   List<Supplier<? extends Record>> metrics() {
     return List.of();

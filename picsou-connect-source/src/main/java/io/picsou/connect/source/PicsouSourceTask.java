@@ -80,6 +80,8 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
     durable = new DurablePrefix(delivered);
     startedNanos = nanoTime.getAsLong();
     startWriting(config, props, rsm, task);
+    // Otherwise a poll would wait for entries that the senders withhold until it is acknowledged.
+    maxBytes = (int) Math.min(maxBytes, link.options().link().sendWindowBytes() / 4);
   }
 
   @Override

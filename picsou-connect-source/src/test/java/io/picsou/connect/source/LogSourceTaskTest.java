@@ -21,6 +21,7 @@ class LogSourceTaskTest {
   private RsmException failure;
   private int readsBeforeFailure;
   private int closed;
+  private boolean caughtUp;
   private long first = 1;
 
   @Test
@@ -53,7 +54,7 @@ class LogSourceTaskTest {
   }
 
   @Test
-  void aPollAfterATransactionCollectsEntriesUntilItIsFull() throws Exception {
+  void aPollSoonAfterAnotherCollectsEntriesUntilItIsFull() throws Exception {
     LogSourceTask task = afterAPoll();
 
     assertThat(task.poll()).hasSize(6);
@@ -71,6 +72,17 @@ class LogSourceTaskTest {
     assertThatThrownBy(task::poll).isInstanceOf(RetriableException.class);
     assertThat(task.poll()).hasSize(2);
     task.stop();
+  }
+
+  @Test
+  void doesNotSleepBetweenThePartsOfAFrame() throws Exception {
+    caughtUp = true;
+    LogSourceTask task = started();
+    task.maxRecords = 1;
+    assertThat(task.poll()).hasSize(1);
+    assertThat(task.maySleep()).isFalse();
+    assertThat(task.poll()).hasSize(1);
+    assertThat(task.maySleep()).isTrue();
   }
 
   private LogSourceTask afterAPoll() throws InterruptedException {
@@ -119,6 +131,11 @@ class LogSourceTaskTest {
   private final class Fake extends LogSourceTask {
     Fake() {
       super(FileSourceConnector.SETTINGS, FileSourceConnector.OFFSETS);
+    }
+
+    @Override
+    boolean isCaughtUp() {
+      return caughtUp;
     }
 
     @Override

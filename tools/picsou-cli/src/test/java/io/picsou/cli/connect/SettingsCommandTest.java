@@ -66,8 +66,7 @@ class SettingsCommandTest {
 
   @ParameterizedTest
   @CsvSource({"a,etcd-source", "a,picsou-sink", "b,picsou-source", "b,etcd-sink"})
-  void matchTheExamplesExceptForNamesAndRetention(String side, String connector)
-      throws IOException {
+  void matchTheExamplesExceptForNamesAndStorage(String side, String connector) throws IOException {
     String pair = EXAMPLES.resolve("pair.properties").toString();
     run(0, "connect", "settings", pair, "a", "b", "--directory", "" + directory);
 
@@ -81,6 +80,9 @@ class SettingsCommandTest {
             "topics",
             "picsou.link.id",
             "topic.creation.default.retention.ms",
+            "producer.override.compression.type",
+            "consumer.override.max.poll.records",
+            "consumer.override.max.partition.fetch.bytes",
             "etcd.snapshot.interval.ms",
             "etcd.forward.applied",
             "etcd.foreign.keys");

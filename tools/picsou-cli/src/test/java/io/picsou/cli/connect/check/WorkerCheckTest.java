@@ -150,6 +150,9 @@ class WorkerCheckTest {
   @Test
   void topicsAreCompressedOnlyIfTheWorkersProveThatTheyLoadZstd() throws InterruptedException {
     assertThat(compression(Map.of())).isEqualTo("zstd");
+    assertThat(compression(Map.of(ConnectMirror.POLL_RECORDS, "5000"))).isNull();
+    refused = ConnectMirror.POLL_RECORDS;
+    assertThat(compression(Map.of())).isNull();
     refused = RecordSettings.CHECK_ZSTD;
     assertThat(compression(Map.of())).isNull();
     assertThat(compression(Map.of(ConnectMirror.COMPRESSION, "gzip"))).isEqualTo("gzip");
