@@ -74,7 +74,7 @@ class DependenciesTest {
         .whereLayer("test kit")
         .mayOnlyAccessLayers("local")
         .whereLayer("test kit")
-        .mayOnlyBeAccessedByLayers("kafka baseline", "measurements")
+        .mayOnlyBeAccessedByLayers("kafka baseline", "command", "measurements")
         .whereLayer("measurements")
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("command")

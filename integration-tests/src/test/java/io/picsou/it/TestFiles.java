@@ -1,15 +1,14 @@
 package io.picsou.it;
 
+import io.picsou.testkit.ConnectWorkers;
+import io.picsou.testkit.Unchecked;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 
 /** Locates the build outputs that the tests run, and the directories to which tests may write. */
 final class TestFiles {
@@ -82,14 +81,7 @@ final class TestFiles {
 
   /** Unpacks a plugin archive the way a Connect operator does, under {@code pluginPath}. */
   static void unpack(Path archive, Path pluginPath) {
-    try (InputStream file = Files.newInputStream(archive);
-        ZipInputStream zip = new ZipInputStream(file)) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        unpackEntry(zip, entry, pluginPath);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(() -> ConnectWorkers.unpack(archive, pluginPath));
   }
 
   static void write(Path file, Properties properties) {
@@ -100,20 +92,6 @@ final class TestFiles {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private static void unpackEntry(ZipInputStream zip, ZipEntry entry, Path pluginPath)
-      throws IOException {
-    Path target = pluginPath.resolve(entry.getName()).normalize();
-    if (!target.startsWith(pluginPath)) {
-      throw new IOException("entry " + entry.getName() + " leaves the archive's directory");
-    }
-    if (entry.isDirectory()) {
-      Files.createDirectories(target);
-    } else {
-      Files.createDirectories(target.getParent());
-      Files.copy(zip, target);
     }
   }
 
