@@ -19,9 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -46,6 +48,7 @@ final class PairWorkers {
   private static final String BACKUP = "-backup";
 
   private final Map<Side, ConnectCluster> workers = new HashMap<>();
+  private final Set<Finding> warnings = new HashSet<>();
   private final Consumer<String> out;
   private final Duration instanceDelay;
 
@@ -158,9 +161,7 @@ final class PairWorkers {
     Preflight preflight = preflight();
     preflight.check(mirror);
     List<Finding> findings = preflight.findings();
-    findings.stream()
-        .filter(each -> each.level() == Finding.Level.WARNING)
-        .forEach(each -> out.accept(each.toString()));
+    findings.forEach(this::warnOnce);
     String errors =
         findings.stream()
             .filter(Finding::isError)
@@ -168,6 +169,12 @@ final class PairWorkers {
             .collect(Collectors.joining(System.lineSeparator()));
     if (!errors.isEmpty()) {
       throw new RsmException(errors, preflight.sawUnreachableSide(), null);
+    }
+  }
+
+  private void warnOnce(Finding finding) {
+    if (finding.level() == Finding.Level.WARNING && warnings.add(finding)) {
+      out.accept(finding.toString());
     }
   }
 
@@ -182,7 +189,10 @@ final class PairWorkers {
       throws InterruptedException {
     Map<String, String> settings = accepted(mirror, role);
     if (role.isSource() && !mirror.hasNamedTopic(role)) {
-      settings.putAll(TopicReplication.of(mirror, role, /* inUse= */ null).settings());
+      TopicReplication replication = TopicReplication.of(mirror, role, /* inUse= */ null);
+      settings.putAll(replication.settings());
+      // With a silent broker, this request may time out although that of the check has not.
+      warnOnce(replication.finding());
     }
     return settings;
   }

@@ -125,7 +125,8 @@ class LinkUpdateTest {
     plan("picsou.receiving.u=0 b." + factor + "=3");
     assertThat(model.output()).isEmpty();
     plan("picsou.receiving.u=0");
-    assertThat(model.output()).singleElement().asString().contains("To keep 3, set b." + factor);
+    assertThat(model.output()).anyMatch(line -> line.contains("To keep 3, set b." + factor));
+    assertThat(model.output()).anyMatch(line -> line.contains("cannot be checked"));
   }
 
   @ParameterizedTest
