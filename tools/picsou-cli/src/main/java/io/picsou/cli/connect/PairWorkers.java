@@ -19,9 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,7 +33,6 @@ import java.util.stream.Collectors;
  * each change. Not thread-safe.
  */
 final class PairWorkers {
-
   private static final long PAUSE_MILLIS = 200;
 
   /** How long the worker of a connector's instance normally needs to act on a new state. */
@@ -46,6 +47,7 @@ final class PairWorkers {
   private static final String BACKUP = "-backup";
 
   private final Map<Side, ConnectCluster> workers = new HashMap<>();
+  private final Set<Finding> printedWarnings = new HashSet<>();
   private final Consumer<String> out;
   private final Duration instanceDelay;
 
@@ -159,7 +161,7 @@ final class PairWorkers {
     preflight.check(mirror);
     List<Finding> findings = preflight.findings();
     findings.stream()
-        .filter(each -> each.level() == Finding.Level.WARNING)
+        .filter(each -> each.level() == Finding.Level.WARNING && printedWarnings.add(each))
         .forEach(each -> out.accept(each.toString()));
     String errors =
         findings.stream()
