@@ -7,6 +7,7 @@ import io.picsou.connect.sink.internal.topic.DroppedRecordDetector;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
+import io.picsou.connect.sink.internal.topic.UncertainGapException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,8 @@ abstract class ReplicaSinkTask extends SinkTask {
     dropped.onPut(batch);
     try {
       process(filter.apply(batch));
+    } catch (UncertainGapException e) {
+      seek(log.nextOffset());
     } catch (InterruptedException e) {
       throw TaskErrors.interrupted(e);
     }
@@ -88,7 +91,7 @@ abstract class ReplicaSinkTask extends SinkTask {
 
   /** Seeks to an offset, but not into the records of an earlier link. */
   final void seek(long offset) {
-    context.offset(log.partition(), Math.max(offset, filter.linkStartOffset()));
+    context.offset(log.partition(), filter.onSeek(offset));
   }
 
   final boolean isPaused() {

@@ -29,7 +29,13 @@ public final class RecordFilter {
   /** The header value of this link's records; null if the topic is not reused. */
   private final String link;
 
-  private long linkStartOffset;
+  /** The longest range of offsets that is known to have no record of this link, without its end. */
+  private long skippedFrom;
+
+  private long skippedUntil;
+
+  /** The offset from which the consumer has read no record of this link. */
+  private long runStart = Long.MAX_VALUE;
 
   /** Prevents reporting a stray record twice when the worker redelivers it. */
   private long lastReportedOffset = -1;
@@ -51,11 +57,14 @@ public final class RecordFilter {
   }
 
   /**
-   * Returns an offset before which the topic has no records of this link, because links use a topic
-   * one after the other. A search for an entry does not need to seek further back.
+   * Records a seek, and returns its offset, moved past records that are known to be of other links.
+   * Not all records before such a one can be skipped: a frozen task of an earlier link may have
+   * written it late.
    */
-  public long linkStartOffset() {
-    return linkStartOffset;
+  public long onSeek(long offset) {
+    boolean skips = offset >= skippedFrom && offset <= skippedUntil;
+    runStart = skips ? skippedFrom : offset;
+    return skips ? skippedUntil : offset;
   }
 
   private Collection<SinkRecord> ofThisLink(Collection<SinkRecord> records) {
@@ -64,14 +73,26 @@ public final class RecordFilter {
       Header header = record.headers().lastWithName(RecordSettings.LINK_HEADER);
       if (isStray(record) || (header != null && link.equals(header.value()))) {
         own.add(record);
+        runStart = Long.MAX_VALUE;
       } else {
-        if (linkStartOffset == 0) {
+        if (skippedUntil == 0) {
           LOG.info("{} is of another link. Skipping such records", RecordDecoder.describe(record));
         }
-        linkStartOffset = Math.max(linkStartOffset, record.kafkaOffset() + 1);
+        skip(record.kafkaOffset());
       }
     }
     return own;
+  }
+
+  private void skip(long offset) {
+    runStart = Math.min(runStart, offset);
+    if (runStart <= skippedUntil && offset >= skippedFrom) {
+      skippedFrom = Math.min(skippedFrom, runStart);
+      skippedUntil = Math.max(skippedUntil, offset + 1);
+    } else if (offset + 1 - runStart > skippedUntil - skippedFrom) {
+      skippedFrom = runStart;
+      skippedUntil = offset + 1;
+    }
   }
 
   private static boolean isStray(SinkRecord record) {
