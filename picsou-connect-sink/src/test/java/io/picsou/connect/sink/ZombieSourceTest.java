@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
+import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import java.util.HashMap;
@@ -96,6 +97,18 @@ class ZombieSourceTest {
         .isExactlyInstanceOf(ConnectException.class)
         .hasMessageContaining("is entry 5002, but entry 5001 belongs there");
     assertThat(worker.seeks).hasSizeLessThan(8).endsWith(0L);
+  }
+
+  @Test
+  void aRealGapDoesNotRereadALongTopic() {
+    worker.append(1, 10);
+    worker.topic.put(5_000_000L, FakeWorker.record(5_000_000, Entry.of(12, new byte[8])));
+    worker.committed = 5;
+    applied = 5;
+    startApplier();
+
+    assertThatThrownBy(this::work).hasMessageContaining("entry 11 belongs there");
+    assertThat(worker.seeks).isEmpty();
   }
 
   @Test

@@ -51,6 +51,9 @@ final class ConnectorDrain {
   /** The last entry in the source's topic; 0 if that is not known. */
   private long lastAtSource;
 
+  /** Whether the source's topic may have entries after its committed offsets. */
+  private boolean sourceOffsetsLag;
+
   /** Whether a handover was interrupted. It has drained the topics, and must stay stopped. */
   private boolean isHandingOver;
 
@@ -78,36 +81,46 @@ final class ConnectorDrain {
   void begin(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
     begin(found, link.settings(ConnectorRole.ETCD_SINK), Side::isEtcdConnection);
     RegisteredConnector source = found.get(ConnectorRole.ETCD_SOURCE);
-    if (!isHandingOver
-        && source != null
-        && !source.isExactlyOnce()
-        && source.tasks().stream().anyMatch(Task::runs)) {
-      try {
-        lastAtSource = Math.max(lastAtSource, lastAfterCommit());
-      } catch (RsmException e) {
-        workers.say(
-            "Cannot find the end of the topic at %s: %s"
-                .formatted(link.from().name(), e.getMessage()));
-      }
+    sourceOffsetsLag =
+        source != null && !source.isExactlyOnce() && source.tasks().stream().anyMatch(Task::runs);
+  }
+
+  /**
+   * Stops the etcd source for a moment, which commits its offsets. During {@link #begin}, that
+   * would hide from the caller that clients are still writing.
+   */
+  private void findEndOfSourceTopic() throws InterruptedException {
+    try {
+      long last =
+          PairSession.askLostSide(
+              link.from(),
+              () -> {
+                workers.stop(link, ConnectorRole.ETCD_SOURCE);
+                return workers.lastSequence(link, ConnectorRole.ETCD_SOURCE);
+              });
+      lastAtSource = Math.max(lastAtSource, last);
+    } catch (RsmException e) {
+      workers.say(
+          "Cannot find the end of the topic at %s: %s"
+              .formatted(link.from().name(), e.getMessage()));
+    } finally {
+      resumeSource();
     }
   }
 
-  /** Stops the etcd source for a moment, which commits its offsets, and returns its last entry. */
-  private long lastAfterCommit() throws InterruptedException {
+  private void resumeSource() throws InterruptedException {
     try {
-      return PairSession.askLostSide(
-          link.from(),
-          () -> {
-            workers.stop(link, ConnectorRole.ETCD_SOURCE);
-            return workers.lastSequence(link, ConnectorRole.ETCD_SOURCE);
-          });
-    } finally {
       PairSession.askLostSide(
           link.from(),
           () -> {
             workers.resume(link, ConnectorRole.ETCD_SOURCE);
+            workers.ensureTasks(link, ConnectorRole.ETCD_SOURCE);
             return null;
           });
+    } catch (RsmException e) {
+      workers.say(
+          "%s may stay stopped until the next picsou connect start: %s"
+              .formatted(link.name(ConnectorRole.ETCD_SOURCE), e.getMessage()));
     }
   }
 
@@ -183,6 +196,9 @@ final class ConnectorDrain {
   Optional<String> finish(Position applied) throws InterruptedException {
     if (isHandingOver) {
       return Optional.empty();
+    }
+    if (sourceOffsetsLag) {
+      findEndOfSourceTopic();
     }
     awaitLink(lastAtSource, applied);
     long stopNanos = System.nanoTime();

@@ -386,8 +386,8 @@ final class PairWorkers {
       throw RsmException.fatal(
           "%s has lost its worker, and the others refuse its settings: %s".formatted(name, errors));
     }
-    stop(mirror, role);
     cluster.create(name + BACKUP, orphan.settings());
+    stop(mirror, role);
     cluster.remove(name);
     cluster.create(name, orphan.settings());
     cluster.remove(name + BACKUP);

@@ -85,6 +85,9 @@ public final class HistoryReplay {
   private Lookback lookback = new Lookback();
   private long pendingBytes;
 
+  /** The entry for which a lookback has timed out. It counts as missing from then on. */
+  private long abandonedEntry;
+
   /** The next sequence number to hand to the sender. */
   private long next;
 
@@ -256,7 +259,8 @@ public final class HistoryReplay {
 
   /** Seeks to before where this replay began. Returns false if there is nothing before that. */
   private boolean lookBack(SinkRecord record) {
-    OptionalLong earlier = lookback.next(record.kafkaOffset());
+    OptionalLong earlier =
+        next == abandonedEntry ? OptionalLong.empty() : lookback.next(record.kafkaOffset());
     if (earlier.isPresent()) {
       state = State.SEARCHING;
       searchedFarEnough = true;
@@ -350,6 +354,9 @@ public final class HistoryReplay {
     if ((state == State.FEEDING || state == State.SEARCHING)
         && nowNanos - startedNanos >= TIMEOUT.toNanos()) {
       LOG.warn("Entry {} was not found in the topic within {}; trying again", next, TIMEOUT);
+      if (lookback.hasBegun()) {
+        abandonedEntry = next;
+      }
       returnToHead(nowNanos);
     }
   }
