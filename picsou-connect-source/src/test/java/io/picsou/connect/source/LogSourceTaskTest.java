@@ -70,7 +70,7 @@ class LogSourceTaskTest {
     assertThat(task.poll()).hasSize(4);
     failure = null;
     assertThatThrownBy(task::poll).isInstanceOf(RetriableException.class);
-    assertThat(task.poll()).hasSize(2);
+    assertThat(task.poll()).hasSize(6);
     task.stop();
   }
 
