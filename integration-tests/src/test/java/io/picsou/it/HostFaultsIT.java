@@ -156,7 +156,7 @@ class HostFaultsIT {
     Collections.shuffle(servers, random);
     for (Fault fault : Fault.values()) {
       Set<Server> which =
-          EnumSet.of(servers.remove(0), Server.values()[random.nextInt(HOST.size())]);
+          EnumSet.of(servers.remove(0), List.of(Server.values()).get(random.nextInt(HOST.size())));
       int host = random.nextInt(HOSTS);
       fail(host, which, fault);
       awaitCopy("the fault");
