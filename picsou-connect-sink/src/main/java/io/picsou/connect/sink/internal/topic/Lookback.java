@@ -6,9 +6,10 @@ import java.util.OptionalLong;
  * Searches for entries that a partition seems to lack, before the offset at which reading began.
  *
  * <p>Without exactly-once support, a source task that was frozen may wake up and write beside its
- * successor. The partition then has, for example, the entries 1 to 300, 201 and 301. Whoever begins
- * to read at the second 201 sees a gap. So a gap is certain only for a reader that has begun at the
- * start of the partition, or further back than such repeats are assumed to reach. Not thread-safe.
+ * successor. The partition then has, for example, the entries 1 to 300, 201 and 301. A sink that
+ * begins to read at the second 201 sees a gap. So a gap is certain only for a reader that has begun
+ * at the start of the partition, or further back than such repeats are assumed to reach. Not
+ * thread-safe.
  */
 public final class Lookback {
   private static final long UNKNOWN = Long.MAX_VALUE;
