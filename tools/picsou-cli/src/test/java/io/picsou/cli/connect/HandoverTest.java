@@ -295,6 +295,18 @@ class HandoverTest {
     assertThat(model.output()).anyMatch(line -> line.contains("still in the topic at a"));
   }
 
+  /** The caller tells from the advancing checkpoint that the primary still has clients. */
+  @Test
+  void theBeginningOfADrainDoesNotInterruptARunningLink() throws InterruptedException {
+    Map<String, String> file = file("0", "0", false);
+    begin(file);
+    model.delayCommits(ConnectorRole.ETCD_SOURCE);
+    ConnectMirror link = LinkModel.link(file);
+
+    drain(link).begin(model.workers(link).find(link));
+    assertThat(model.changes()).isZero();
+  }
+
   @Test
   void aNewLinkDoesNotWaitForTheFlushOfItsOffsets() throws InterruptedException {
     Map<String, String> file = file("012", "012", false);

@@ -28,10 +28,17 @@ import java.util.function.Consumer;
 
 /** The operations on connectors that the commands need, at the Connect cluster of one side. */
 public final class ConnectCluster {
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+  /** A worker that has tried a silent broker first responds just after Kafka's timeout of 30 s. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(35);
 
   /** How long a rebalance may take, as after the loss of a worker. */
   private static final Duration REBALANCE_TIMEOUT = Duration.ofMinutes(2);
+
+  /**
+   * A lost host may have had a broker too. The workers' own Kafka clients each wait for it in turn,
+   * and by default an idle one knows it for five minutes ({@code metadata.max.age.ms}).
+   */
+  private static final Duration LOST_HOST_TIMEOUT = Duration.ofMinutes(5);
 
   /** Validation does not wait for a rebalance, so an error that lasts is permanent. */
   private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(5);
@@ -48,7 +55,7 @@ public final class ConnectCluster {
   private final RestSecurity defaults;
   private final Consumer<String> out;
   private Transport transport;
-  private Duration retryTimeout = REBALANCE_TIMEOUT;
+  private Duration minRetryTimeout = Duration.ZERO;
 
   /** Whether a worker has shown that it knows all connectors. */
   private boolean started;
@@ -77,17 +84,20 @@ public final class ConnectCluster {
     this.out = out;
   }
 
-  /**
-   * Repeats requests for at least this long. A worker's idle Kafka clients each wait for a silent
-   * broker in turn, which can take longer than any rebalance.
-   */
+  /** Repeats requests for at least this long. */
   public void retryFor(Duration timeout) {
-    retryTimeout = Collections.max(List.of(REBALANCE_TIMEOUT, timeout));
+    minRetryTimeout = timeout;
   }
 
   /** Returns how long the workers may take for a change. */
-  public Duration retryTimeout() {
-    return retryTimeout;
+  public Duration retryTimeout() throws InterruptedException {
+    boolean someAreLost = !unreachable().isEmpty() && anyAnswers();
+    return Collections.max(
+        List.of(minRetryTimeout, someAreLost ? LOST_HOST_TIMEOUT : REBALANCE_TIMEOUT));
+  }
+
+  private boolean anyAnswers() throws InterruptedException {
+    return !unreachable().keySet().containsAll(side.addresses());
   }
 
   /**
@@ -106,7 +116,7 @@ public final class ConnectCluster {
   private void awaitStartup() throws InterruptedException {
     if (!started) {
       Request request = Request.get(connectorPath("picsou-startup-check"));
-      RestResponse response = send(request, retryTimeout);
+      RestResponse response = send(request, retryTimeout());
       if (isTemporary(response)) {
         throw new RsmException(
             "the workers of %s are not ready: %s".formatted(side.name(), response.error()),
@@ -150,7 +160,7 @@ public final class ConnectCluster {
         return false;
       }
     }
-    return unreachable().size() < side.addresses().size();
+    return anyAnswers();
   }
 
   /** The committed offsets of a connector. */
@@ -208,7 +218,7 @@ public final class ConnectCluster {
   public void create(String name, Map<String, String> settings) throws InterruptedException {
     Object body = Map.of("name", name, "config", settings, "initial_state", "STOPPED");
     Request request = new Request("POST", "/connectors", JSON.valueToTree(body));
-    RestResponse response = send(request, retryTimeout);
+    RestResponse response = send(request, retryTimeout());
     if (!existsAlready(response)) {
       requireSuccess(request, response);
       return;
@@ -273,7 +283,7 @@ public final class ConnectCluster {
   }
 
   private void apply(Request request) throws InterruptedException {
-    RestResponse response = send(request, retryTimeout);
+    RestResponse response = send(request, retryTimeout());
     // A request is repeated if its response was lost, so a DELETE may find nothing to delete.
     if (response.status() != RestResponse.NOT_FOUND || !request.method().equals("DELETE")) {
       requireSuccess(request, response);
@@ -282,7 +292,7 @@ public final class ConnectCluster {
 
   private RestResponse get(String path) throws InterruptedException {
     Request request = Request.get(path);
-    return checked(request, send(request, retryTimeout));
+    return checked(request, send(request, retryTimeout()));
   }
 
   private RestResponse checked(Request request, RestResponse response) {

@@ -16,6 +16,7 @@ import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.RecordSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -189,6 +190,20 @@ class WorkerCheckTest {
     Side mixed = new Side("a", Map.of("workers", address + "," + address + "/old"));
     workers = new ConnectCluster(mixed, new RestSecurity(null, null, null, null), line -> {});
     assertThat(quorum(Map.of())).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', '', 2", "'', /down, 5", "/down, /down, 2"})
+  void onlyWorkersThatHaveLostAnotherGetLongerForAChange(String first, String second, int minutes)
+      throws InterruptedException {
+    server.createContext("/down", HttpExchange::close);
+    String address = side.workers().get(0);
+    Side two = new Side("a", Map.of("workers", address + first + "," + address + second));
+    workers = new ConnectCluster(two, new RestSecurity(null, null, null, null), line -> {});
+
+    assertThat(workers.retryTimeout()).hasMinutes(minutes);
+    workers.retryFor(Duration.ofHours(1));
+    assertThat(workers.retryTimeout()).hasHours(1);
   }
 
   @Test
