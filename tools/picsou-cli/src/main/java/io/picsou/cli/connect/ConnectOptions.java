@@ -37,7 +37,7 @@ final class ConnectOptions {
    */
   PairSession open(Pair pair, Side lost, boolean dryRun) {
     PairWorkers workers = new PairWorkers(pair, login, this::say);
-    workers.retryFor(Duration.ofSeconds(timeoutSeconds));
+    workers.retryFor(Duration.ofSeconds(timeoutSeconds), lost);
     PairSession session =
         new PairSession(pair, workers, this::say, Duration.ofSeconds(timeoutSeconds), lost);
     session.allowChanges(!dryRun);

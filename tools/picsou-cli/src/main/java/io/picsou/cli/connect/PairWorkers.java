@@ -66,8 +66,8 @@ final class PairWorkers {
   }
 
   /** See {@link ConnectCluster#retryFor}. */
-  void retryFor(Duration timeout) {
-    workers.values().forEach(cluster -> cluster.retryFor(timeout));
+  void retryFor(Duration timeout, Side lost) {
+    workers.forEach((side, cluster) -> cluster.retryFor(timeout, !side.equals(lost)));
   }
 
   /** Prints one line. */

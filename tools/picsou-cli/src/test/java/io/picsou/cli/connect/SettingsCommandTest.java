@@ -204,6 +204,14 @@ class SettingsCommandTest {
   }
 
   @Test
+  void aSourceGetsOnlyTheTimeoutsOfTheConsumers() throws IOException {
+    String[] more = {"consumer.override.request.timeout.ms=60000", "consumer.override.group.id=g"};
+    assertThat(settings("a", "b", "a/a-to-b-etcd-source.json", more))
+        .containsEntry("consumer.override.request.timeout.ms", "60000")
+        .doesNotContainKey("consumer.override.group.id");
+  }
+
+  @Test
   void anEmptyValueRemovesADefault() throws IOException {
     String[] more = {"exactly.once.support=", "a.producer.override.linger.ms="};
     assertThat(settings("a", "b", "a/a-to-b-etcd-source.json", more))

@@ -56,6 +56,7 @@ public final class ConnectCluster {
   private final Consumer<String> out;
   private Transport transport;
   private Duration minRetryTimeout = Duration.ZERO;
+  private boolean isNeeded = true;
 
   /** Whether a worker has shown that it knows all connectors. */
   private boolean started;
@@ -84,16 +85,21 @@ public final class ConnectCluster {
     this.out = out;
   }
 
-  /** Repeats requests for at least this long. */
-  public void retryFor(Duration timeout) {
+  /**
+   * Repeats requests for at least this long.
+   *
+   * @param needed false if the operator has declared the side lost, so that it gets no extra time
+   */
+  public void retryFor(Duration timeout, boolean needed) {
+    isNeeded = needed;
     minRetryTimeout = timeout;
   }
 
   /** Returns how long the workers may take for a change. */
   public Duration retryTimeout() throws InterruptedException {
-    boolean someAreLost = !unreachable().isEmpty() && anyAnswers();
+    boolean mayRecover = isNeeded && !unreachable().isEmpty() && anyAnswers();
     return Collections.max(
-        List.of(minRetryTimeout, someAreLost ? LOST_HOST_TIMEOUT : REBALANCE_TIMEOUT));
+        List.of(minRetryTimeout, mayRecover ? LOST_HOST_TIMEOUT : REBALANCE_TIMEOUT));
   }
 
   private boolean anyAnswers() throws InterruptedException {

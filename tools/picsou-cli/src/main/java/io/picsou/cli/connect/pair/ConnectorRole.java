@@ -58,7 +58,14 @@ public enum ConnectorRole {
           Side.RECEIVED_TOPIC);
 
   private static final List<String> SOURCE_PREFIXES =
-      List.of("producer.override.", "topic.creation.", "exactly.once.support");
+      List.of(
+          "producer.override.",
+          "topic.creation.",
+          "exactly.once.support",
+          // The consumer that reads the offsets must not get a sink's other settings, such as its
+          // group.
+          "consumer.override.request.timeout.ms",
+          "consumer.override.socket.connection.setup.timeout.ms");
   private static final List<String> SINK_PREFIXES =
       List.of("consumer.override.", "errors.deadletterqueue.");
   private static final List<String> COMMON_PREFIXES =

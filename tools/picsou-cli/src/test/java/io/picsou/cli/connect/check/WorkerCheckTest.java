@@ -202,8 +202,21 @@ class WorkerCheckTest {
     workers = new ConnectCluster(two, new RestSecurity(null, null, null, null), line -> {});
 
     assertThat(workers.retryTimeout()).hasMinutes(minutes);
-    workers.retryFor(Duration.ofHours(1));
+    workers.retryFor(Duration.ZERO, /* needed= */ false);
+    assertThat(workers.retryTimeout()).hasMinutes(2);
+    workers.retryFor(Duration.ofHours(1), /* needed= */ true);
     assertThat(workers.retryTimeout()).hasHours(1);
+  }
+
+  @Test
+  void warnsOfForbiddenTimeouts() throws InterruptedException {
+    refused = ".*request.timeout.ms";
+    ConnectMirror link = link(Map.of());
+    AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.ETCD_SOURCE);
+
+    assertThat(result.errors()).isEmpty();
+    assertThat(result.findings(link, ConnectorRole.ETCD_SOURCE).toString())
+        .contains("silent broker");
   }
 
   @Test
