@@ -440,6 +440,25 @@ class HistoryReplayTest {
     assertThat(worker.seeks).last().isEqualTo(1000L);
   }
 
+  @Test
+  void reportsAGapIfTheTopicBeforeItCannotBeReadInTime() {
+    worker.append(1, 20_000);
+    worker.append(20_002, 20_010);
+    worker.appendStart(20_011);
+    worker.committed = 20_005;
+    start();
+    worker.rounds(2);
+    worker.batch = 100;
+    sender.requestHistory(20_001, 20_001);
+
+    for (int round = 0; round < 200; round++) {
+      now.addAndGet(HistoryReplay.TIMEOUT.toNanos() / 20);
+      worker.round();
+    }
+
+    assertThat(sender.gone.get(20_001L)).containsExactly(20_011);
+  }
+
   private void start() {
     worker.run(task, PicsouSinkTaskTest.SETTINGS);
     worker.position = worker.committed;
