@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about 95 minutes
+# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about two hours
 # on two CPUs. Each one writes its rounds to docs/results/NAME.json, and its command and tables to NAME.txt. A failed
 # measurement changes no file. Run `make charts` afterwards.
 #
@@ -26,7 +26,7 @@ compare='compare --rounds 1 --no-ceiling'
 kafka="$compare --strategies PICSOU,KAFKA --replicas 3 $links --warmup 2 --seconds 20"
 loopback="$compare --strategies PICSOU,ATA,KAFKA --warmup 15 --set topic.retention.bytes=536870912"
 nic="$compare --bytes 10000 --nic-mbit 100 --warmup 2 --seconds 5"
-etcd='connect --etcd --members 3 --loads 100,0 --seconds 5 --warm-up 20 --rounds 3'
+etcd='connect --etcd --members 3 --loads 100,0 --seconds 10 --warm-up 24 --rounds 3'
 # Timers determine a pause, so these JVMs only have to start quickly.
 worker_loss='connect --etcd --systems PICSOU,MIRRORMAKER --workers 3 --loads 100 --seconds 3 --warm-up 0 --rounds 1 --runs 3'
 worker_loss+=' --give-up 20 --java=-XX:+UseSerialGC --java=-XX:TieredStopAtLevel=1'
