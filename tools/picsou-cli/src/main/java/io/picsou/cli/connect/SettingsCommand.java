@@ -9,6 +9,10 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -64,12 +68,27 @@ final class SettingsCommand implements Callable<Integer> {
                   + " replica may be Byzantine or the plugins are older than 1.3.0.%n",
               ConnectMirror.ACK_QUORUM);
     }
+    Set<String> omitted = new TreeSet<>();
     for (ConnectorRole role : ConnectorRole.values()) {
+      Map<String, String> settings = new TreeMap<>();
+      for (Map.Entry<String, String> each : mirror.settings(role).entrySet()) {
+        if (mirror.needsValidation(role, each.getKey())) {
+          omitted.add(each.getKey() + "=" + each.getValue());
+        } else {
+          settings.put(each.getKey(), each.getValue());
+        }
+      }
       Path file =
           directory.resolve(mirror.sideOf(role).name()).resolve(mirror.name(role) + ".json");
       Files.createDirectories(file.getParent());
-      writePrivately(file, JSON.writeValueAsString(mirror.settings(role)) + System.lineSeparator());
+      writePrivately(file, JSON.writeValueAsString(settings) + System.lineSeparator());
       out.println(file);
+    }
+    if (!omitted.isEmpty()) {
+      PrintWriter err = spec.commandLine().getErr();
+      err.println(
+          "note: 'start' also sets these. Add those that the workers support to the pair file:");
+      omitted.forEach(line -> err.println("  " + line));
     }
     return ExitCode.OK;
   }

@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +68,17 @@ class SettingsCommandTest {
   @ParameterizedTest
   @CsvSource({"a,etcd-source", "a,picsou-sink", "b,picsou-source", "b,etcd-sink"})
   void matchTheExamplesExceptForNamesAndStorage(String side, String connector) throws IOException {
-    String pair = EXAMPLES.resolve("pair.properties").toString();
-    run(0, "connect", "settings", pair, "a", "b", "--directory", "" + directory);
+    Path pair = Files.copy(EXAMPLES.resolve("pair.properties"), directory.resolve("pair"));
+    String[] command = {"connect", "settings", "" + pair, "a", "b", "--directory", "" + directory};
+    // In the pair file, the admin timeouts would also reach the sinks, which do not need them.
+    List<String> suggested =
+        run(0, command)
+            .lines()
+            .filter(line -> line.startsWith("  "))
+            .filter(line -> connector.endsWith("source") || !line.contains("admin."))
+            .toList();
+    Files.write(pair, suggested, StandardOpenOption.APPEND);
+    assertThat(run(0, command)).doesNotContain(suggested);
 
     Map<String, String> made =
         read(directory.resolve(side).resolve("a-to-b-" + connector + ".json"));
@@ -90,6 +100,16 @@ class SettingsCommandTest {
     made.entrySet().removeAll(RESTATED_DEFAULTS.entrySet());
     example.keySet().removeAll(others);
     assertThat(made).isEqualTo(example);
+  }
+
+  @Test
+  void omitTheDefaultsThatWorkersMayNotSupport() throws IOException {
+    assertThat(settings("a", "b", "a/a-to-b-etcd-source.json").keySet())
+        .noneMatch(key -> key.matches(".*override.(compression|request.timeout|socket).*"));
+    assertThat(
+            settings(
+                "a", "b", "a/a-to-b-etcd-source.json", "producer.override.compression.type=zstd"))
+        .containsEntry("producer.override.compression.type", "zstd");
   }
 
   @Test

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 
 /** The operations on connectors that the commands need, at the Connect cluster of one side. */
 public final class ConnectCluster {
-  /** A worker that has tried a silent broker first responds just after Kafka's timeout of 30 s. */
+  /** Longer than the 30 s for which a worker's Kafka clients wait for a silent broker. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(35);
 
   /** How long a rebalance may take, as after the loss of a worker. */
@@ -36,7 +36,8 @@ public final class ConnectCluster {
 
   /**
    * A lost host may have had a broker too. The workers' own Kafka clients each wait for it in turn,
-   * and by default an idle one knows it for five minutes ({@code metadata.max.age.ms}).
+   * and by default an idle client keeps it in its metadata for five minutes ({@code
+   * metadata.max.age.ms}).
    */
   private static final Duration LOST_HOST_TIMEOUT = Duration.ofMinutes(5);
 
