@@ -61,7 +61,7 @@ if [ -z "$absent" ]; then
 fi
 lock_installation "$name"
 if [ -n "$(missing "$home/usr/bin" "${programs[@]}")" ]; then
-  command -v apt-get >/dev/null || die "there is no apt-get, so put these programs on PATH: $absent"
+  command -v apt-get >/dev/null || die "there is no apt-get, so put these programs on PATH: $absent. On macOS, try 'brew install ${name#newer-}'."
   say "unpacking ${packages[*]} into $home"
   mkdir -p "$PICSOU_CACHE/programs"
   work=$(mktemp -d "$home.XXXXXX")

@@ -44,8 +44,9 @@ lock_installation() {
 }
 
 # link_from_cache NAME DIRECTORY makes DIRECTORY this checkout's .picsou/NAME. Tests look for programs on PATH, and then in
-# .picsou/NAME/usr/bin.
+# .picsou/NAME/usr/bin. A read-only checkout runs no tests, so it needs no link.
 link_from_cache() {
+  [ -w . ] || return 0
   [ "$(readlink ".picsou/$1")" != "$2" ] || return 0
   mkdir -p .picsou
   rm -rf ".picsou/$1"

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -140,6 +141,27 @@ class LauncherIT {
     Result result = launch(root.resolve("picsou"), environment, "--version");
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.output()).contains("there is no mvn");
+  }
+
+  @Test
+  void anInterruptedDownloadOfKafkaIsRepeatedUntilItHasSucceeded() throws Exception {
+    Path tools = Files.createDirectories(directory.resolve("tools"));
+    Path maven = tools.resolve("mvn");
+    Files.writeString(
+        maven, "#!/bin/sh\nmkdir -p integration-tests/kafka-dist/target/libs\nexit $STATUS\n");
+    assertThat(maven.toFile().setExecutable(true)).isTrue();
+    Map<String, String> environment = new HashMap<>(fakeJava("17"));
+    environment.put("PATH", tools + File.pathSeparator + System.getenv("PATH"));
+    Path script = root.resolve("picsou");
+
+    environment.put("STATUS", "130");
+    assertThat(launch(script, environment, "shim", "brokers").exitCode()).isEqualTo(1);
+
+    environment.put("STATUS", "0");
+    assertThat(launch(script, environment, "shim", "brokers").output()).contains("fetching");
+    assertThat(launch(script, environment, "shim", "brokers").output())
+        .doesNotContain("fetching")
+        .contains("shim brokers");
   }
 
   private static Path which(String tool) {

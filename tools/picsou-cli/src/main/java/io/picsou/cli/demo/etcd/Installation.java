@@ -51,7 +51,7 @@ public record Installation(
 
   private static Path program(String name) {
     String problem =
-        "There is no %s on PATH. Install etcd 3.4 or newer, such as with 'apt-get install etcd-server etcd-client'."
+        "There is no %s on PATH. Install etcd 3.4 or newer, such as with 'apt-get install etcd-server etcd-client' or 'brew install etcd'."
             .formatted(name);
     return InstalledProgram.onPath(name).orElseThrow(() -> missing(problem)).toAbsolutePath();
   }

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 cd "$DEMO" || return
 PATH=$DEMO/bin:$PATH
-export no_proxy="127.0.0.1${no_proxy:+,$no_proxy}"
+export no_proxy="${no_proxy:-${NO_PROXY:-}}"
+[ "$no_proxy" = "*" ] || no_proxy="127.0.0.1${no_proxy:+,$no_proxy}"
 
 # Settings for your own etcd clusters must not apply to these.
 for name in $(env | sed -n 's/^\(ETCDCTL_[A-Z_]*\)=.*/\1/p'); do unset "$name"; done
