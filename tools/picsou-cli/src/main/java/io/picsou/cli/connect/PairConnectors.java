@@ -73,9 +73,21 @@ record PairConnectors(
     if (found.isEmpty() || (!link().isEmpty() && ownLinks.contains(link()))) {
       return false;
     }
+    if (etcdEndpoints().isEmpty()) {
+      return !found.values().stream().allMatch(this::isOwnLeftover);
+    }
     String receivers = setting(ConnectorRole.PICSOU_SINK, Side.RECEIVER_ADDRESSES);
     return !overlap(etcdEndpoints(), side.settings().get(EtcdConfig.ENDPOINTS))
         || (!receivers.isEmpty() && !overlap(receivers, direction.to().receiverAddresses()));
+  }
+
+  /**
+   * If one command creates connectors while another removes them, the link's connector can remain
+   * alone. It is still stopped then, and only its receivers identify the pair.
+   */
+  private boolean isOwnLeftover(RegisteredConnector connector) {
+    return connector.isStopped()
+        && overlap(connector.setting(Side.RECEIVER_ADDRESSES), direction.to().receiverAddresses());
   }
 
   static boolean overlap(String addresses, String others) {

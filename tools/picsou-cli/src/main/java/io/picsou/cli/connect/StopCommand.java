@@ -73,7 +73,10 @@ final class StopCommand implements Callable<Integer> {
           && connectors.areForeign(session.recordedLinks(direction))) {
         throw RsmException.fatal(connectors.foreignMessage());
       } else if (!connectors.found().isEmpty()) {
-        ownLinks.add(connectors.link());
+        // A leftover without its etcd connector is no evidence of who owns the rest of its link.
+        if (!connectors.etcdEndpoints().isEmpty()) {
+          ownLinks.add(connectors.link());
+        }
         own.add(connectors);
       }
     }
