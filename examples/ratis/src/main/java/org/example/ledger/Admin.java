@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.StaleReadException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 
 /** Operates the groups with {@code Admin DIRECTORY STEP...}. README.md lists the steps. */
@@ -92,7 +93,7 @@ public final class Admin {
       while (true) {
         List<String> ledgers =
             Sites.MEMBERS.stream()
-                .map(member -> (member.startsWith("a") ? a : b).read(member, "STATE"))
+                .map(member -> ledger(member.startsWith("a") ? a : b, member))
                 .toList();
         if (Set.copyOf(ledgers).size() == 1) {
           System.out.println("All six ledgers are equal: " + ledgers.get(0));
@@ -103,6 +104,18 @@ public final class Admin {
         }
         Thread.sleep(200);
       }
+    }
+  }
+
+  /** A member refuses reads until its first commit. Its result then equals that of no other. */
+  private static String ledger(GroupClient group, String member) {
+    try {
+      return group.read(member, "STATE");
+    } catch (RsmException e) {
+      if (e.getCause().getCause() instanceof StaleReadException) {
+        return member + " has committed nothing yet";
+      }
+      throw e;
     }
   }
 
