@@ -35,6 +35,8 @@ summarize() {
   [ "$passed" -gt 0 ]
 }
 
+# In a module without selected tests, Failsafe would report the failures of an earlier run.
+rm -f {.,lib,tools}/*/target/failsafe-reports/failsafe-summary.xml
 mkdir -p target
 say "Maven's output goes to $log, and that of each test class to MODULE/target/*-reports"
 mvn -B -ntp -T2 verify "$@" 2>&1 | tee "$log" | summarize || die "the tests have not passed; see $log"
